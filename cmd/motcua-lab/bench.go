@@ -20,16 +20,20 @@ func benchCmd(a *cli.App) *cobra.Command {
 	var timers bool
 	c := &cobra.Command{
 		Use:   "bench",
-		Short: a.Say("Đo tốc độ, bên cạnh giới hạn của chính kho lưu", "Measure speed, beside what the store itself allows"),
+		Short: a.Say("Đo tốc độ, bên cạnh giới hạn của chính kho lưu", "Measure the engine's speed against the database's own limit"),
 		Long: a.Say(`Đo cả động cơ (điều kiện, đồng hồ, chuỗi băm) trên SQLite và PostgreSQL, bên cạnh mức trần: cùng những dòng ấy, ghi bằng một câu lệnh
 chuẩn bị sẵn, mỗi lần một giao dịch, 16 kết nối. Tỷ lệ luôn tính với mức trần của cùng vòng đo; giá trị giữa, kèm thấp nhất và cao nhất.
 Không có --db thì tự dựng một máy chủ PostgreSQL tạm (cần cài sẵn) và một tệp SQLite tạm. Có --db postgres://… thì đo cơ sở dữ liệu ấy, phải trống.
 Với --city thì chỉ đo motcua serve trên thành phố ấy, 4 người gọi, trừ khi có --districts, --callers, --events.`,
-			`Measures the whole engine (guards, clocks, chain) on SQLite and PostgreSQL, beside the ceiling: the same rows, written by one prepared
-statement, each a commit of its own, over 16 connections. A ratio is to the ceiling of the same round; the median, with lowest and highest.
-Without --db it starts a throw-away PostgreSQL server (which must be installed) and makes a temporary SQLite file. With --db postgres://…
-it measures that database, which must be empty.
-With --city only motcua serve on that city is measured, by 4 callers, unless --districts, --callers or --events ask for more.`),
+			`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
+the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
+Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
+
+Without --db, a temporary SQLite file and a temporary PostgreSQL server are used; PostgreSQL must be
+installed. With --db postgres://…, that database is measured, and must be empty.
+
+With --city, only motcua serve is measured, with 4 callers, unless you also give --districts,
+--callers or --events.`),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
@@ -38,23 +42,23 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 		Args: cobra.NoArgs,
 	}
 	f := a.Flags(c)
-	f.Add(&stores, "--store NAME,...", "đo trên: sqlite, postgres", "measure on: sqlite, postgres")
-	f.Add(&districts, "--districts N,...", "trải việc lên bấy nhiêu địa phương", "spread the load over so many districts")
-	f.Add(&callers, "--callers N,...", "bấy nhiêu người gọi cùng lúc", "so many callers at a time")
-	f.Add(&o.Time, "--time DURATION", "mỗi bên đo bao lâu trong một vòng", "how long each contender runs in a round")
-	f.Add(&o.Rounds, "--rounds N", "số vòng", "rounds")
-	f.Add(&o.Cases, "--cases N", "số hồ sơ được chuyển", "cases that are moved")
-	f.Add(&o.History, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "write so many journal entries of closed cases first")
+	f.Add(&stores, "--store NAME,...", "đo trên: sqlite, postgres", "Measure these stores: sqlite, postgres")
+	f.Add(&districts, "--districts N,...", "trải việc lên bấy nhiêu địa phương", "Spread the load over these numbers of districts")
+	f.Add(&callers, "--callers N,...", "bấy nhiêu người gọi cùng lúc", "Measure with these numbers of concurrent callers")
+	f.Add(&o.Time, "--time DURATION", "mỗi bên đo bao lâu trong một vòng", "Run each contender for this long in each round")
+	f.Add(&o.Rounds, "--rounds N", "số vòng", "Run N rounds")
+	f.Add(&o.Cases, "--cases N", "số hồ sơ được chuyển", "Spread the moves over N cases")
+	f.Add(&o.History, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "First write N journal entries of closed cases")
 	f.Add(&o.City, "--city N", "đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
-		"measure motcua serve on a city of 120 districts with so many cases of the past; 0: not")
-	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city)", "the motcua that is started (with --city)")
+		"Measure motcua serve on a city of 120 districts with N past cases")
+	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city)", "With --city, start this motcua program")
 	f.Add(&o.Steady, "--steady DURATION", "rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
-		"then keep that server at work for so long, and watch its memory (with --city)")
-	f.Add(&timers, "--timers", "đo cả hạn giờ", "measure timers, too")
-	f.Add(&o.Pending, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "cases waiting for an instant far away (with --timers)")
-	f.Add(&o.Storm, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "cases due at one instant (with --timers)")
+		"With --city, keep the server under load for this long and record its memory")
+	f.Add(&timers, "--timers", "đo cả hạn giờ", "Also measure timers")
+	f.Add(&o.Pending, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
+	f.Add(&o.Storm, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
 	f.Add(&o.Events, "--events N", "đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
-		"measure the reading of a foreign log of so many events, and of our journals; 0: not")
+		"Measure reading an event log of N events, and motcua's own journals; 0 skips this")
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed
@@ -84,12 +88,12 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 		if o.Time < 10*time.Millisecond || o.Rounds < 1 || o.Cases < 512 || o.History < 0 || o.Steady < 0 ||
 			o.City != 0 && o.City < 120 || o.Events != 0 && o.Events < 1000 || timers && (o.Pending < 100 || o.Storm < 100) {
 			return cli.BadInput("--time ít nhất 10ms, --rounds ít nhất 1, --cases ít nhất 512, --pending và --storm ít nhất 100, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
-				"--time is at least 10ms, --rounds at least 1, --cases at least 512, --pending and --storm at least 100, --events 0 or at least 1000, --city 0 or at least 120")
+				"out of range: --time must be at least 10ms, --rounds at least 1, --cases at least 512, --pending and --storm at least 100, --events 0 or at least 1000, --city 0 or at least 120")
 		}
 		if o.City > 0 { // fail now, not after minutes of filling the database
 			if _, err := exec.LookPath(o.Program); err != nil {
 				return cli.BadInput("không có chương trình %q để chạy; go build ./cmd/motcua, rồi --program ./motcua",
-					"there is no program %q to start; go build ./cmd/motcua, then --program ./motcua", o.Program)
+					"program %q not found; run go build ./cmd/motcua and pass --program ./motcua", o.Program)
 			}
 		}
 		return runBench(c.Context(), a, o)
@@ -103,7 +107,7 @@ func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n < least || n > most {
 			return nil, cli.BadInput("%s cần các số từ %d đến %d, cách nhau dấu phẩy: %q",
-				"%s needs numbers from %d to %d with commas between: %q", flag, least, most, list)
+				"%s must be a comma-separated list of numbers from %d to %d, not %q", flag, least, most, list)
 		}
 		all = append(all, n)
 	}
@@ -114,7 +118,7 @@ func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, err error) {
 	if hasDB && !cli.IsPostgres(a.DB) {
 		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…",
-			"bench measures SQLite in a temporary file; --db takes postgres://… only")
+			"--db must be a postgres:// URL; bench measures SQLite in a temporary file")
 	}
 	if hasDB && !hasStore {
 		return []string{"postgres"}, nil
@@ -122,7 +126,7 @@ func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, e
 	for word := range strings.SplitSeq(list, ",") {
 		word = strings.TrimSpace(word)
 		if word != "sqlite" && word != "postgres" {
-			return nil, cli.BadInput("không có kho %q; dùng sqlite, postgres", "no store %q; use sqlite, postgres", word)
+			return nil, cli.BadInput("không có kho %q; dùng sqlite, postgres", "unknown store %q; use sqlite or postgres", word)
 		}
 		all = append(all, word)
 	}
@@ -140,9 +144,9 @@ func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 		return cli.NotEmptyError(a.DB)
 	case errors.Is(err, bench.ErrNoPostgres):
 		return cli.Failed(err, "chưa cài PostgreSQL trên máy này; cài đặt, hoặc dùng --db, hoặc --store sqlite",
-			"PostgreSQL is not installed here; install it, or use --db, or --store sqlite")
+			"PostgreSQL is not installed; install it, or use --db or --store sqlite")
 	case err != nil:
-		return cli.Failed(cli.RedactError(a.DB, err), "không đo được", "cannot measure")
+		return cli.Failed(cli.RedactError(a.DB, err), "không đo được", "the benchmark failed")
 	}
 	return a.Print(&r)
 }

@@ -126,7 +126,7 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 // Text returns the scores, or the findings if there are none.
 func (s summary) Text(lang i18n.Lang) string {
 	p := view.Printer{Lang: lang}
-	p.Line(p.Say("Thành phố mô phỏng, mã khởi tạo %d, %d tuần: %d hồ sơ, %d lệnh.\n", "A simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
+	p.Line(p.Say("Thành phố mô phỏng, mã khởi tạo %d, %d tuần: %d hồ sơ, %d lệnh.\n", "Simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
 		s.Seed, s.Weeks, s.Cases, s.Commands)
 	if s.Detectors != nil {
 		printScores(&p, s.Detectors)
@@ -143,9 +143,9 @@ func (s summary) Text(lang i18n.Lang) string {
 
 func printScores(p *view.Printer, scores []indicatorScore) {
 	p.Line("%s\n", p.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
-		"Done: simulated in the city. Twins: done right, and only looking like it. Doubtful: nobody can tell, so it is not counted."))
+		"Planted: simulated misconduct. Controls: correct work that looks like it. Ambiguous: undecidable, so not counted."))
 	var t view.Table
-	t.Row(p.Say("chỉ số", "indicator"), p.Say("đã làm", "done"), p.Say("giống", "twins"), p.Say("không rõ", "doubtful"), p.Say("phát hiện", "found"),
+	t.Row(p.Say("chỉ số", "indicator"), p.Say("đã làm", "planted"), p.Say("giống", "controls"), p.Say("không rõ", "ambiguous"), p.Say("phát hiện", "found"),
 		p.Say("đúng", "right"), p.Say("oan", "wrong"), p.Say("sót", "missed"), p.Say("độ chuẩn", "precision"), p.Say("độ phủ", "recall"))
 	for _, x := range scores {
 		row := []string{x.Indicator}

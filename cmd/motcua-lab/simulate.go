@@ -36,30 +36,34 @@ func simulateCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "simulate",
 		Short: a.Say("Một thành phố với các tình huống chậm, chuyển lòng vòng mô phỏng, và phát hiện được bao nhiêu",
-			"A city with delays and circles that are simulated, and how much of them is found"),
+			"Simulate a city with planted delays and loops, and score what is found"),
 		Long: a.Say(`Như demo, nhưng trong một số hồ sơ có tình huống mô phỏng mà bộ chỉ số tìm: trả qua trả lại, để lâu chưa xử lý, tạm dừng thời hạn…
 Trong bấy nhiêu hồ sơ khác có người làm đúng mà trông giống như vậy: nghỉ phép có người thay, chuyển đúng thẩm quyền, rút hồ sơ thật.
 Ai làm gì được ghi lại khi làm. Với --score, so những điều đó với những gì động cơ phát hiện từ nhật ký. Cùng mã khởi tạo thì cùng kết quả.
 Chạy trong bộ nhớ; có --db (còn trống) thì giữ lại ở đó để xem tiếp.`,
-			`Like demo, but in some cases what the indicators look for is simulated: they are passed back and forth, lie, or have their clocks stopped.
-In as many others somebody does right what only looks like it: leave with a substitute, a lawful transfer, a real withdrawal.
-Who does what is written down as it is done. With --score that is compared with what the engine found in the journals. The same seed gives the same.
-It runs in memory; with --db (still empty) it is kept there to be looked at.`),
+			`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
+passed back and forth, left idle, or with their clocks paused. As many other cases are controls, in
+which correct work looks similar: leave with a substitute, a lawful transfer, a real withdrawal.
+
+The simulation records what it planted. With --score, that record is compared with what the engine
+finds in the journals. The same seed gives the same result.
+
+The city runs in memory. To keep it, give an empty database with --db.`),
 		Example: "  motcua-lab simulate --score\n" +
 			"  motcua-lab simulate --score --runs 5 --only ping-pong\n" +
 			"  motcua-lab simulate --seed 7 --db city.db && motcua report --db city.db",
 		Args: cobra.NoArgs,
 	}
 	f := a.Flags(c)
-	f.Add(&s.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "chooses the story")
-	f.Range(&s.weeks, 2, 52, "--weeks N", "số tuần làm việc", "weeks of work")
-	f.Range(&s.daily, 1, 100, "--daily N", "số hồ sơ mỗi địa phương nhận mỗi ngày, trung bình", "cases that a district gets a day, on average")
+	f.Add(&s.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "Seed the simulation with N")
+	f.Range(&s.weeks, 2, 52, "--weeks N", "số tuần làm việc", "Simulate N weeks")
+	f.Range(&s.daily, 1, 100, "--daily N", "số hồ sơ mỗi địa phương nhận mỗi ngày, trung bình", "Give each district N new cases a day on average")
 	f.Range(&s.rate, 0, 50, "--rate N", "trong một trăm hồ sơ, bấy nhiêu hồ sơ có người làm sai; 0: ai cũng làm đúng",
-		"in how many of a hundred cases somebody misbehaves; 0: everybody is honest")
-	f.Add(&s.only, "--only INDICATOR", "chỉ điều mà một chỉ số tìm", "only what one indicator looks for")
-	f.Add(&s.score, "--score", "so điều đã làm với điều phát hiện được", "compare what was done with what was found")
-	f.Range(&s.runs, 1, 1000, "--runs N", "chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "so many seeds in a row, added up (with --score)")
-	f.Add(&s.labelsFile, "--labels FILE", "ghi điều đã làm vào TỆP, mỗi dòng một đối tượng JSON", "write what was done to FILE, one JSON object a line")
+		"Plant misconduct in N per cent of cases")
+	f.Add(&s.only, "--only INDICATOR", "chỉ điều mà một chỉ số tìm", "Plant only what this indicator looks for")
+	f.Add(&s.score, "--score", "so điều đã làm với điều phát hiện được", "Compare what was planted with what was found")
+	f.Range(&s.runs, 1, 1000, "--runs N", "chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "With --score, run N consecutive seeds and add up the results")
+	f.Add(&s.labelsFile, "--labels FILE", "ghi điều đã làm vào TỆP, mỗi dòng một đối tượng JSON", "Write what was planted to FILE as JSON lines")
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		s.keep = c.Flags().Changed("db")
 		if err := s.check(); err != nil {
@@ -85,10 +89,10 @@ func (s *simulate) check() (err error) {
 	switch {
 	case s.runs > 1 && (!s.score || s.keep):
 		return cli.BadInput("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db",
-			"--runs above 1 goes with --score, and not with --db")
+			"--runs above 1 requires --score and cannot be used with --db")
 	case s.only != "" && !slices.Contains(known, s.only):
 		list := strings.Join(known, ", ")
-		return cli.BadInput("không có chỉ số %q để phát hiện; có: %s", "no indicator %q finds anything; there are: %s", s.only, list)
+		return cli.BadInput("không có chỉ số %q để phát hiện; có: %s", "unknown indicator %q; choose from: %s", s.only, list)
 	}
 	return nil
 }

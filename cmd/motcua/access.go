@@ -25,8 +25,8 @@ func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, 
 type officerFlags struct{ as, district string }
 
 func (f *officerFlags) add(a *app, c *cobra.Command) {
-	a.Flags(c).Require(&f.as, "--as OFFICER", "mã hoặc họ tên công chức", "the officer's id or name")
-	a.Flags(c).Add(&f.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "the district; not needed if there is one only")
+	a.Flags(c).Require(&f.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
+	a.Flags(c).Add(&f.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "Select the district; optional if there is only one")
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {

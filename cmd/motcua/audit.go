@@ -11,14 +11,14 @@ import (
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(a *app) *cobra.Command {
 	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
-		"Check everything again from the journal, or hand the journal on"),
+		"Verify or export the journals"),
 		auditReplayCmd(a), auditExportCmd(a))
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "replay",
-		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Decide every entry again; name the first case and entry that differ"),
+		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Replay all journals and report the first entry that does not match"),
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			st, err := a.OpenStore(c.Context(), a.DB, cli.ReadOnly, false)

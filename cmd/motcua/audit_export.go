@@ -27,40 +27,44 @@ func auditExportCmd(a *app) *cobra.Command {
 	x := &auditExport{app: a, format: "xes", out: "-"}
 	c := &cobra.Command{
 		Use:   "export",
-		Short: a.Say("Ghi nhật ký thành XES hoặc OCEL 2.0 cho công cụ khai phá quy trình", "Write the journal as XES or OCEL 2.0, for tools of process mining"),
+		Short: a.Say("Ghi nhật ký thành XES hoặc OCEL 2.0 cho công cụ khai phá quy trình", "Export the journals as XES or OCEL 2.0 for process mining"),
 		Long: a.Say(`Ghi mọi mục nhật ký của mọi hồ sơ, như lúc lệnh bắt đầu, thành XES (IEEE 1849) hoặc OCEL 2.0 (JSON); tên tệp có .gz thì nén.
 Người làm không phải người giữ: org:resource là công chức đã làm; org:group và org:role là đơn vị và vai trò giữ hồ sơ sau mục ấy,
 motcua:holder là công chức giữ. Hồ sơ đã kết thúc thuộc đơn vị giữ cuối cùng. Dữ liệu, giấy tờ và người nộp hồ sơ không có trong tệp.
 Đơn vị và công chức mang tên địa phương đứng trước. Tên việc theo --lang; motcua:event là tên trong thủ tục.`,
-			`Writes every entry of every case, as they stood when it began, as XES (IEEE 1849) or OCEL 2.0 (JSON); compressed if the name ends in .gz.
-Who acts is not who holds: org:resource is the officer who acted; org:group and org:role are the unit and role that hold the case after
-the entry, motcua:holder the officer who does. An ended case belongs to whoever held it last. Data, documents and the applicant stay out.
-Names of units and officers begin with their district. Activities are named after --lang; motcua:event is the name in the procedure.`),
+			`Export every entry of every case, as of the start of the export, as XES (IEEE 1849) or OCEL 2.0 (JSON).
+A file name that ends in .gz is compressed. Field values, papers and applicants are not exported.
+
+The actor and the holder are separate attributes: org:resource is the officer who acted; org:group,
+org:role and motcua:holder are the unit, role and officer that hold the case after the entry. An ended
+case stays with its last holder. Ids of units and officers are prefixed with their district.
+
+Activities are named in the language of --lang; motcua:event is the name in the procedure file.`),
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",
 		Args:    cobra.NoArgs,
 		PreRunE: x.check,
 		RunE:    cli.Interruptible(a.withStore(cli.ReadOnly, x.run)),
 	}
 	f := a.Flags(c)
-	f.Choice(&x.format, "--format xes|ocel", "xes hoặc ocel", "xes or ocel")
-	f.Add(&x.out, "--out FILE", "ghi vào TỆP; - là đầu ra chuẩn", "write to FILE; - is standard output")
-	f.Add(&x.only.district, "--district DISTRICT", "chỉ của địa phương này", "of this district only")
-	f.Add(&x.only.id, "--case CASE", "chỉ hồ sơ này", "this case only")
+	f.Choice(&x.format, "--format xes|ocel", "xes hoặc ocel", "Write the log in this format")
+	f.Add(&x.out, "--out FILE", "ghi vào TỆP; - là đầu ra chuẩn", "Write to FILE; - is standard output")
+	f.Add(&x.only.district, "--district DISTRICT", "chỉ của địa phương này", "Export only this district")
+	f.Add(&x.only.id, "--case CASE", "chỉ hồ sơ này", "Export only this case")
 	return c
 }
 
 func (x *auditExport) check(*cobra.Command, []string) error {
 	switch {
 	case x.out == "":
-		return cli.BadInput("--out cần tên tệp, hoặc -", "--out needs the name of a file, or -")
+		return cli.BadInput("--out cần tên tệp, hoặc -", "--out must be a file name or -")
 	case x.JSON && x.out == "-" && x.format == "xes":
-		return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
+		return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "--json requires --out FILE, because XES is not JSON")
 	}
 	return nil
 }
 
 func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
-	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Writing the journal"))
+	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Exporting"))
 	defer bar.Done()
 	export, err := x.selectCases(ctx, s)
 	if err != nil {

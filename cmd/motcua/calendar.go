@@ -14,7 +14,7 @@ import (
 )
 
 func calendarCmd(a *app) *cobra.Command {
-	return cli.Group("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Working calendar: due instants, open time, a year's page"),
+	return cli.Group("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Compute deadlines and working time"),
 		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
 }
 
@@ -22,7 +22,7 @@ func calendarCmd(a *app) *cobra.Command {
 func calendarFlag(a *app, cmd *cobra.Command) *string {
 	name := "vietnam"
 	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu",
-		"calendar: vietnam, weekdays, another that ships, a FILE, or a version that a journal in --db names")
+		"Use this calendar: a built-in one such as weekdays, a file, or a version named in a journal")
 	return &name
 }
 
@@ -45,7 +45,7 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 func calendarBetweenCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "between FROM TO",
-		Short:   a.Say("Đếm phút và ngày làm việc giữa hai thời điểm", "Open minutes and open days between two instants"),
+		Short:   a.Say("Đếm phút và ngày làm việc giữa hai thời điểm", "Count the working minutes and working days between two times"),
 		Example: "  motcua calendar between 2026-11-20T16:00 2026-11-26T17:00",
 		Args:    cobra.ExactArgs(2),
 	}
@@ -63,7 +63,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 func calendarShowCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "show YEAR",
-		Short:   a.Say("Một năm làm việc, để treo tường", "A working year, to pin to the wall"),
+		Short:   a.Say("Một năm làm việc, để treo tường", "Show the working days and holidays of a year"),
 		Example: "  motcua calendar show 2026",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -71,7 +71,7 @@ func calendarShowCmd(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		year, err := strconv.Atoi(args[0])
 		if err != nil {
-			return cli.BadInput("năm %q không đọc được; viết như 2026", "year %q is not understood; write as in 2026", args[0])
+			return cli.BadInput("năm %q không đọc được; viết như 2026", "invalid year %q; expected one like 2026", args[0])
 		}
 		c, err := a.findCalendar(cmd.Context(), *name)
 		if err != nil {

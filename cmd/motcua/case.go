@@ -14,7 +14,7 @@ import (
 )
 
 func caseCmd(a *app) *cobra.Command {
-	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
+	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and inspect cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
 		casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseWatchCmd(a))
@@ -25,7 +25,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 	var follows, applicant string
 	c := &cobra.Command{
 		Use:   "open PROCEDURE",
-		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure (a name of the catalogue, or a file)"),
+		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, ""); err != nil {
@@ -43,9 +43,9 @@ func caseOpenCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.add(a, c)
-	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "the case that this one follows")
+	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier one that it follows")
 	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
-		"who applies, best with an identity number (personal)")
+		"Identify the applicant, ideally with an identity number (stored as personal data)")
 	return c
 }
 

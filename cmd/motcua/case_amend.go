@@ -18,7 +18,7 @@ func caseEraseCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "erase CASE FIELD --reason TEXT",
 		Short: a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
-			"Erase a personal value (applicant: who applied; reason: all reasons and notes)"),
+			`Erase a personal value: a field, "applicant", or "reason" for all reasons and notes`),
 		Args: cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, args[0]); err != nil {
@@ -32,7 +32,7 @@ func caseEraseCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.add(a, c)
-	a.Flags(c).Add(&why, "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "why it is erased; this is kept for good, so name nobody")
+	a.Flags(c).Add(&why, "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "State why it is erased; this is kept permanently, so do not name anyone")
 	return c
 }
 
@@ -41,12 +41,15 @@ func caseAnswerCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.AnswerFinding)
 	c := &cobra.Command{
 		Use:   "answer CASE FINDING --text TEXT",
-		Short: a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding: say what happened"),
+		Short: a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding with an explanation"),
 		Long: a.Say(`Một dấu hiệu là một câu hỏi, không phải kết luận. Công chức liên quan, hoặc người đứng đầu đơn vị liên quan, cho biết việc gì đã xảy ra;
 câu trả lời đi cùng dấu hiệu ở mọi nơi. DẤU-HIỆU là tên, chỉ số, hoặc số của một mục nhật ký chứng minh nó; xem case show.`,
-			`A finding is a question, not a verdict. An officer whom it concerns, or the head of a unit that it concerns, says what happened; the
-answer stands beside the finding wherever that is shown. FINDING is its title, its indicator, or the number of an entry that proves it; see
-case show.`),
+			`Explain what happened in a case that has a finding. A finding is a question, not a verdict. It can be
+answered by an officer it concerns, or by the head of a unit it concerns. The answer is shown
+wherever the finding is.
+
+FINDING is the finding's title, its indicator, or the number of an entry that it cites.
+motcua case show lists them.`),
 		Args: cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if strings.TrimSpace(text) == "" {
@@ -57,6 +60,6 @@ case show.`),
 		}),
 	}
 	f.add(a, c)
-	a.Flags(c).Add(&text, "--text TEXT", "việc gì đã xảy ra (lưu ngoài nhật ký, xóa được)", "what happened (kept beside the journal, and erasable)")
+	a.Flags(c).Add(&text, "--text TEXT", "việc gì đã xảy ra (lưu ngoài nhật ký, xóa được)", "Explain what happened (stored outside the journal, so it can be erased)")
 	return c
 }

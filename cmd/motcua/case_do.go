@@ -13,7 +13,7 @@ func caseDoCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	c := &cobra.Command{
 		Use:   "do CASE EVENT",
-		Short: a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move (assign, note, resume and take_back too)"),
+		Short: a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move, or send a built-in event such as assign, note, resume or take_back"),
 		Args:  cobra.ExactArgs(2),
 		RunE:  a.update(f.do),
 	}
@@ -37,7 +37,7 @@ func caseClaimCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Claim)
 	c := &cobra.Command{
 		Use:   "claim CASE",
-		Short: a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Take a case of one's unit on"),
+		Short: a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Claim a case that your unit holds"),
 		Args:  cobra.ExactArgs(1),
 		RunE:  a.update(f.do),
 	}
@@ -49,7 +49,7 @@ func caseReleaseCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Release)
 	c := &cobra.Command{
 		Use:   "release CASE",
-		Short: a.Say("Trả hồ sơ đã nhận về đơn vị", "Put a claimed case back into its unit"),
+		Short: a.Say("Trả hồ sơ đã nhận về đơn vị", "Release a claimed case back to its unit"),
 		Args:  cobra.ExactArgs(1),
 		RunE:  a.update(f.do),
 	}
@@ -61,7 +61,7 @@ func caseForwardCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Forward)
 	c := &cobra.Command{
 		Use:   "forward CASE --unit UNIT",
-		Short: a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Hand over inside the step (--set reason=…)"),
+		Short: a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Forward a case to another unit within the same step"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if f.Unit == "" {
@@ -79,7 +79,7 @@ func caseExtendCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	c := &cobra.Command{
 		Use:   "extend CASE CLOCK",
-		Short: a.Say("Gia hạn một thời hạn (visit: hạn của bước)", "Extend a clock (visit: the limit of the step)"),
+		Short: a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
 		Args:  cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, args[0]); err != nil {
@@ -90,6 +90,6 @@ func caseExtendCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.add(a, c)
-	a.Flags(c).Add(&add, "--add DURATION", `thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `how much ("5 working days"); as much as allowed when left out`)
+	a.Flags(c).Add(&add, "--add DURATION", `thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `Extend by this much, such as "5 working days" (default: the most allowed)`)
 	return c
 }

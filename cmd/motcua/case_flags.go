@@ -31,22 +31,22 @@ func newCommandFlags(event string) *commandFlags {
 func (f *commandFlags) add(a *app, c *cobra.Command) {
 	f.addContent(a, c)
 	p := a.Flags(c)
-	p.Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "id of the command; the same id again gets the same answer")
-	p.Add(&f.Expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "the sequence seen; refused if the case has changed since")
-	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "the instant (with a virtual clock only)")
+	p.Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "Set the command's id; a retry with the same id returns the first answer")
+	p.Add(&f.Expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "Refuse the command if the case has changed since entry N")
+	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
 }
 
 // addContent adds the flags that describe a command, without those that control how it is sent.
 func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.District, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
-	p.Require(&f.Actor, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant")
-	p.Add(&f.For, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant")
+	p.Add(&f.District, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	p.Require(&f.Actor, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", `Act as this officer, or as "applicant"`)
+	p.Add(&f.For, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", `Act on behalf of an officer on leave, or of "applicant"`)
 	p.Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
-		"the unit that holds next; CHILD=UNIT for a child")
-	p.Add(f.parseValue, "--set FIELD=VALUE", "TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b")
-	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "GIẤY-TỜ=TỆP", "NAME=FILE")
-	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign)", "to whom (assign)")
+		"Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
+	p.Add(f.parseValue, "--set FIELD=VALUE", "điền một trường; reason=…, lacks=a,b", "Set a field, a reason (reason=…) or the missing documents (lacks=a,b) (repeatable)")
+	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "nộp tệp làm giấy tờ của hồ sơ; lặp lại được", "Attach FILE as a document of the case (repeatable)")
+	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign)", "Name who receives an assigned case (event assign)")
 }
 
 func (f *commandFlags) parseUnit(typed string) error {
@@ -62,7 +62,7 @@ func (f *commandFlags) parseValue(typed string) error {
 	name, value, ok := strings.Cut(typed, "=")
 	switch _, isRepeated := f.Values[name]; {
 	case !ok || name == "" || isRepeated:
-		return cli.BadInput("--set %q: viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set %q: write FIELD=VALUE, each field once", typed)
+		return cli.BadInput("--set %q: viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "invalid --set %q; expected FIELD=VALUE, once for each field", typed)
 	case name == "lacks":
 		f.Lacks = append(f.Lacks, strings.Split(value, ",")...)
 	default:
@@ -74,7 +74,7 @@ func (f *commandFlags) parseValue(typed string) error {
 func (f *commandFlags) parseDocument(typed string) error {
 	name, file, ok := strings.Cut(typed, "=")
 	if _, isRepeated := f.files[name]; !ok || name == "" || isRepeated {
-		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc %q: write NAME=FILE, each paper once", typed)
+		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "invalid --doc %q; expected DOCUMENT=FILE, once for each document", typed)
 	}
 	f.files[name] = file
 	return nil

@@ -16,7 +16,7 @@ func caseListCmd(a *app) *cobra.Command {
 	var f listFlags
 	c := &cobra.Command{
 		Use:   "list",
-		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases: who holds them, by when"),
+		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases with their holders and deadlines"),
 		Args:  cobra.NoArgs,
 		RunE:  a.query(&f.at, f.list),
 	}
@@ -29,11 +29,11 @@ func caseMineCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "mine",
 		Short: a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
-			"One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"),
+			"List an officer's work: held, unclaimed, covered for others and waiting"),
 		Args: cobra.NoArgs,
 		RunE: a.query(&f.at, f.list),
 	}
-	a.Flags(c).Require(&f.Mine, "--as OFFICER", "công chức nào", "which officer")
+	a.Flags(c).Require(&f.Mine, "--as OFFICER", "công chức nào", "List the work of this officer")
 	f.add(a, c)
 	return c
 }
@@ -43,12 +43,12 @@ func caseFindCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "find QUERY",
 		Short: a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
-			"Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"),
+			"Find cases by number, or by the applicant's name, identity number or telephone"),
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.query(&f.at, f.list),
 	}
 	a.Flags(c).Add(&f.viewer, "--as OFFICER", "ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
-		"who looks: applicants are named to whom may read them (default: who keeps the database)")
+		"Show only the applicants' names that this officer may read (default: all)")
 	f.add(a, c)
 	return c
 }
@@ -100,35 +100,35 @@ func (f *listFlags) resolve(ctx context.Context, s *session) error {
 
 func (f *listFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.District, "--district DISTRICT", "chỉ của địa phương này", "of this district only")
-	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "of this procedure only")
-	p.Add(&f.State, "--state STATE", "chỉ ở trạng thái này", "in this state only")
-	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "with this outcome only")
-	p.Add(&f.Unit, "--unit UNIT", "chỉ đơn vị này đang xử lý", "held by this unit only")
-	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "claimed by this officer only")
+	p.Add(&f.District, "--district DISTRICT", "chỉ của địa phương này", "Filter by district")
+	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "Filter by procedure")
+	p.Add(&f.State, "--state STATE", "chỉ ở trạng thái này", "Filter by state")
+	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "Filter by outcome")
+	p.Add(&f.Unit, "--unit UNIT", "chỉ đơn vị này đang xử lý", "Filter by the unit that holds the case")
+	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "Filter by the officer who holds the case")
 	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date",
-		"only those that wait for: applicant, agency, child, date")
-	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "open cases only")
-	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "ended cases only")
-	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "overdue cases only")
-	p.Add(&f.Suspended, "--suspended", "chỉ hồ sơ tạm đình chỉ", "suspended cases only")
+		"Filter by what the case waits for: applicant, agency, child or date")
+	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "Show only open cases")
+	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "Show only ended cases")
+	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "Show only overdue cases")
+	p.Add(&f.Suspended, "--suspended", "chỉ hồ sơ tạm đình chỉ", "Show only suspended cases")
 	p.Add(&f.Watched, "--watched", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
-		"dossiers of official systems only, watched by their lists")
+		"Show only dossiers watched in official systems")
 	for _, of := range []struct {
 		from, until  *string
 		name, vi, en string
 	}{
 		{&f.dates.DueFrom, &f.dates.DueUntil, "due", "hạn", "due"},
 		{&f.dates.OpenedFrom, &f.dates.OpenedUntil, "opened", "tiếp nhận", "opened"},
-		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "changed last"},
+		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "last changed"},
 	} {
-		p.Add(of.from, "--"+of.name+"-from TIME", of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later")
-		p.Add(of.until, "--"+of.name+"-until TIME", of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier")
+		p.Add(of.from, "--"+of.name+"-from TIME", of.vi+" từ ngày hoặc thời điểm này", "Show only cases "+of.en+" at or after this date or time")
+		p.Add(of.until, "--"+of.name+"-until TIME", of.vi+" đến hết ngày hoặc thời điểm này", "Show only cases "+of.en+" at or before this date or time")
 	}
 	p.Add((*string)(&f.Order), "--order ORDER", "thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
-		"the order: opened, due or changed, with - before it for the latest first")
-	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all")
-	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", "goes on behind the page before (next)")
+		"Sort by opened, due or changed; prefix with - for the latest first")
+	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "Show at most N cases; 0 shows all")
+	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", `Continue after the previous page, given its "next" value`)
 	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
 	c.MarkFlagsMutuallyExclusive("open", "ended")

@@ -14,7 +14,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	c := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
-		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "What can be done now, what it needs, and if not, why not"),
+		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "Show the possible moves, what each needs, and why others are refused"),
 		Args: func(c *cobra.Command, args []string) error {
 			if procedure != "" {
 				return cobra.NoArgs(c, args)
@@ -38,7 +38,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.addContent(a, c)
-	a.Flags(c).Add(&procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "to open a case of this procedure")
+	a.Flags(c).Add(&procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "Show what is needed to open a case of this procedure")
 	addAsOfFlag(a.Flags(c), &at)
 	return c
 }

@@ -17,7 +17,7 @@ func caseShowCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "show CASE",
 		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu",
-			"Who holds it, what they owe, by when, what is next, where it has been"),
+			"Show a case: its holder, duty, deadline, next moves and history"),
 		Args: cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
 			if err := q.resolve(ctx, s, args[0]); err != nil {
@@ -37,7 +37,7 @@ func caseShowCmd(a *app) *cobra.Command {
 	}
 	q.add(a, c)
 	a.Flags(c).Add(&person, "--as OFFICER", "ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
-		"who looks: reasons and notes show to whom may read them (default: who keeps the database)")
+		"Show only the reasons and notes that this officer may read (default: all)")
 	return c
 }
 
@@ -47,7 +47,7 @@ func caseDueCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "due CASE",
 		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ",
-			"Why this date: every day counted, closures, pauses, extensions, the law"),
+			"Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
 		Args: cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
 			if err := q.resolve(ctx, s, args[0]); err != nil {
@@ -61,7 +61,7 @@ func caseDueCmd(a *app) *cobra.Command {
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&clock, "--clock CLOCK", "chỉ thời hạn này (visit: hạn của bước)", "this clock only (visit: the limit of the step)")
+	a.Flags(c).Add(&clock, "--clock CLOCK", "chỉ thời hạn này (visit: hạn của bước)", `Explain only this clock; "visit" is that of the current step`)
 	return c
 }
 
@@ -70,7 +70,7 @@ func casePaperCmd(a *app) *cobra.Command {
 	var out string
 	c := &cobra.Command{
 		Use:     "paper CASE DOCUMENT --out FILE",
-		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Write a document of a case to a file"),
+		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Save the uploaded file of a document"),
 		Example: "  motcua case paper 0001 application --out application.pdf",
 		Args:    cobra.ExactArgs(2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
@@ -96,7 +96,7 @@ func casePaperCmd(a *app) *cobra.Command {
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&out, "--out FILE", "tệp; bỏ trống: in ra", "the file; standard output when left out")
+	a.Flags(c).Add(&out, "--out FILE", "tệp; bỏ trống: in ra", "Write to FILE instead of standard output")
 	return c
 }
 
@@ -110,8 +110,8 @@ type caseQuery struct {
 func (q *caseQuery) add(a *app, c *cobra.Command) {
 	f := a.Flags(c)
 	addAsOfFlag(f, &q.at)
-	f.Range(&q.entry, 1, cli.Unlimited, "--entry N", "như ngay sau mục nhật ký này", "as it stood after this entry of its journal")
-	f.Add(&q.district, "--district DISTRICT", "địa phương của hồ sơ", "the case's district")
+	f.Range(&q.entry, 1, cli.Unlimited, "--entry N", "như ngay sau mục nhật ký này", "Answer as of entry N of the case's journal")
+	f.Add(&q.district, "--district DISTRICT", "địa phương của hồ sơ", "Look for the case in this district")
 	c.MarkFlagsMutuallyExclusive("at", "entry")
 }
 

@@ -13,13 +13,16 @@ func caseWatchCmd(a *app) *cobra.Command {
 	var district, system string
 	c := &cobra.Command{
 		Use:   "watch FILE|FOLDER...",
-		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Watch dossiers of official systems by the lists they export"),
+		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Track dossiers of official systems from the lists they export"),
 		Long: a.Say(`Đọc danh sách như motcua today và ghi lại, để hồ sơ của các hệ thống chính thức đứng cạnh hồ sơ của mình trong case list,
 case show và report. Không lệnh nào chuyển được các hồ sơ ấy. Đọc lại cùng danh sách không đổi gì; danh sách đến muộn cũng được.
 Tên, điện thoại, địa chỉ của người dân không được lưu. Chỉ ai cần mới lưu: --column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`,
-			`Reads lists as motcua today does and keeps what they say, so that the dossiers of official systems stand beside your own in
-case list, case show and report. No command moves them. The same list again changes nothing, and one may come late.
-Names, telephone numbers and addresses of citizens are not kept, unless you ask: --column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`),
+			`Read lists as motcua today does and store them, so that the dossiers of official systems appear with
+your own cases in case list, case show and report. They are read-only: no command moves them.
+Reading a list again changes nothing, and lists may be read in any order.
+
+Citizens' names, telephone numbers and addresses are not stored unless you map their columns:
+--column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`),
 		Example: `  motcua case watch "Danh sách" --district ward
   motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
@@ -39,9 +42,9 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 		}),
 	}
 	p := a.Flags(c)
-	p.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
+	p.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
 	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
-		"the system that exported the lists, named the same each time (default: by their codes)")
+		"Name the system that exported the lists, the same each time (default: from the dossier codes)")
 	lists.addFlags(p)
 	return c
 }

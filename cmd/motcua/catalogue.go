@@ -12,14 +12,14 @@ import (
 )
 
 func catalogueCmd(a *app) *cobra.Command {
-	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "The common catalogue: see, compare and publish it"),
+	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "List, compare and publish the procedures that all districts share"),
 		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueVerifyCmd(a))
 }
 
 func catalogueListCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
-		Short: a.Say("Các phiên bản đã công bố, và địa phương đang dùng", "The versions that are published, and who runs them"),
+		Short: a.Say("Các phiên bản đã công bố, và địa phương đang dùng", "List the published versions and the districts that run them"),
 		Args:  cobra.NoArgs,
 		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
 			all, err := s.Catalogue(ctx)
@@ -48,7 +48,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 func catalogueCoverageCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "coverage",
-		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Which district runs what, in which version, and how well"),
+		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Show which district runs which version, and how punctually"),
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			return a.PrintResult(view.ShowCoverage(ctx, s.Engine, a.Lang))
@@ -60,7 +60,7 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "verify DATABASE...",
 		Short: a.Say("Các cơ sở dữ liệu, bản sao lưu có cùng một danh mục không; thoát với 1 nếu khác",
-			"Whether databases or backups run the same catalogue; exit 1 if not"),
+			"Check that databases or backups have the same catalogue; exit 1 if not"),
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
 			doc := view.Verification{Divergences: []view.Divergence{}}

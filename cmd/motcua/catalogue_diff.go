@@ -18,11 +18,13 @@ import (
 func catalogueDiffCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]",
-		Short: a.Say("Hai phiên bản khác nhau ở đâu, bằng lời", "How two versions differ, in words"),
+		Short: a.Say("Hai phiên bản khác nhau ở đâu, bằng lời", "Describe the differences between two versions of a procedure"),
 		Long: a.Say(`So phiên bản thứ nhất với phiên bản thứ hai. TÊN là phiên bản mới nhất đã công bố.
 Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.`,
-			`Compares the first version with the second. A NAME is its latest published version.
-One FILE alone: what publishing it would change. One NAME alone: what its last version changed.`),
+			`Compare the first version with the second. A NAME without a version is the latest published one.
+
+With only a FILE, show what publishing it would change. With only a NAME, show what its latest
+version changed.`),
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, args []string) error {
@@ -48,7 +50,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	name, number, _ := strings.Cut(arg, "@")
 	version, err := strconv.Atoi(number)
 	if number != "" && (err != nil || version < 1) {
-		return view.Procedure{}, cli.BadInput("phiên bản %q không phải số từ 1 trở lên", "the version %q is no number of at least 1", number)
+		return view.Procedure{}, cli.BadInput("phiên bản %q không phải số từ 1 trở lên", "invalid version %q; expected a number from 1", number)
 	}
 	if !isPath(arg) {
 		id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
@@ -68,7 +70,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		return view.Procedure{}, err
 	}
 	if version > 0 && r.machine.Version != version {
-		return view.Procedure{}, cli.BadInput("không có %[1]s, phiên bản %[2]s", "there is no version %[2]s of %[1]s", name, number)
+		return view.Procedure{}, cli.BadInput("không có %[1]s, phiên bản %[2]s", "%[1]s has no version %[2]s", name, number)
 	}
 	return view.NewProcedure(r.machine, r.definition), nil
 }

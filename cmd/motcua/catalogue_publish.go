@@ -15,7 +15,7 @@ import (
 func cataloguePublishCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish FOLDER",
-		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures of a folder: all of them, or none"),
+		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures in a folder, or none if one has errors"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			files, err := catalogueFiles(args[0])
@@ -39,7 +39,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 // catalogueFiles reads the procedure files of a folder.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		return nil, cli.BadInput("không có thư mục %q", "there is no folder %q", folder)
+		return nil, cli.BadInput("không có thư mục %q", "no such folder: %q", folder)
 	}
 	var files []engine.File
 	for _, path := range yamlFiles(folder) {
@@ -52,7 +52,7 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 		}
 	}
 	if len(files) == 0 {
-		return nil, cli.BadInput("không có thủ tục nào trong %q", "there is no procedure in %q", folder)
+		return nil, cli.BadInput("không có thủ tục nào trong %q", "no procedure files in %q", folder)
 	}
 	return files, nil
 }

@@ -32,8 +32,8 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 			t.Errorf("%v: exit %d, want %d and %q: %s%s", args, got, status, words, out, errs)
 		}
 	}
-	told(cli.StatusBadInput, "only its owner may make them", "migrate", "--db", as("stranger"))
-	told(cli.StatusBadInput, "make it with", "case", "list", "--db", as("stranger"))
+	told(cli.StatusBadInput, "only its owner can create them", "migrate", "--db", as("stranger"))
+	told(cli.StatusBadInput, "create it with", "case", "list", "--db", as("stranger"))
 	told(0, `"created": true`, "migrate", "--json", "--db", owners)
 	told(cli.StatusFailed, "grant motcua_app to that role", "case", "list", "--db", as("stranger"))
 	must(t, pgtest.Exec(owners, "grant motcua_app to member"))

@@ -26,23 +26,27 @@ func demoCmd(a *app) *cobra.Command {
 	d := &demo{app: a, seed: 1, districts: 3, weeks: 6}
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: a.Say("Một thành phố nhỏ, vài tuần làm việc mô phỏng", "A small city, some weeks of simulated work"),
+		Short: a.Say("Một thành phố nhỏ, vài tuần làm việc mô phỏng", "Simulate a few weeks of work in a small city"),
 		Long: a.Say(`Dựng một thành phố nhỏ trong cơ sở dữ liệu SQLite tạm, chạy các thủ tục thật qua vài tuần làm việc trên đồng hồ ảo,
 rồi in: hồ sơ theo địa phương và trạng thái, hồ sơ quá hạn và ai đang xử lý, ba hồ sơ luân chuyển nhiều nhất.
 Cùng một mã khởi tạo thì cùng một kết quả. Quá ba địa phương thì nhân bản các địa phương mẫu; ít hơn thì nơi còn lại chỉ trả lời.
 Có --db (tệp, hoặc địa chỉ PostgreSQL, còn trống) thì giữ lại ở đó; MOTCUA_DB không được dùng. Tên người đều là bịa.`,
-			`Builds a small city in a temporary SQLite database, runs the real procedures through some weeks of work on a virtual clock,
-then prints cases by district and state, overdue ones with their holder, and the three most travelled cases.
-The same seed gives the same text. More than three districts are copies of the samples; with fewer, the others only answer.
-With --db (a file, or an address of PostgreSQL, still empty) it is kept there; MOTCUA_DB is not heeded. Names of people are invented.`),
+			`Build a small city in a temporary SQLite database and run real procedures for a few weeks on a virtual
+clock. Then print the cases by district and state, the overdue ones with their holders, and the three
+that travelled most. The same seed gives the same output. All names of people are invented.
+
+Districts beyond the third are copies of the samples. With fewer than three, the remaining samples
+only answer requests from the others.
+
+To keep the city, give a new file or an empty PostgreSQL database with --db. MOTCUA_DB is ignored.`),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
 		RunE:    cli.Interruptible(d.run),
 	}
 	f := a.Flags(c)
-	f.Add(&d.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "chooses the story")
-	f.Range(&d.districts, 1, 200, "--districts N", "số địa phương", "number of districts")
-	f.Range(&d.weeks, 1, 52, "--weeks N", "số tuần làm việc", "weeks of work")
+	f.Add(&d.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "Seed the simulation with N")
+	f.Range(&d.districts, 1, 200, "--districts N", "số địa phương", "Simulate N districts")
+	f.Range(&d.weeks, 1, 52, "--weeks N", "số tuần làm việc", "Simulate N weeks")
 	return c
 }
 
@@ -52,7 +56,7 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	if !d.keep {
 		folder, err := os.MkdirTemp("", "motcua-demo-")
 		if err != nil {
-			return cli.Failed(err, "không tạo được thư mục tạm", "cannot make a temporary folder")
+			return cli.Failed(err, "không tạo được thư mục tạm", "cannot create a temporary folder")
 		}
 		defer os.RemoveAll(folder)
 		file = filepath.Join(folder, "city.db")
@@ -98,13 +102,13 @@ func (d *demo) printNextSteps(summary *view.City) {
 	a, dbFlag := d.app, " --db city.db"
 	switch {
 	case !d.keep:
-		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Làm tiếp:", "What to type next:"), d.seed, dbFlag)
+		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Làm tiếp:", "Try next:"), d.seed, dbFlag)
 	case cli.IsPostgres(a.DB): // the address may contain a password
 		dbFlag = ""
-		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp, với MOTCUA_DB là địa chỉ ấy:", "What to type next, with MOTCUA_DB set to that address:"))
+		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp, với MOTCUA_DB là địa chỉ ấy:", "Try next, with MOTCUA_DB set to that URL:"))
 	default:
 		dbFlag = " --db " + shellQuote(a.DB)
-		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp:", "What to type next:"))
+		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp:", "Try next:"))
 	}
 	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", dbFlag)
 	if len(summary.Travelled) > 0 {

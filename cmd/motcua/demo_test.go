@@ -72,7 +72,7 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 		}
 	}
 	for _, want := range []string{
-		"\nWhat to type next:\n  motcua demo --seed 1 --db city.db\n  motcua case list", "  motcua audit replay --db city.db\n",
+		"\nTry next:\n  motcua demo --seed 1 --db city.db\n  motcua case list", "  motcua audit replay --db city.db\n",
 	} {
 		if !strings.Contains(errs, want) || strings.Contains(out, "motcua case list") {
 			t.Errorf("nothing says %q, or on standard output:\n%s", want, errs)

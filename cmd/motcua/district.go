@@ -11,7 +11,7 @@ import (
 )
 
 func districtCmd(a *app) *cobra.Command {
-	return cli.Group("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
+	return cli.Group("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and inspect districts: units, officers, roles and calendars"),
 		districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))
 }
 
@@ -19,7 +19,7 @@ func districtShowCmd(a *app) *cobra.Command {
 	var at string
 	c := &cobra.Command{
 		Use:   "show [DISTRICT]",
-		Short: a.Say("Ai được giao việc gì, lịch nào", "Who is bound to what, by which calendar"),
+		Short: a.Say("Ai được giao việc gì, lịch nào", "Show a district's units, officers, roles and calendar"),
 		Args:  cobra.MaximumNArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			for i := range names {
@@ -42,7 +42,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 	var at string
 	c := &cobra.Command{
 		Use:   "history DISTRICT",
-		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Who changed what, when, and what stood there before"),
+		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Show who changed a district, when, and what it was before"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.resolveDistrict(ctx, &names[0]); err != nil {
@@ -58,7 +58,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 func districtEraseCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "erase DISTRICT OFFICER",
-		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase the name and login of a person; the journals keep the id alone"),
+		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase an officer's name and login; journals keep only the id"),
 		Args:  cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.resolveDistrict(ctx, &args[0]); err != nil {

@@ -31,7 +31,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 	l := &districtLoad{isLoading: map[string]bool{}}
 	c := &cobra.Command{
 		Use:   "load FILE|NAME...",
-		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files (or samples: ") + strings.Join(procedures.Districts(), ", ") + ")",
+		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := l.readFiles(args); err != nil {
@@ -42,17 +42,17 @@ func districtLoadCmd(a *app) *cobra.Command {
 	}
 	f := a.Flags(c)
 	f.Add(&l.as, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
-		"who changes it: an officer's id; without it the register says: command line")
+		"Record this officer as the author (default: the command line)")
 	f.Add(l.parseDate, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
-		"the date on which it begins, as in 2026-07-01; it is recorded then")
-	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "the instant of recording (with a virtual clock only)")
+		"Schedule the file to take effect on this date, such as 2026-07-01")
+	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
 	return c
 }
 
 func (l *districtLoad) parseDate(typed string) error {
 	var ok bool
 	if l.on, ok = calendar.ParseDate(typed); !ok && typed != "" {
-		return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "date %q is not understood; write as in 2026-07-01", typed)
+		return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "invalid date %q; expected one like 2026-07-01", typed)
 	}
 	return nil
 }

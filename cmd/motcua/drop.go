@@ -47,7 +47,7 @@ func (a *app) promptForFiles() error {
 	lines := bufio.NewScanner(a.In)
 	for {
 		fmt.Fprintln(a.Out, a.Say("Kéo một danh sách hoặc thư mục vào cửa sổ này rồi nhấn Enter. Chỉ nhấn Enter: xem danh sách mẫu.",
-			"Drag a list or a folder into this window and press Enter. Enter alone shows a sample."))
+			"Drag a list or a folder into this window and press Enter, or just press Enter to see a sample."))
 		if !lines.Scan() {
 			return lines.Err()
 		}
@@ -100,7 +100,7 @@ func (a *app) showInBrowser(names []string) error {
 		return err
 	}
 	if err := a.OpenBrowser("today.html", page.Bytes()); err != nil {
-		return cli.Failed(err, "không mở được trình duyệt", "the browser cannot be opened")
+		return cli.Failed(err, "không mở được trình duyệt", "cannot open the browser")
 	}
 	return readErr
 }

@@ -20,8 +20,8 @@ type listReader struct {
 }
 
 func (r *listReader) addFlags(f cli.Flags) {
-	f.Add(&r.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "say what each column was taken for")
-	f.Add(&r.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`)
+	f.Add(&r.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "Show how each column was interpreted")
+	f.Add(&r.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, "Set the meaning of a column, and save it next to the lists (repeatable)")
 }
 
 // readMorning analyses lists as of an instant or a date, or of the latest list if now is "".
@@ -85,9 +85,9 @@ func (r *listReader) saveCorrections(corrections dossierlist.Corrections, names 
 	for _, name := range names {
 		file, err := corrections.Save(name)
 		if err != nil {
-			fmt.Fprintf(r.Err, "motcua: %s: %v\n", r.Say("không ghi nhớ được cột", "the column cannot be kept"), err)
+			fmt.Fprintf(r.Err, "motcua: %s: %v\n", r.Say("không ghi nhớ được cột", "cannot save the column settings"), err)
 			continue
 		}
-		fmt.Fprintf(r.Err, "motcua: %s %s\n", r.Say("đã ghi nhớ cột trong", "the column is kept in"), file)
+		fmt.Fprintf(r.Err, "motcua: %s %s\n", r.Say("đã ghi nhớ cột trong", "saved the column settings in"), file)
 	}
 }

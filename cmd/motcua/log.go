@@ -13,7 +13,7 @@ import (
 // logCmd groups the verbs for event logs of other systems.
 func logCmd(a *app) *cobra.Command {
 	return cli.Group("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục",
-		"Logs of other systems: measure how work goes round, check it against a procedure"),
+		"Analyse and check event logs of other systems"),
 		logAnalyseCmd(a), logCheckCmd(a))
 }
 

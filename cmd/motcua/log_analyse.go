@@ -27,17 +27,21 @@ func logAnalyseCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "analyse FILE",
 		Short: a.Say("Đo hồ sơ chuyền qua chuyền lại và nằm chờ trong nhật ký của hệ thống khác",
-			"Measure how cases of a foreign log go round between units, and wait"),
+			"Measure how cases in an event log circulate between units and wait"),
 		Long: a.Say(`Đọc nhật ký XES, CSV hoặc OCEL 2.0 (JSON), nén gzip hay không; - là đầu vào chuẩn.
 Sự kiện xếp theo thời điểm, bằng nhau thì theo tệp. Các sự kiện liền nhau của một đơn vị là một lượt; bàn giao là sang đơn vị khác;
 quay lại là lượt của đơn vị đã từng giữ; chuyền qua chuyền lại là A-B-A. Đó là số đo, không phải lời buộc tội: thủ tục có thể đòi như vậy.
 Không nêu --unit thì dùng org:group nếu nhật ký có. --top chỉ rút gọn bản chữ; JSON luôn đủ. --findings kể từng chỗ với sự kiện
 chứng minh, mỗi dòng một đối tượng JSON, như trong nhật ký của chính motcua: ping-pong, cycle, hot-potato, idle.`,
-			`Reads a log in XES, CSV or OCEL 2.0 (JSON), compressed with gzip or not; - is standard input.
-Events are taken in order of time, ties as in the file. Events of one unit in a row are one visit; a handover is a step to another unit;
-a return is a visit of a unit that held the case before; ping-pong is A-B-A. These are measures, not charges: the procedure may ask for it.
-Without --unit it is org:group, if the log has that. --top shortens the text only; JSON is complete. --findings tells each place with the
-events that prove it, a JSON object a line, as it is found in motcua's own journals: ping-pong, cycle, hot-potato, idle.`),
+			`Analyse a log in XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
+
+Events are sorted by time, and ties keep their order in the file. Consecutive events of one unit are a
+visit. A handover is a step to another unit, a return is a visit by a unit that held the case before,
+and ping-pong is A-B-A. These are measurements, not accusations: the procedure may require them.
+
+Without --unit, units are read from org:group if the log has it. --top shortens only the text; JSON is
+always complete. --findings applies the detectors that motcua uses on its own journals (ping-pong,
+cycle, hot-potato, idle), and writes each finding with the events that prove it.`),
 		Example: "  motcua log analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
 			"  motcua log analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args:    cobra.ExactArgs(1),
@@ -46,29 +50,29 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 	}
 	fl := a.Flags(cmd)
 	fl.Add(&l.UnitNames, "--unit KEY", "KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được",
-		"KEY of the unit, or a name of the mapping file; repeatable")
-	fl.Add(&l.ActorKey, "--actor KEY", "KHOÁ của người làm: đo thêm theo người, ở mục actors", "KEY of the person: measured, too, under actors")
-	fl.Add(&l.ActivityKey, "--activity KEY", "KHOÁ của việc làm (mặc định concept:name)", "KEY of the activity (default concept:name)")
-	fl.Add(&l.Repeats, "--lifecycle VALUE", "chỉ đếm việc lặp lại trên chuyển tiếp này", "count repetition on this transition only")
-	fl.Choice(&l.missing, "--missing skip|break|own", "sự kiện không có đơn vị: skip, break hoặc own", "events without a unit: skip, break or own")
-	fl.Choice(&l.order, "--order file|time", "thứ tự sự kiện: file hoặc time", "order of events: file or time")
-	fl.Range(&l.MinEdge, 1, cli.Unlimited, "--min-edge N", "nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers")
+		"Read units from this attribute, or by this rule of the mapping file (repeatable)")
+	fl.Add(&l.ActorKey, "--actor KEY", "KHOÁ của người làm: đo thêm theo người, ở mục actors", "Also measure by person, read from this attribute")
+	fl.Add(&l.ActivityKey, "--activity KEY", "KHOÁ của việc làm (mặc định concept:name)", "Read activities from this attribute (default: concept:name)")
+	fl.Add(&l.Repeats, "--lifecycle VALUE", "chỉ đếm việc lặp lại trên chuyển tiếp này", "Count repeated activities only for this lifecycle transition")
+	fl.Choice(&l.missing, "--missing skip|break|own", "sự kiện không có đơn vị: skip, break hoặc own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
+	fl.Choice(&l.order, "--order file|time", "thứ tự sự kiện: file hoặc time", "Take events in the order of the file or of time")
+	fl.Range(&l.MinEdge, 1, cli.Unlimited, "--min-edge N", "nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "When looking for cycles, ignore pairs of units with fewer than N handovers")
 	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)",
-		"calendar by which working time counts (default: the mapping's, or weekdays)")
-	fl.Add(&l.Only, "--case CASE", "chỉ hồ sơ này, kể từng lượt", "this case only, told visit by visit")
-	fl.Add(&l.Only, "--thread CASE", "vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "draw the way of this CASE through the units, as SVG")
+		"Count working time by this calendar (default: the mapping's, or weekdays)")
+	fl.Add(&l.Only, "--case CASE", "chỉ hồ sơ này, kể từng lượt", "Show only this case, visit by visit")
+	fl.Add(&l.Only, "--thread CASE", "vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "Draw the path of this case through the units as SVG")
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
-	fl.Range(&l.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "text: lines of each list")
+	fl.Range(&l.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "Show N lines of each list in the text output")
 	fl.Add(&l.CaseColumn, "--case-column COLUMN", "CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)",
-		"CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)")
+		"Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
 	fl.Add(&l.TimeColumn, "--time-column COLUMN", "CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC",
-		"CSV: column of the time (default time:timestamp); without an offset it is UTC")
+		"Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
 	fl.Add(l.parseTimeFormat, "--time-format FORMAT", "CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)",
-		"CSV: how dates are written, as dd/mm/yyyy or mm/dd/yyyy (default: by the whole column, day before month)")
-	fl.Add(&l.mapFile, "--map FILE", "TỆP ánh xạ nói điều các cờ không nói được", "mapping FILE that says what flags cannot")
-	fl.Add(&l.casesFile, "--cases FILE", "ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "write a CSV FILE, a row for each case and unit reading")
-	fl.Add(&l.findingsFile, "--findings FILE", "ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "write a FILE, a line of JSON for each place worth a look")
-	fl.Add(&l.indicators, "--indicators NAME|FILE", "bộ chỉ số, hay TỆP, theo đó --findings tìm", "framework, or FILE, by which --findings looks")
+		"Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
+	fl.Add(&l.mapFile, "--map FILE", "TỆP ánh xạ nói điều các cờ không nói được", "Read further options from this mapping file")
+	fl.Add(&l.casesFile, "--cases FILE", "ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "Write a CSV file with one row for each case and unit rule")
+	fl.Add(&l.findingsFile, "--findings FILE", "ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "Write findings to FILE as JSON lines")
+	fl.Add(&l.indicators, "--indicators NAME|FILE", "bộ chỉ số, hay TỆP, theo đó --findings tìm", "Use this indicator framework for --findings")
 	return cmd
 }
 
@@ -78,7 +82,7 @@ func (l *logAnalyse) parseTimeFormat(typed string) error {
 		l.Dates = &order
 	} else if typed != "" {
 		return cli.BadInput("--time-format phải nêu ngày, tháng và năm, như dd/mm/yyyy",
-			"--time-format must have day, month and year, as in dd/mm/yyyy")
+			"--time-format must contain day, month and year, such as dd/mm/yyyy")
 	}
 	return nil
 }
@@ -87,7 +91,7 @@ func (l *logAnalyse) parseTimeFormat(typed string) error {
 func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error) {
 	if l.JSON && c.Flags().Changed("thread") {
 		return cli.BadInput("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó",
-			"--thread draws a picture and does not go with --json; --case --json tells the same way")
+			"--thread draws a picture and cannot be used with --json; use --case with --json instead")
 	}
 	l.File, l.FileOrder = args[0], l.order == "file"
 	l.Missing = map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}[l.missing]
@@ -144,7 +148,7 @@ func (l *logAnalyse) analyse() (page figures.Page, err error) {
 		defer table.Close()
 		l.Row = func(rule int, row figures.Row) error { return cli.WriteError(l.casesFile, table.AddRow(rule, row)) }
 	}
-	err = l.readLog(l.File, l.Say("đọc nhật ký", "reading the log"), func(in io.Reader) (err error) {
+	err = l.readLog(l.File, l.Say("đọc nhật ký", "Reading the log"), func(in io.Reader) (err error) {
 		page, err = l.Analyse(in)
 		return err
 	})

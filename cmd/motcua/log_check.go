@@ -29,26 +29,30 @@ func logCheckCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "check FILE --procedure NAME|FILE",
 		Short: a.Say("Cho từng hồ sơ trong nhật ký XES chạy qua thủ tục, nêu chỗ lệch",
-			"Run each case of an XES log through a procedure, tell where they part"),
+			"Check the cases of an XES log against a procedure and report deviations"),
 		Long: a.Say(`Cho từng hồ sơ trong nhật ký (XES hoặc XES.gz, - là đầu vào chuẩn) chạy qua thủ tục vào đúng thời điểm đã ghi.
 by, not_by, needs chỉ tính khi bảng ánh xạ nêu thuộc tính; bước tự động theo thời gian chỉ được báo là bị bỏ lỡ.
 Mỗi sự kiện lệch nhiều nhất một lần; sau đó hồ sơ được đặt vào chỗ nhật ký ghi và đối chiếu tiếp.
 Thời gian tính đến sự kiện cuối của mỗi hồ sơ. Mã thoát 0, hoặc 1 khi số chỗ lệch vượt --fail-on.`,
-			`Runs each case of a log (XES or XES.gz, - for standard input) through a procedure, at the instants recorded.
-by, not_by and needs count only where the mapping names an attribute; timed moves are told as missed, not taken.
-An event departs once at most; the case is then put where the log says it stands, and checking goes on.
-Time is counted up to the last event of each case. Exit status 0, or 1 when there are more deviations than --fail-on.`),
+			`Replay each case of a log (XES or XES.gz; - is standard input) through a procedure at the recorded
+times. Time is counted up to the last event of each case.
+
+The rules by, not_by and needs are checked only if the mapping names an attribute for them. Timed
+moves are reported as missed, and are not taken. Each event counts as at most one deviation; checking
+then continues from the state that the log shows.
+
+The exit status is 0, or 1 if there are more deviations than --fail-on allows.`),
 		Example: "  motcua log check receipt.xes.gz --procedure environmental-permit-receipt",
 		Args:    cobra.ExactArgs(1),
 		RunE:    l.run,
 	}
 	fl := a.Flags(cmd)
-	fl.Add(&l.procedure, "--procedure NAME|FILE", "thủ tục kèm theo, hoặc một TỆP", "a procedure that ships, or a FILE")
+	fl.Add(&l.procedure, "--procedure NAME|FILE", "thủ tục kèm theo, hoặc một TỆP", "Check against this built-in procedure or file")
 	fl.Add(&l.mapping, "--mapping FILE", "TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục",
-		"mapping FILE; by default NAME.mapping.yaml beside the procedure")
-	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch thay cho lịch của bảng ánh xạ", "calendar in place of the mapping's")
-	fl.Add(&l.offset, "--offset OFFSET", "múi giờ thay cho của bảng ánh xạ, như +01:00", "offset in place of the mapping's, as +01:00")
-	fl.Range(&l.failOn, 0, cli.Unlimited, "--fail-on N", "thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations")
+		"Use this mapping file (default: NAME.mapping.yaml next to the procedure)")
+	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch thay cho lịch của bảng ánh xạ", "Use this calendar instead of the mapping's")
+	fl.Add(&l.offset, "--offset OFFSET", "múi giờ thay cho của bảng ánh xạ, như +01:00", "Use this UTC offset, such as +01:00, instead of the mapping's")
+	fl.Range(&l.failOn, 0, cli.Unlimited, "--fail-on N", "thoát với mã 1 khi có hơn N chỗ lệch", "Exit with status 1 if there are more than N deviations")
 	return cmd
 }
 
@@ -67,7 +71,7 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 	if l.offset != "" {
 		offset, ok := calendar.ParseOffset(l.offset)
 		if !ok {
-			return cli.BadInput("--offset cần dạng +01:00", "--offset must be written as +01:00")
+			return cli.BadInput("--offset cần dạng +01:00", "--offset must be a UTC offset like +01:00")
 		}
 		m.Offset = &offset
 	}
@@ -76,10 +80,10 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 		return err
 	}
 	var report view.Conformance
-	err = l.readLog(args[0], l.Say("đối chiếu", "checking"), func(in io.Reader) (err error) {
+	err = l.readLog(args[0], l.Say("đối chiếu", "Checking"), func(in io.Reader) (err error) {
 		report, err = eventlog.CheckConformance(in, args[0], r.machine, *m, cal)
 		if _, isUnreadable := errors.AsType[*eventlog.Error](err); err != nil && !isUnreadable {
-			return cli.Failed(err, "không đối chiếu được", "cannot check")
+			return cli.Failed(err, "không đối chiếu được", "cannot check the log")
 		}
 		return err
 	})
@@ -107,7 +111,7 @@ func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) 
 		}
 	} else if b, err = procedures.Mapping(p.Name); err != nil {
 		return nil, cli.BadInput("thủ tục %q chưa có bảng ánh xạ; nêu --mapping TỆP",
-			"there is no mapping for procedure %q; give --mapping FILE", p.Name)
+			"procedure %q has no mapping; pass --mapping FILE", p.Name)
 	}
 	m, err := eventlog.ParseMapping(cmp.Or(name, p.Name+".mapping.yaml"), b)
 	if err != nil {

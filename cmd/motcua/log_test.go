@@ -136,7 +136,7 @@ func TestLogCheckExit(t *testing.T) {
 		{"a calendar that does not reach", append([]string{whole, "--calendar", "vietnam"}, receipt...), 0, ""},
 		{"no procedure", []string{whole}, 2, "--procedure is missing"},
 		{"an unknown procedure", []string{whole, "--procedure", "nothing"}, 2, `no procedure "nothing"`},
-		{"no mapping", []string{whole, "--procedure", "certified-copy"}, 2, "give --mapping FILE"},
+		{"no mapping", []string{whole, "--procedure", "certified-copy"}, 2, "pass --mapping FILE"},
 		{"a mapping that is not there", append([]string{whole, "--mapping", "nowhere.yaml"}, receipt...), 2, "cannot read file"},
 		{"a faulty mapping", append([]string{whole, "--mapping", mapping}, receipt...), 2, `the procedure has no event "fly"`},
 		{"an odd offset", append([]string{whole, "--offset", "1"}, receipt...), 2, "+01:00"},

@@ -17,7 +17,7 @@ var program = cli.Program{
 	Name: "motcua",
 	Short: i18n.Text{
 		VI: "Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn",
-		EN: "One-stop workflow engine: who holds a case, what they owe, by when",
+		EN: "Track one-stop cases: who holds each, what they must do, and by when",
 	},
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}

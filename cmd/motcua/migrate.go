@@ -14,19 +14,23 @@ func migrateCmd(a *app) *cobra.Command {
 	var virtual bool
 	c := &cobra.Command{
 		Use:   "migrate",
-		Short: a.Say("Tạo cơ sở dữ liệu, hoặc nâng cấp nó", "Make a database, or bring it up to date"),
+		Short: a.Say("Tạo cơ sở dữ liệu, hoặc nâng cấp nó", "Create or upgrade a database"),
 		Long: a.Say(`Tạo cơ sở dữ liệu, hoặc nâng cấp nó. Với PostgreSQL, --db là địa chỉ của chủ sở hữu; bảng nằm trong schema motcua,
 và chương trình sau đó làm việc với vai motcua_app, chỉ đọc bảng và gọi hàm. Địa chỉ có mật khẩu nên đặt trong MOTCUA_DB thay vì --db: ai trên máy cũng xem được dòng lệnh.
 Nếu chủ sở hữu không được tạo vai, quản trị viên làm trước: create role motcua_app nologin; grant motcua_app to chủ sở hữu.`,
-			`Makes a database, or brings one up to date. With PostgreSQL, --db is the address of its owner; tables stand in schema motcua,
-and the program then works as role motcua_app, which reads tables and calls functions only. An address with a password belongs in MOTCUA_DB rather than --db: anybody on the machine
-can see a command line. Where the owner may not make roles, an administrator does so before: create role motcua_app nologin;
-grant motcua_app to the owner.`),
+			`Create a database, or upgrade an existing one.
+
+For PostgreSQL, give the owner's URL. The tables are created in the schema motcua. The program then
+works as the role motcua_app, which can only read tables and call functions. If the owner cannot
+create roles, an administrator must first run create role motcua_app nologin, and grant motcua_app
+to the owner.
+
+Put a URL with a password in MOTCUA_DB, not in --db: every user of the machine can see a command line.`),
 		Example: "  motcua migrate --db motcua.db\n  motcua migrate --db postgres://motcua@localhost/motcua",
 		Args:    cobra.NoArgs,
 		RunE:    func(c *cobra.Command, _ []string) error { return a.migrate(c.Context(), virtual) },
 	}
-	a.Flags(c).Add(&virtual, "--virtual-clock", "thời gian chỉ đi theo --at (cơ sở dữ liệu mới)", "time moves by --at only (a new database)")
+	a.Flags(c).Add(&virtual, "--virtual-clock", "thời gian chỉ đi theo --at (cơ sở dữ liệu mới)", "Create the database with a clock that moves only with --at")
 	return c
 }
 
@@ -39,7 +43,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	defer st.Close()
 	now, isVirtual, err := st.Now(ctx)
 	if err != nil {
-		return cli.Failed(err, "không đọc được đồng hồ", "cannot read the clock")
+		return cli.Failed(err, "không đọc được đồng hồ", "cannot read the database's clock")
 	}
 	doc := view.Database{Created: created, DB: cli.Redact(a.DB), VirtualClock: isVirtual}
 	if isVirtual {
@@ -48,7 +52,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if server, ok := st.(*postgres.Store); ok {
 		warnings, err := server.Warnings(ctx)
 		if err != nil {
-			return cli.Failed(err, "không đọc được tình trạng máy chủ", "cannot read how the server does")
+			return cli.Failed(err, "không đọc được tình trạng máy chủ", "cannot read the server's settings")
 		}
 		doc.Warnings = []view.ServerSetting{}
 		for _, s := range warnings {

@@ -21,7 +21,7 @@ var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // procedureNewCmd writes a commented procedure that passes lint.
 func procedureNewCmd(a *app) *cobra.Command {
-	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Write NAME.yaml to begin a procedure from"),
+	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Create NAME.yaml with a starter procedure"),
 		func(name string) ([]byte, string, error) {
 			return procedures.Skeleton(name, a.Lang), "procedure lint ", nil
 		})
@@ -30,15 +30,15 @@ func procedureNewCmd(a *app) *cobra.Command {
 // calendarNewCmd writes a calendar of two years with the national holidays.
 func calendarNewCmd(a *app) *cobra.Command {
 	first := time.Now().Year()
-	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Write NAME.yaml to begin a working calendar from"),
+	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Create NAME.yaml with a starter working calendar"),
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
 			if err != nil {
-				err = cli.BadInput("không có ngày nghỉ của năm %d và năm sau", "the days off of %d and the next year are not known", first)
+				err = cli.BadInput("không có ngày nghỉ của năm %d và năm sau", "the holidays of %d and the following year are not known", first)
 			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
-	a.Flags(c).Add(&first, "--from YEAR", "năm đầu trong hai năm của lịch", "the first of the two years")
+	a.Flags(c).Add(&first, "--from YEAR", "năm đầu trong hai năm của lịch", "Cover this year and the next")
 	return c
 }
 
@@ -46,7 +46,7 @@ func calendarNewCmd(a *app) *cobra.Command {
 // uses certified copies and the national calendar.
 func districtNewCmd(a *app) *cobra.Command {
 	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
-		"Write NAME.yaml to begin a district from, with the procedures and the calendar of this folder"),
+		"Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name string) ([]byte, string, error) {
 			calendar := "vietnam"
 			var runs []*procedure.Definition
@@ -74,7 +74,7 @@ func (a *app) newVerb(short string, skeleton func(name string) (text []byte, nex
 			name := strings.TrimSuffix(args[0], ".yaml")
 			if !validName.MatchString(name) || len(name) > 64 {
 				return cli.BadInput("tên %q không dùng được; chữ thường không dấu, số và -, như «certified-copy»",
-					"name %q cannot be used; lower-case letters, digits and -, such as «certified-copy»", name)
+					"invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
 			}
 			text, next, err := skeleton(name)
 			if err != nil {
@@ -94,7 +94,7 @@ func (a *app) newVerb(short string, skeleton func(name string) (text []byte, nex
 func writeNew(file string, text []byte) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return cli.BadInput("tệp %q đã có; không ghi đè", "file %q exists; it is not overwritten", file)
+		return cli.BadInput("tệp %q đã có; không ghi đè", "file %q already exists and was not overwritten", file)
 	}
 	if err == nil {
 		_, err = f.Write(text)

@@ -16,16 +16,18 @@ func passwordCmd(a *app) *cobra.Command {
 	server := "http://127.0.0.1:8080"
 	c := &cobra.Command{
 		Use:   "password",
-		Short: a.Say("Liên kết để một công chức tự đặt mật khẩu", "A link by which an officer sets a password"),
+		Short: a.Say("Liên kết để một công chức tự đặt mật khẩu", "Create a link for an officer to set their password"),
 		Long: a.Say(`In ra địa chỉ để công chức tự đặt mật khẩu, dùng một lần, trong ba ngày. Không ai khác biết mật khẩu ấy. Người quên mật khẩu hay mất điện thoại cũng dùng cách này.
 Người đứng đầu đơn vị, người kiểm tra và quản trị viên còn cần ứng dụng xác thực trên điện thoại.`,
-			`Prints an address where an officer sets a password: good once, for three days. Nobody else ever knows it. Who forgot theirs, or lost their telephone, is helped the same way.
-Heads of units, auditors and administrators also need an authenticator application on their telephone.`),
+			`Print a link at which an officer sets their own password, which nobody else ever sees. The link works
+once and expires after three days. Create a new one if they forget the password or lose their phone.
+
+Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua password --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
-				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
+				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be a URL like https://motcua.ward.example")
 			}
 			if err := officer.resolve(ctx, s); err != nil {
 				return err
@@ -38,6 +40,6 @@ Heads of units, auditors and administrators also need an authenticator applicati
 		}),
 	}
 	officer.add(a, c)
-	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ mà người ấy gõ", "the address at which they reach the server")
+	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ mà người ấy gõ", "Use this server address in the link")
 	return c
 }

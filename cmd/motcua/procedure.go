@@ -10,7 +10,7 @@ import (
 )
 
 func procedureCmd(a *app) *cobra.Command {
-	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
+	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and create procedure files"),
 		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
 }
 
@@ -33,7 +33,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 	format := "mermaid"
 	c := &cobra.Command{
 		Use:   "graph FILE|NAME",
-		Short: a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure"),
+		Short: a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure as a diagram"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			r, err := readProcedure(args[0])
@@ -48,7 +48,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 			return a.PrintEither(map[string]string{"procedure": r.machine.Name, "format": format, "graph": picture}, picture)
 		},
 	}
-	a.Flags(c).Choice(&format, "--format mermaid|dot", "dạng sơ đồ", "the format")
+	a.Flags(c).Choice(&format, "--format mermaid|dot", "dạng sơ đồ", "Write the diagram in this format")
 	return c
 }
 
@@ -58,7 +58,7 @@ func procedureLintCmd(a *app) *cobra.Command {
 	strict := false
 	c := &cobra.Command{
 		Use:   "lint FILE...",
-		Short: a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files, all faults at once"),
+		Short: a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files and report all errors and warnings"),
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error {
 			report := view.Lint{}
@@ -84,6 +84,6 @@ func procedureLintCmd(a *app) *cobra.Command {
 			return nil
 		},
 	}
-	a.Flags(c).Add(&strict, "--strict", "cảnh báo cũng làm mã thoát là 1", "exit 1 for warnings too")
+	a.Flags(c).Add(&strict, "--strict", "cảnh báo cũng làm mã thoát là 1", "Exit with status 1 if there are warnings")
 	return c
 }

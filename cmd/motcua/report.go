@@ -22,22 +22,24 @@ func reportCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "report",
 		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
-			"Where cases are passed round, lie or run late; who does well; the rates on time"),
+			"Report overdue, idle and circulating cases, good work and on-time rates"),
 		Long: a.Say(`Đọc nhật ký của từng địa phương một lần và cho biết: dấu hiệu cần kiểm tra (đơn vị nào, từ bao giờ, bao nhiêu giờ làm việc, mục nào
 trong nhật ký), việc đáng biểu dương, tình hình giải quyết hồ sơ, tỷ lệ đúng hạn kèm mẫu số, và những gì nhật ký không đo được.
 Một dấu hiệu không phải là kết luận. Ngày trong --from và --to được tính cả ngày.
 --indicators TỆP tìm bằng bộ chỉ số khác trên cùng nhật ký. --not-mine kể từng hồ sơ: giờ họ xử lý và giờ người khác xử lý.`,
-			`Reads the log of each district once and tells what is to be explained (which unit, since when, how much working time was lost, by
-which entries), what deserves praise, what became of the cases, the rates on time with their denominators, and what no journal shows.
-A finding accuses nobody: it is to be explained. A date in --from and --to counts whole.
---indicators FILE looks for something else in the same journals. --not-mine tells of each case the time they had it, and the time they did not.`),
+			`Report on each district: the findings to check (unit, start, working time lost and journal entries),
+the work that deserves praise, the outcomes of cases, the on-time rates with their denominators, and
+what journals cannot measure. A finding is a sign to check, not a verdict.
+
+Dates in --from and --to are inclusive. --indicators applies another framework to the same journals.
+--not-mine splits the time of each case between one unit or officer and everyone else.`),
 		Example: "  motcua report --db city.db\n" +
 			"  motcua report --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n" +
 			"  motcua report --not-mine kinh-te",
 		Args: cobra.NoArgs,
 		PreRunE: func(c *cobra.Command, _ []string) (err error) {
 			if a.JSON && c.Flags().Changed("format") && r.format != "json" {
-				return cli.BadInput("--json và --format %s không đi cùng nhau", "--json and --format %s do not go together", r.format)
+				return cli.BadInput("--json và --format %s không đi cùng nhau", "--json cannot be used with --format %s", r.format)
 			}
 			a.JSON = a.JSON || r.format == "json"
 			if r.indicators != "" {
@@ -48,22 +50,22 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 		RunE: a.query(&r.at, r.run),
 	}
 	f := a.Flags(c)
-	f.Add(&r.District, "--district DISTRICT", "chỉ địa phương này", "this district only")
-	f.Add(&r.Unit, "--unit UNIT", "chỉ hồ sơ và dấu hiệu của đơn vị này", "cases and findings of this unit only")
-	f.Add(&r.Procedure, "--procedure PROCEDURE", "chỉ thủ tục này", "this procedure only")
-	f.Add(&r.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "from this date or instant on (default: the beginning)")
-	f.Add(&r.To, "--to TIME", "đến ngày hoặc thời điểm này (mặc định: bây giờ)", "until this date or instant (default: now)")
-	f.Add(&r.indicators, "--indicators NAME|FILE", "TỆP bộ chỉ số dùng thay bộ của địa phương", "FILE of indicators in place of the district's own")
-	f.Choice(&r.format, "--format text|csv|json", "text, csv hoặc json", "text, csv or json")
+	f.Add(&r.District, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
+	f.Add(&r.Unit, "--unit UNIT", "chỉ hồ sơ và dấu hiệu của đơn vị này", "Show only the cases and findings of this unit")
+	f.Add(&r.Procedure, "--procedure PROCEDURE", "chỉ thủ tục này", "Filter by procedure")
+	f.Add(&r.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "Start at this date or time (default: the beginning)")
+	f.Add(&r.To, "--to TIME", "đến ngày hoặc thời điểm này (mặc định: bây giờ)", "End at this date or time (default: now)")
+	f.Add(&r.indicators, "--indicators NAME|FILE", "TỆP bộ chỉ số dùng thay bộ của địa phương", "Use this indicator framework instead of the district's own")
+	f.Choice(&r.format, "--format text|csv|json", "text, csv hoặc json", "Write the report in this format")
 	f.Choice(&r.failOn, "--fail-on serious|warning|note", "thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note",
-		"exit 1 when something this grave is found: serious, warning, note")
-	f.Range(&r.MinCases, 1, cli.Unlimited, "--min-cases N", "chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "rank units with at least N cases only")
-	f.Range(&r.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "text: lines of each list")
-	f.Add(&r.All, "--all", "bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "text: every finding, also one that waits for the unit's answer")
+		"Exit with status 1 if a finding is at least this severe")
+	f.Range(&r.MinCases, 1, cli.Unlimited, "--min-cases N", "chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "Rank only units with at least N cases")
+	f.Range(&r.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "Show N lines of each list in the text output")
+	f.Add(&r.All, "--all", "bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "Show every finding in the text output, even those awaiting the unit's answer")
 	f.Add(&r.Owner, "--not-mine UNIT|OFFICER", "ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý",
-		"UNIT or OFFICER: of each case, the time they had it and the time they did not")
-	f.Add(&r.Network, "--network", "hồ sơ luân chuyển giữa các đơn vị thế nào", "how work goes between units")
-	f.Add(&r.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "show rounds, too, that the procedure designs in")
+		"Show for each case how long this unit or officer held it, and how long others did")
+	f.Add(&r.Network, "--network", "hồ sơ luân chuyển giữa các đơn vị thế nào", "Show how cases move between units")
+	f.Add(&r.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "Include loops that the procedure provides for")
 	addAsOfFlag(f, &r.at)
 	c.MarkFlagsMutuallyExclusive("not-mine", "network")
 	return c
@@ -80,7 +82,7 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 		}
 	}
 	r.Progress = func(district string) func(int) {
-		bar := a.Progress(-1, a.Say("đọc nhật ký ", "reading the log of ")+district)
+		bar := a.Progress(-1, a.Say("đọc nhật ký ", "Reading the log of ")+district)
 		return func(n int) {
 			if n == 0 {
 				bar.Done()

@@ -24,44 +24,49 @@ func serveCmd(a *app) *cobra.Command {
 	s := &serve{app: a, Settings: server.Settings{Listen: "127.0.0.1:8080"}}
 	c := &cobra.Command{
 		Use:   "serve",
-		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: cases, deadlines and the API in one program"),
+		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: web pages, HTTP API and deadlines"),
 		Long: a.Say(`Chạy máy chủ trên cơ sở dữ liệu của --db: tính thời hạn, nhận lệnh qua API ở /api/v1. Dừng bằng Ctrl-C: việc đang làm được trả lời xong.
 Mỗi cờ cũng đọc được từ biến môi trường (MOTCUA_LISTEN cho --listen) hoặc từ tệp --config với cùng tên (listen: 0.0.0.0:8443).
 Người ở máy khác vào được thì cần HTTPS: --certificate và --key, hoặc một máy chủ đứng trước; khi đó --public-url là địa chỉ người ta gõ.`,
-			`Runs the server over the database of --db: it keeps deadlines and takes commands through the API at /api/v1. Stop it with Ctrl-C: what is under way is answered.
-Each flag can come from the environment, too (MOTCUA_LISTEN for --listen), or from the file of --config under the same name (listen: 0.0.0.0:8443).
-People on other machines need HTTPS: --certificate and --key, or a proxy before it; then --public-url is the address that people type.`),
+			`Serve the database of --db: the web pages, the API at /api/v1, and the timers that fire deadlines.
+Press Ctrl-C to stop; requests in progress are completed first.
+
+Each flag can also be set in the environment (MOTCUA_LISTEN for --listen), or under its own name in
+the --config file (listen: 0.0.0.0:8443).
+
+Access from other machines needs HTTPS. Use --certificate and --key, or a reverse proxy, and set
+--public-url to the URL that users open.`),
 		Example: "  motcua serve --demo\n  motcua serve --db ward.db\n  motcua serve --config /etc/motcua.yaml",
 		Args:    cobra.NoArgs,
 		RunE:    s.run,
 	}
 	f := a.Flags(c)
-	f.Add(&s.Listen, "--listen HOST:PORT", "địa chỉ và cổng", "address and port")
+	f.Add(&s.Listen, "--listen HOST:PORT", "địa chỉ và cổng", "Listen on this address")
 	f.Add(&s.PublicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example",
-		"the address that people type, as in https://motcua.ward.example")
-	f.Add(&s.Certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "PEM file of the certificate for HTTPS")
-	f.Add(&s.Key, "--key FILE", "tệp khóa PEM của chứng thư", "PEM file of the certificate's key")
+		"Set the URL that users open, such as https://motcua.ward.example")
+	f.Add(&s.Certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "Serve HTTPS with this PEM certificate")
+	f.Add(&s.Key, "--key FILE", "tệp khóa PEM của chứng thư", "Read the certificate's private key from this PEM file")
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
-		"folder for a copy each night; for a SQLite file: the folder backups beside it")
+		"Write a nightly backup to this folder (default for SQLite: backups next to the database)")
 	f.Add(&s.OpenID.Issuer, "--openid-issuer URL", "nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",
-		"the identity provider (OpenID Connect), as in https://id.province.example; it sends people back to /sign-in/openid/back")
-	f.Add(&s.OpenID.ClientID, "--openid-client ID", "mã của máy chủ này ở nơi xác thực", "the id of this server at the provider")
+		"Sign users in with this OpenID Connect provider; the redirect path is /sign-in/openid/back")
+	f.Add(&s.OpenID.ClientID, "--openid-client ID", "mã của máy chủ này ở nơi xác thực", "Use this client id at the provider")
 	cli.MarkSecret(f.Add(&s.OpenID.ClientSecret, "--openid-secret SECRET", "khóa của máy chủ này ở nơi xác thực; nên đặt trong MOTCUA_OPENID_SECRET",
-		"the secret of this server at the provider; best given as MOTCUA_OPENID_SECRET"))
+		"Use this client secret; prefer setting MOTCUA_OPENID_SECRET"))
 	f.Add(&s.OpenID.Claim, "--openid-claim NAME", "trường so với login của tệp địa phương; mặc định preferred_username",
-		"the claim that login of district files is matched with; preferred_username by default")
-	f.Add(&s.OpenIDTitle, "--openid-title TEXT", "chữ trên nút đăng nhập, như Tài khoản của tỉnh", "what the button says, as in Account of the province")
+		"Match this claim against the logins in district files (default: preferred_username)")
+	f.Add(&s.OpenIDTitle, "--openid-title TEXT", "chữ trên nút đăng nhập, như Tài khoản của tỉnh", `Label the sign-in button, such as "Provincial account"`)
 	f.Add(&s.OpenID.AuthURL, "--openid-auth-url URL", "địa chỉ đăng nhập, nếu nơi xác thực không tự công bố",
-		"the address to sign in at, if the provider publishes none")
+		"Use this authorisation endpoint if the provider does not publish one")
 	f.Add(&s.OpenID.TokenURL, "--openid-token-url URL", "địa chỉ lấy khóa, đi cùng --openid-auth-url",
-		"the address of its tokens, together with --openid-auth-url")
+		"Use this token endpoint; requires --openid-auth-url")
 	f.Add(&s.OpenID.KeysURL, "--openid-keys-url URL", "địa chỉ khóa công khai, đi cùng --openid-auth-url",
-		"the address of its keys, together with --openid-auth-url")
+		"Use this endpoint for signing keys; requires --openid-auth-url")
 	f.Add(&s.Systems, "--systems NAME=URL,...", "TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó",
-		"NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there")
-	f.Add(&s.config, "--config FILE", "tệp YAML có các thiết lập này", "YAML file with these settings")
+		"Link watched dossiers to their official systems, named as in case watch --system")
+	f.Add(&s.config, "--config FILE", "tệp YAML có các thiết lập này", "Read settings from this YAML file")
 	f.Add(&s.Demo, "--demo", "một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này",
-		"a sample city that lives, in which you can be anybody; on this machine only")
+		"Serve a live sample city in which you can sign in as anyone (this machine only)")
 	return c
 }
 
@@ -74,7 +79,7 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 	defer stop()
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Listen)
 	if err != nil {
-		return cli.Failed(err, "không nghe được ở %s", "cannot listen at %s", s.Listen)
+		return cli.Failed(err, "không nghe được ở %s", "cannot listen on %s", s.Listen)
 	}
 	defer l.Close()
 	s.PrintSettings(s.Err, settings)
@@ -92,7 +97,7 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 	url := s.URL(l.Addr())
 	_ = s.PrintEither(map[string]string{"url": url, "listen": l.Addr().String()}, s.Say("Đang chạy ở ", "Running at ")+url+"\n")
 	if err := srv.Run(ctx, l); err != nil {
-		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped at a fault")
+		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped with an error")
 	}
 	return nil
 }

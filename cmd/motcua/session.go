@@ -58,7 +58,7 @@ func (a *app) query(at *string, run action) cli.RunFunc {
 }
 
 func addAsOfFlag(f cli.Flags, at *string) {
-	f.Add(at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)")
+	f.Add(at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "Answer as of this time, or the end of this date, such as 2026-12-01")
 }
 
 // openEngine opens an engine that knows the shipped procedures, calendars and indicators. Papers and log may be nil.
@@ -160,7 +160,7 @@ func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
 // warnUnsettled prints a failure of background work. The verb goes on, because its own case may be unaffected.
 func (s *session) warnUnsettled(err error) {
 	if err != nil {
-		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "something due could not be done"), err)
+		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "some work that is due could not be done"), err)
 	}
 }
 

@@ -20,13 +20,15 @@ func todayCmd(a *app) *cobra.Command {
 	t := &today{listReader: listReader{app: a}, format: "text"}
 	c := &cobra.Command{
 		Use:   "today [FILE|FOLDER...]",
-		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "This morning's lists of dossiers: what is late, what is due, who has it"),
+		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "Show what is late, what is due and who holds it, from exported dossier lists"),
 		Long: a.Say(`Đọc danh sách hồ sơ đã xuất từ các hệ thống chính thức (.xlsx, .xls, .csv) và cho biết gì trễ, gì đến hạn, ai giữ.
 Để danh sách các ngày trong cùng một thư mục thì biết thêm gì mới, gì đã chuyển, gì chưa thay đổi.
 Không có tệp nào: xem thử trên danh sách mẫu. Không dữ liệu nào rời máy này.`,
-			`Reads lists of dossiers exported from official systems (.xlsx, .xls, .csv) and says what is late, what is due and who has it.
-Keep the lists of all days in one folder to see what is new, what moved and what lies still.
-Without a file it shows itself on a sample. Nothing leaves this machine.`),
+			`Read the dossier lists that official systems export (.xlsx, .xls, .csv), and show what is late, what is
+due and who holds it. Keep each day's list in the same folder to also see what is new, what has moved
+and what has not changed.
+
+Without arguments, a sample is shown. No data leaves this machine.`),
 		Example: `  motcua today danh-sach-2026-12-17.xlsx
   motcua today "Danh sách" --format html > today.html
   motcua today "Danh sách" --column "Hạn xử lý=due"`,
@@ -34,15 +36,15 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
 	}
 	f := a.Flags(c)
 	f.Add(&t.now, "--now TIME", "THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
-		"INSTANT to look at (default: 08:00 on the day of the latest list)")
-	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "text, html or message (to paste into a group)")
+		"Show the lists as of this time (default: 08:00 on the day of the latest list)")
+	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "Write text, a web page, or a message to paste into a group chat")
 	t.addFlags(f)
 	return c
 }
 
 func (t *today) run(c *cobra.Command, names []string) error {
 	if t.JSON && c.Flags().Changed("format") {
-		return cli.BadInput("--json và --format không đi cùng nhau", "--json and --format do not go together")
+		return cli.BadInput("--json và --format không đi cùng nhau", "--json cannot be used with --format")
 	}
 	t.isOutputReserved = t.format != "text"
 	m, err := t.readMorning(names, t.now)

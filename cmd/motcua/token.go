@@ -15,7 +15,7 @@ import (
 )
 
 func tokenCmd(a *app) *cobra.Command {
-	return cli.Group("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Tokens for programs that call the server; who may do what"),
+	return cli.Group("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Manage API tokens and show access rights"),
 		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
@@ -24,11 +24,12 @@ func tokenNewCmd(a *app) *cobra.Command {
 	lifetime := "90d"
 	c := &cobra.Command{
 		Use:   "new",
-		Short: a.Say("Cấp khóa truy cập, chỉ hiện một lần", "Make a token; it is shown once"),
+		Short: a.Say("Cấp khóa truy cập, chỉ hiện một lần", "Create an API token and print it once"),
 		Long: a.Say(`Cấp khóa để một chương trình hỏi và làm thay công chức này qua máy chủ: Authorization: Bearer KHÓA. Khóa hết hiệu lực khi hết hạn,
 khi bị thu hồi (token revoke), hoặc khi người ấy thôi giữ vị trí.`,
-			`Makes a token with which a program asks and acts as this officer through the server: Authorization: Bearer TOKEN. It ends when its time is
-over, when it is revoked (token revoke), or when they have no post any more.`),
+			`Create a token that lets a program use the API with the rights of an officer. Send it in the header
+Authorization: Bearer TOKEN. It stops working when it expires, when it is revoked with token revoke,
+or when the officer no longer holds a post.`),
 		Example: "  motcua token new --as an --for 90d",
 		Args:    cobra.NoArgs,
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
@@ -49,12 +50,12 @@ over, when it is revoked (token revoke), or when they have no post any more.`),
 			}
 			doc.Secret = secret
 			fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
-				"This token is never shown again; whoever has it can do what they can: ")+doc.Name)
+				"Save this token now; it is never shown again. Anyone who has it can act as ")+doc.Name)
 			return a.Print(doc)
 		}),
 	}
 	officer.add(a, c)
-	a.Flags(c).Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "how long it lasts, as in 90d or 12h")
+	a.Flags(c).Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "Make the token expire after this long, such as 90d or 12h")
 	return c
 }
 
@@ -67,14 +68,14 @@ func parseLifetime(typed string) (time.Duration, error) {
 	} else if d, err := time.ParseDuration(typed); err == nil && d > 0 {
 		return d, nil
 	}
-	return 0, cli.BadInput("--for phải như 90d hoặc 12h, nhiều nhất 3660d", "--for must be as in 90d or 12h, at most 3660d")
+	return 0, cli.BadInput("--for phải như 90d hoặc 12h, nhiều nhất 3660d", "--for must be a duration like 90d or 12h, at most 3660d")
 }
 
 func tokenListCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "list",
-		Short: a.Say("Các khóa còn hiệu lực", "The tokens that are good"),
+		Short: a.Say("Các khóa còn hiệu lực", "List the tokens that are still valid"),
 		Args:  cobra.NoArgs,
 		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
 			if err := s.resolveDistrict(ctx, &district); err != nil {
@@ -83,14 +84,14 @@ func tokenListCmd(a *app) *cobra.Command {
 			return a.PrintResult(view.ShowTokens(ctx, s.Engine, a.Lang, auth, district))
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "this district only")
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
 	return c
 }
 
 func tokenRevokeCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "revoke ID",
-		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "End a token at once, on every server"),
+		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "Revoke a token at once on all servers"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, ids []string) error {
 			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
@@ -104,7 +105,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 func tokenRightsCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "rights",
-		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "The table of rights: who may see and do what through the server"),
+		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "Show who may see and do what through the server"),
 		Args:  cobra.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return a.Print(view.NewRights(a.Lang)) },
 	}

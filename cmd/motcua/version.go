@@ -10,7 +10,7 @@ import (
 func versionCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: a.Say("Phiên bản chương trình", "Version of the program"),
+		Short: a.Say("Phiên bản chương trình", "Print the version of motcua"),
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			v := readBuildInfo()

@@ -117,7 +117,7 @@ func (d Database) Text(lang i18n.Lang) string {
 	}
 	p.Line(p.Say("%s sẵn sàng, %s", "%s is ready, %s"), d.DB, clock)
 	if len(d.Warnings) > 0 {
-		p.Line("%s", p.Say("Nên chỉnh ở máy chủ:", "The server would do better with:"))
+		p.Line("%s", p.Say("Nên chỉnh ở máy chủ:", "Recommended server settings:"))
 	}
 	for _, s := range d.Warnings {
 		p.Line("  %s", s.Message.In(lang))

@@ -66,13 +66,13 @@ func (p Program) root(a *App) *cobra.Command {
 	a.DB = cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
 	a.PaperDir = a.Getenv("MOTCUA_PAPERS")
 	f := Flags{a, root, root.PersistentFlags()}
-	f.Choice(new(""), "--lang vi|en", "ngôn ngữ: vi hoặc en", "language: vi or en") // read before the flags are parsed
-	f.Add(&a.JSON, "--json", "in ra JSON", "print JSON")
-	db := f.Add(&a.DB, "--db FILE|URL", "tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "SQLite file, or postgres://…; by default from MOTCUA_DB")
+	f.Choice(new(""), "--lang vi|en", "ngôn ngữ: vi hoặc en", "Set the language of help, messages and output") // read before the flags are parsed
+	f.Add(&a.JSON, "--json", "in ra JSON", "Print results as JSON")
+	db := f.Add(&a.DB, "--db FILE|URL", "tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "Use this SQLite file or PostgreSQL URL; also read from MOTCUA_DB")
 	db.DefValue = Redact(a.DB) // the help prints the default
 	f.Add(&a.PaperDir, "--papers FOLDER", "thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu",
-		"folder with the documents; by default motcua-papers beside the database")
-	f.Add(&a.Unsafe, "--unsafe", "chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "accept a PostgreSQL server with unsafe settings")
+		"Keep uploaded papers in this folder (default: motcua-papers next to the database)")
+	f.Add(&a.Unsafe, "--unsafe", "chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "Connect to a PostgreSQL server even if its settings are unsafe")
 	p.Setup(a, root)
 	a.localiseHelp(root)
 	return root

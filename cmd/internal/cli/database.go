@@ -104,7 +104,7 @@ func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error
 // NotEmptyError refuses a database that should be empty.
 func NotEmptyError(db string) error {
 	return BadInput("%q đã có dữ liệu, không ghi đè; chọn nơi khác",
-		"%q holds data already and is left alone; choose another place", Redact(db))
+		"%q already contains data and was not changed; choose another database", Redact(db))
 }
 
 // IsStoreMissing reports whether --db does not exist yet. Other problems show when it is opened.
@@ -122,12 +122,12 @@ func (a *App) IsStoreMissing(ctx context.Context) bool {
 
 // unsafeServerError lists the settings for which a server is refused, one per line.
 func unsafeServerError(e *postgres.SettingsError) error {
-	text := i18n.Text{VI: "máy chủ PostgreSQL chưa đạt yêu cầu:", EN: "the PostgreSQL server is not fit:"}
+	text := i18n.Text{VI: "máy chủ PostgreSQL chưa đạt yêu cầu:", EN: "the PostgreSQL server does not meet the requirements:"}
 	for _, s := range e.Settings {
 		text = i18n.Textf("%v\n  %v", "%v\n  %v", text, s.Text())
 	}
 	return &ExitError{Status: StatusFailed, Message: i18n.Textf("%v\n  sửa cấu hình máy chủ; --unsafe bỏ qua, và có thể mất việc đã xác nhận",
-		"%v\n  set the server right; --unsafe goes ahead, and may lose what was acknowledged", text)}
+		"%v\n  fix the server's settings, or pass --unsafe and risk losing acknowledged commands", text)}
 }
 
 // openError explains why a database could not be opened.
@@ -136,41 +136,41 @@ func openError(db string, mode OpenMode, err error) error {
 	switch {
 	case sqlState(err) == "3D000":
 		return BadInput("không có cơ sở dữ liệu %q trên máy chủ; tạo bằng createdb",
-			"no database %q on its server; make it with createdb", name)
+			"database %q does not exist on the server; create it with createdb", name)
 	case errors.Is(err, store.ErrMissing) && mode == Create:
 		return BadInput("%q chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
-			"%q holds no tables yet, and only its owner may make them; run motcua migrate with the owner's address", name)
+			"%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):
 		return BadInput("không có cơ sở dữ liệu %q; tạo bằng motcua district load, hoặc motcua migrate",
-			"no database %q; make it with motcua district load, or motcua migrate", name)
+			"no database %q; create it with motcua district load or motcua migrate", name)
 	case errors.Is(err, sqlite.ErrUnfinished):
 		return BadInput("%q nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
-			"%q lies in a read-only folder, and the -wal beside it holds data that is not in the file yet; copy both to a folder that can be written to and ask there", name)
+			"%q is in a read-only folder, and its -wal file holds data that is not in the main file yet; copy both files to a writable folder and use the copy", name)
 	case errors.Is(err, sqlite.ErrForAudit):
 		return BadInput("%q là bản sao để kiểm tra, thiếu dữ liệu cá nhân: chỉ xem được",
-			"%q is a copy for an audit, without personal values: it can only be read", name)
+			"%q is an audit copy without personal values, and is read-only", name)
 	case errors.Is(err, store.ErrNotVirtual):
 		return BadInput("%q đã có dữ liệu theo giờ thật; đồng hồ ảo cần cơ sở dữ liệu mới",
-			"%q holds data in real time already; a virtual clock needs a new database", name)
+			"%q already contains data on the real clock; a virtual clock needs a new database", name)
 	case errors.Is(err, store.ErrInvalid):
 		return BadInput("%q không phải địa chỉ đúng; ví dụ postgres://motcua@localhost/motcua",
-			"%q is no valid address; an example: postgres://motcua@localhost/motcua", name)
+			"%q is not a valid URL; expected one like postgres://motcua@localhost/motcua", name)
 	case errors.Is(err, store.ErrNewer):
-		return BadInput("%q là của một bản motcua mới hơn; hãy dùng bản đó", "%q is of a newer motcua; use that one", name)
+		return BadInput("%q là của một bản motcua mới hơn; hãy dùng bản đó", "%q was written by a newer version of motcua; upgrade the program", name)
 	case errors.Is(err, store.ErrOlder):
 		return BadInput("%q là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
-			"%q is of an older motcua; bring it up to date with motcua migrate, on PostgreSQL with the owner's address", name)
+			"%q was written by an older version of motcua; upgrade it with motcua migrate (on PostgreSQL, with the owner's URL)", name)
 	case errors.Is(err, store.ErrEdition):
 		return Failed(RedactError(db, err),
 			"%q do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
-			"%q was made by another trial edition of motcua, which this one cannot read; make a new database, or use the old edition", name)
+			"%q was created by an incompatible pre-release of motcua; create a new database, or use that release", name)
 	case errors.Is(err, store.ErrForeign):
 		return Failed(RedactError(db, err), "%q không phải cơ sở dữ liệu của bản motcua này",
-			"%q is no database of this motcua", name)
+			"%q is not a motcua database", name)
 	case sqlState(err) == "42501":
 		return Failed(RedactError(db, err),
 			"vai của %q thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
-			"the role of %q lacks a right; an administrator runs create role motcua_app nologin (once), then grant motcua_app to that role", name)
+			"the role in %q lacks privileges; ask an administrator to run create role motcua_app nologin (once), then grant motcua_app to that role", name)
 	}
 	return Failed(RedactError(db, err), "không mở được cơ sở dữ liệu %q", "cannot open database %q", name)
 }
@@ -255,7 +255,7 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 		return engine.BackupResult{}, err
 	}
 	forAudit = forAudit || source.ForAudit // a copy of an audit copy is one too
-	bar := a.Progress(-1, a.Say("Sao lưu", "Copying"))
+	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
 	defer bar.Done()
 	options := engine.BackupOptions{ForAudit: forAudit, Papers: a.Papers(to), Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
 	var result engine.BackupResult
@@ -267,7 +267,7 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 	virtual := from.IsVirtual() && (source.At.IsZero() || source.Virtual)
 	switch {
 	case IsPostgres(to) && forAudit:
-		return result, BadInput("bản sao để kiểm tra phải là một tệp", "a copy for an audit must be a file")
+		return result, BadInput("bản sao để kiểm tra phải là một tệp", "an audit copy must be written to a file")
 	case IsPostgres(to):
 		s, err := a.OpenStore(ctx, to, Create, virtual)
 		if err != nil {
@@ -288,11 +288,11 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
 	if errors.Is(err, fs.ErrExist) && forAudit {
 		return result, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",
-			"%q is there already and is no copy for an audit: it is left alone; choose another name", to)
+			"%q already exists and is not an audit copy, so it was not overwritten; choose another name", to)
 	}
 	if errors.Is(err, fs.ErrExist) {
 		return result, BadInput("%q đã có và không phải bản sao, không ghi đè; chọn tên khác",
-			"%q is there already and is no copy: it is left alone; choose another name", to)
+			"%q already exists and is not a backup, so it was not overwritten; choose another name", to)
 	}
 	var engineErr *engine.Error
 	switch {

@@ -93,7 +93,7 @@ func (f Flags) Range(value *int, least, most int, flag, vi, en string) {
 		case most == Unlimited:
 			return BadInput("--%s phải từ %d trở lên", "--%s must be at least %d", added.Name, least)
 		}
-		return BadInput("--%s phải từ %d đến %d", "--%s must be %d to %d", added.Name, least, most)
+		return BadInput("--%s phải từ %d đến %d", "--%s must be between %d and %d", added.Name, least, most)
 	}}
 }
 

@@ -16,7 +16,7 @@ import (
 
 // localiseHelp replaces cobra's English help, for root and all its verbs, with help in the user's language.
 func (a *App) localiseHelp(root *cobra.Command) {
-	root.PersistentFlags().BoolP("help", "h", false, a.Say("cách dùng", "how it is used"))
+	root.PersistentFlags().BoolP("help", "h", false, a.Say("cách dùng", "Show help for the command"))
 	root.SetUsageFunc(func(c *cobra.Command) error {
 		_, err := fmt.Fprint(c.OutOrStderr(), a.usage(c))
 		return err
@@ -30,12 +30,12 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		switch c.Name() {
 		case "help":
 			c.Use, c.Long = "help [COMMAND]", ""
-			c.Short = a.Say("Cách dùng một lệnh", "How a command is used")
+			c.Short = a.Say("Cách dùng một lệnh", "Show help for a command")
 		case "completion":
-			c.Long, c.Short = "", a.Say("Tự hoàn thành lệnh trong bash, zsh, fish, PowerShell", "Complete commands in bash, zsh, fish, PowerShell")
+			c.Long, c.Short = "", a.Say("Tự hoàn thành lệnh trong bash, zsh, fish, PowerShell", "Generate a completion script for bash, zsh, fish or PowerShell")
 			for _, shell := range c.Commands() {
-				shell.Short = a.Say("Mã cho ", "The script for ") + shell.Name()
-				shell.Long = a.Say("In mã để "+shell.Name()+" tự hoàn thành lệnh; nạp mã ấy khi mở "+shell.Name(), "Prints the script by which "+shell.Name()+" completes commands; have "+shell.Name()+" load it when it starts")
+				shell.Short = a.Say("Mã cho ", "Generate the completion script for ") + shell.Name()
+				shell.Long = a.Say("In mã để "+shell.Name()+" tự hoàn thành lệnh; nạp mã ấy khi mở "+shell.Name(), "Print the completion script for "+shell.Name()+". Load it from the shell's start-up file.")
 			}
 		}
 	}

@@ -59,7 +59,7 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		}
 		if value != "" {
 			if err := c.Flags().Set(f.Name, value); err != nil {
-				faults = append(faults, i18n.Textf("%v: %s không nhận giá trị này", "%v: %s does not take this value", source, f.Name))
+				faults = append(faults, i18n.Textf("%v: %s không nhận giá trị này", "%v: invalid value for %s", source, f.Name))
 			}
 		}
 		all = append(all, Setting{Name: f.Name, Value: printableValue(f), Source: source})
@@ -74,10 +74,10 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 }
 
 func unknownSetting(file, name string, all []Setting) i18n.Text {
-	t := i18n.Textf("tệp %s: không có thiết lập %q", "file %s: no setting %q", file, name)
+	t := i18n.Textf("tệp %s: không có thiết lập %q", "file %s: unknown setting %q", file, name)
 	for _, s := range all {
 		if i18n.IsNear(name, s.Name) {
-			t = i18n.Textf("%v; có %s", "%v; there is %s", t, s.Name)
+			t = i18n.Textf("%v; có %s", "%v; did you mean %s?", t, s.Name)
 		}
 	}
 	return t
@@ -98,7 +98,7 @@ func readSettings(file string) (map[string]string, error) {
 			line = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
 		}
 		return nil, BadInput("tệp %s%s không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080",
-			"file %s%s is no list of settings; write as in listen: 127.0.0.1:8080", file, line)
+			"file %s%s is not a list of settings; expected lines like listen: 127.0.0.1:8080", file, line)
 	}
 	return in, nil
 }

@@ -57,11 +57,11 @@ func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
 // All faults in the settings are reported at once.
 func TestSettingsTellAllFaults(t *testing.T) {
 	_, err := configured(t, "lisen: 127.0.0.1:1\ndemo: perhaps\npublic-url:\n", map[string]string{"NO_DOOR": "1"})
-	if err == nil || !strings.Contains(err.Error(), "no door") || !strings.Contains(err.Error(), "lisen") || !strings.Contains(err.Error(), "there is listen") || !strings.Contains(err.Error(), "demo does not take") {
+	if err == nil || !strings.Contains(err.Error(), "no door") || !strings.Contains(err.Error(), "lisen") || !strings.Contains(err.Error(), "did you mean listen?") || !strings.Contains(err.Error(), "invalid value for demo") {
 		t.Errorf("got %v", err)
 	}
 	for _, file := range []string{"- listen\n", "listen: [a]\n"} {
-		if _, err := configured(t, file, nil); err == nil || !strings.Contains(err.Error(), "no list of settings") {
+		if _, err := configured(t, file, nil); err == nil || !strings.Contains(err.Error(), "not a list of settings") {
 			t.Errorf("%q: got %v", file, err)
 		}
 	}

@@ -64,7 +64,7 @@ func Interruptible(run RunFunc) RunFunc {
 		c.SetContext(ctx)
 		err := run(c, args)
 		if ctx.Err() != nil {
-			return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: ctx.Err()}
+			return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "interrupted"}, Cause: ctx.Err()}
 		}
 		return err
 	}
@@ -166,22 +166,22 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 		vi, en     string
 		isComplete bool
 	}{
-		{errors.Is(err, context.Canceled), "bị dừng", "it was stopped", true},
-		{errors.Is(err, fs.ErrNotExist), "không có tệp hoặc thư mục này", "there is no such file or folder", true},
+		{errors.Is(err, context.Canceled), "bị dừng", "interrupted", true},
+		{errors.Is(err, fs.ErrNotExist), "không có tệp hoặc thư mục này", "no such file or folder", true},
 		{errors.Is(err, syscall.EISDIR), "đó là thư mục", "it is a folder", true},
 		{errors.Is(err, syscall.ENOSPC), "ổ đĩa đã đầy", "the disk is full", true},
-		{errors.Is(err, fs.ErrPermission), "tài khoản này không có quyền", "this account has no permission", true},
-		{errors.Is(err, store.ErrReadOnly), "tài khoản này chỉ được đọc", "this account may only read it", true},
-		{errors.Is(err, syscall.EROFS), "ổ đĩa chỉ cho đọc", "the disk can only be read", true},
-		{errors.Is(err, syscall.EADDRINUSE), "địa chỉ này đang có chương trình khác dùng", "another program uses this address", true},
+		{errors.Is(err, fs.ErrPermission), "tài khoản này không có quyền", "permission denied", true},
+		{errors.Is(err, store.ErrReadOnly), "tài khoản này chỉ được đọc", "this account has read-only access", true},
+		{errors.Is(err, syscall.EROFS), "ổ đĩa chỉ cho đọc", "the disk is read-only", true},
+		{errors.Is(err, syscall.EADDRINUSE), "địa chỉ này đang có chương trình khác dùng", "the address is already in use", true},
 		{code == 13 || state == "53100", "ổ đĩa đã đầy", "the disk is full", true},
-		{code == 5 || code == 6, "một chương trình khác đang giữ cơ sở dữ liệu; thử lại sau", "another program holds the database; try again later", true},
-		{code == 14, "không có thư mục ấy, hoặc không có quyền ghi ở đó", "its folder is not there, or may not be written to", false},
-		{strings.HasPrefix(state, "28"), "sai tên hoặc mật khẩu", "the name or the password is wrong", false},
-		{errors.As(err, &unknown), "không tìm thấy máy chủ mang tên ấy", "no server of that name is found", false},
-		{errors.As(err, &unreached), "không kết nối được với máy chủ", "the server cannot be reached", false},
-		{errors.Is(err, context.DeadlineExceeded), "chờ quá lâu không có trả lời", "no answer came in time", false},
-		{errors.Is(err, store.ErrCorrupt) || errors.Is(err, engine.ErrCorrupt), "dữ liệu hỏng, hoặc không phải cơ sở dữ liệu", "it is damaged, or no database", false},
+		{code == 5 || code == 6, "một chương trình khác đang giữ cơ sở dữ liệu; thử lại sau", "the database is locked by another program; try again later", true},
+		{code == 14, "không có thư mục ấy, hoặc không có quyền ghi ở đó", "the folder does not exist or is not writable", false},
+		{strings.HasPrefix(state, "28"), "sai tên hoặc mật khẩu", "wrong user name or password", false},
+		{errors.As(err, &unknown), "không tìm thấy máy chủ mang tên ấy", "unknown host", false},
+		{errors.As(err, &unreached), "không kết nối được với máy chủ", "cannot connect to the server", false},
+		{errors.Is(err, context.DeadlineExceeded), "chờ quá lâu không có trả lời", "timed out", false},
+		{errors.Is(err, store.ErrCorrupt) || errors.Is(err, engine.ErrCorrupt), "dữ liệu hỏng, hoặc không phải cơ sở dữ liệu", "it is corrupt or not a database", false},
 	} {
 		if r.is {
 			return i18n.Text{VI: r.vi, EN: r.en}, r.isComplete

@@ -30,7 +30,7 @@ const (
 func (b *Backups) run(ctx context.Context, log *slog.Logger) {
 	for b.Folder != "" && ctx.Err() == nil {
 		if err := b.Ensure(ctx, time.Now()); err != nil && ctx.Err() == nil {
-			log.Error("no backup could be made; it is tried again", "folder", b.Folder, "error", err)
+			log.Error("the backup failed and will be retried", "folder", b.Folder, "error", err)
 		}
 		select {
 		case <-ctx.Done():

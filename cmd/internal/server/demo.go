@@ -44,7 +44,7 @@ func StartDemo(
 	go func() {
 		_, err := town.Run(ctx)
 		if err != nil && ctx.Err() == nil {
-			log.Error("the sample city stands still", "error", err)
+			log.Error("the simulation of the sample city failed", "error", err)
 		}
 		ended <- err
 	}()

@@ -113,7 +113,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	case <-ctx.Done():
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 		if err := web.Shutdown(last); err != nil {
-			s.Log.Warn("requests were cut off at the end", "error", err)
+			s.Log.Warn("requests were cut off by the shutdown", "error", err)
 			_ = web.Close() // the warning above covers it
 		}
 		cancel()
@@ -188,7 +188,7 @@ func (s *Server) handler() http.Handler {
 }
 
 // errStoreDown stands in for the store's own error, which may reveal its address.
-var errStoreDown = errors.New("the store does not answer; see the log")
+var errStoreDown = errors.New("the store is unavailable; see the log")
 
 // readiness queries the store, as a request would.
 func (s *Server) readiness(ctx context.Context) (r Readiness) {
@@ -200,7 +200,7 @@ func (s *Server) readiness(ctx context.Context) (r Readiness) {
 		r.Backup = &last
 	}
 	if err != nil {
-		s.Log.Error("the store does not answer", "error", err)
+		s.Log.Error("the store is unavailable", "error", err)
 		r.Error = errStoreDown.Error()
 		return r
 	}

@@ -27,22 +27,22 @@ type Settings struct {
 func (s *Settings) Check() (faults []i18n.Text) {
 	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
 	if (s.Certificate == "") != (s.Key == "") {
-		fault("--certificate và --key đi cùng nhau", "--certificate and --key go together")
+		fault("--certificate và --key đi cùng nhau", "--certificate and --key must be given together")
 	} else if s.Certificate != "" {
 		if _, err := tls.LoadX509KeyPair(s.Certificate, s.Key); err != nil {
-			fault("không dùng được --certificate và --key: "+err.Error(), "--certificate and --key cannot be used: "+err.Error())
+			fault("không dùng được --certificate và --key: "+err.Error(), "cannot load --certificate and --key: "+err.Error())
 		}
 	}
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
-		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is missing, the identity provider")
+		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is required with the other --openid flags")
 	}
 	if u := parseWebURL(s.PublicURL); s.PublicURL != "" && (u == nil || strings.Trim(u.Path, "/") != "") {
-		fault("--public-url phải như https://motcua.phuong.example", "--public-url must be as in https://motcua.ward.example")
+		fault("--public-url phải như https://motcua.phuong.example", "--public-url must be a URL like https://motcua.ward.example")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
 		if parseWebURL(s.Systems[name]) == nil {
 			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example",
-				"--systems: the address of "+name+" must be as in https://dossiers.province.example")
+				"--systems: the address of "+name+" must be a URL like https://dossiers.province.example")
 		}
 	}
 	host, _, err := net.SplitHostPort(s.Listen)
@@ -50,13 +50,13 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	loopback := host == "localhost" || ip != nil && ip.IsLoopback()
 	switch {
 	case err != nil:
-		fault("--listen phải như 127.0.0.1:8080", "--listen must be as in 127.0.0.1:8080")
+		fault("--listen phải như 127.0.0.1:8080", "--listen must be a host and port like 127.0.0.1:8080")
 	case !loopback && s.Demo:
 		fault("--demo cho ai cũng vào được, nên chỉ nghe trên máy này: bỏ --listen, hoặc dùng 127.0.0.1",
-			"--demo lets anybody in, so it listens on this machine only: leave --listen out, or use 127.0.0.1")
+			"--demo lets anyone sign in, so it listens on this machine only; omit --listen or use 127.0.0.1")
 	case !loopback && s.PublicURL == "":
 		fault("máy khác vào được thì cần --public-url, địa chỉ mà người dùng gõ",
-			"what other machines reach needs --public-url, the address that people type")
+			"--public-url is required when other machines can reach the server; give the URL that users open")
 	}
 	return faults
 }

@@ -31,7 +31,7 @@ type database interface {
 }
 
 // ErrInUse is the error for a database that already holds districts.
-var ErrInUse = errors.New("it holds data already")
+var ErrInUse = errors.New("the database already contains data")
 
 // ErrNoPostgres is the error if a PostgreSQL server is to be started and none is installed.
 var ErrNoPostgres = pgtest.ErrMissing

@@ -95,7 +95,7 @@ func (w *client) metrics(ctx context.Context, names ...string) ([]int64, error) 
 		}
 	}
 	if seen < len(names) {
-		return values, fmt.Errorf("%s/metrics does not tell %s", w.url, names)
+		return values, fmt.Errorf("%s/metrics lacks %s", w.url, names)
 	}
 	return values, nil
 }

@@ -15,7 +15,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 	m := &r.Machine
 	fmt.Fprintf(p, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, p.Say("lõi", "cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
 	fmt.Fprintln(p, p.Say("Mức trần = 1 là chính kho lưu ghi cùng những dòng ấy, 16 người gọi. Số trong ngoặc: thấp nhất đến cao nhất.",
-		"The ceiling = 1 is the store itself writing the same rows, 16 callers. In brackets: lowest to highest."))
+		"Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
 	heading := ""
 	var w *tabwriter.Writer
 	for i := range r.Rows {
@@ -43,14 +43,14 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for i := range r.Timers {
 		t := &r.Timers[i]
 		fmt.Fprintf(p, p.Say("\n%s, hạn giờ: %d hồ sơ đang chờ, %d đến hạn cùng lúc nổ hết trong %.1f s (%.0f mỗi giây).\n",
-			"\n%s, timers: %d cases pending; %d due at one instant fired in %.1f s (%.0f a second).\n"),
+			"\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n"),
 			t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond)
 		fmt.Fprintf(p, p.Say("Một lượt quét không có gì: %.2f ms trước, %.2f ms sau",
-			"A sweep that finds nothing: %.2f ms before, %.2f ms after"), t.EmptyBefore, t.EmptyAfter)
+			"Empty sweep: %.2f ms before, %.2f ms after"), t.EmptyBefore, t.EmptyAfter)
 		if t.EmptyHeld != nil {
 			fmt.Fprintf(p, p.Say(", %.2f ms khi có báo cáo cũ giữ ảnh chụp", ", %.2f ms while a report holds an old snapshot"), *t.EmptyHeld)
 		}
-		fmt.Fprintf(p, p.Say("; cả một vòng của động cơ: %.2f ms.\n", "; a whole round of the engine: %.2f ms.\n"), t.Round)
+		fmt.Fprintf(p, p.Say("; cả một vòng của động cơ: %.2f ms.\n", "; full round of the engine: %.2f ms.\n"), t.Round)
 	}
 	for i := range r.Served {
 		printServed(p, &r.Served[i])
@@ -62,10 +62,10 @@ func (r *Report) Text(lang i18n.Lang) string {
 // printServed prints the server's latencies, one row per query.
 func printServed(p *view.Printer, s *ServerResult) {
 	fmt.Fprintf(p, p.Say("\n%s, motcua serve: %d địa phương, %d hồ sơ, trong đó %d chuyển được; trả lời lần đầu sau %.1f s",
-		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first answer after %.1f s"),
+		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s"),
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer)
 	if s.Peak != nil {
-		fmt.Fprintf(p, p.Say("; nhiều nhất %d MB bộ nhớ", "; %d MB of memory at most"), *s.Peak/1_000_000)
+		fmt.Fprintf(p, p.Say("; nhiều nhất %d MB bộ nhớ", "; peak memory %d MB"), *s.Peak/1_000_000)
 	}
 	p.WriteString("\n")
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -79,7 +79,7 @@ func printServed(p *view.Printer, s *ServerResult) {
 			m.Seconds, m.Requests, m.Heap/1_000_000, m.Resident/1_000_000)
 	}
 	if s.Behind != nil {
-		fmt.Fprintf(p, p.Say("tổng quan tính đủ mọi hồ sơ %.0f s sau đó\n", "the overview told of all cases %.0f s later\n"), *s.Behind)
+		fmt.Fprintf(p, p.Say("tổng quan tính đủ mọi hồ sơ %.0f s sau đó\n", "the overview included all cases %.0f s later\n"), *s.Behind)
 	}
 }
 
@@ -88,12 +88,12 @@ func printReading(p *view.Printer, r *ReadResult) {
 		return
 	}
 	fmt.Fprintf(p, p.Say("\nĐọc nhật ký tìm dấu hiệu cần kiểm tra: %.0f mục mỗi giây (chỉ áp dụng vào hồ sơ: %.0f).\n",
-		"\nJournals read for findings: %.0f entries a second (only applied to the case: %.0f).\n"), r.Folded, r.Applied)
+		"\nReading journals for findings: %.0f entries per second (applying entries only: %.0f).\n"), r.Folded, r.Applied)
 	fmt.Fprintf(p, p.Say("Nhật ký XES nén, %d sự kiện, ra số liệu: %.2f s, gấp %.2f lần chỉ giải nén và tìm thẻ (%.2f s)",
-		"A compressed XES log of %d events to figures: %.2f s, %.2f times what decompressing and finding tags takes (%.2f s)"),
+		"Analysing a compressed XES log of %d events: %.2f s, or %.2f times the time to decompress it and find its tags (%.2f s)"),
 		r.Events, r.Seconds, r.Ratio, r.Floor)
 	if r.Peak != nil {
-		fmt.Fprintf(p, p.Say("; nhiều nhất %d MB bộ nhớ", "; %d MB of memory at most"), *r.Peak/1_000_000)
+		fmt.Fprintf(p, p.Say("; nhiều nhất %d MB bộ nhớ", "; peak memory %d MB"), *r.Peak/1_000_000)
 	}
 	p.WriteString(".\n")
 }
