@@ -19,7 +19,9 @@ func auditReplayCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "replay",
 		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Replay all journals and report the first entry that does not match"),
-		Args:  cobra.NoArgs,
+		Example: `  motcua audit replay
+  motcua audit replay --db backup.db`,
+		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			st, err := a.OpenStore(c.Context(), a.DB, cli.ReadOnly, false)
 			if err != nil {

@@ -24,9 +24,10 @@ func caseOpenCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	var follows, applicant string
 	c := &cobra.Command{
-		Use:   "open PROCEDURE",
-		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
-		Args:  cobra.ExactArgs(1),
+		Use:     "open PROCEDURE",
+		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
+		Example: `  motcua case open birth-registration --as diep --set requester="Nguyễn Văn A" --doc declaration=scan.pdf`,
+		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, ""); err != nil {
 				return err

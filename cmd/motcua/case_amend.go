@@ -19,7 +19,8 @@ func caseEraseCmd(a *app) *cobra.Command {
 		Use: "erase CASE FIELD --reason TEXT",
 		Short: a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
 			`Erase a personal value: a field, "applicant", or "reason" for all reasons and notes`),
-		Args: cobra.ExactArgs(2),
+		Example: `  motcua case erase 0001 requester --as minh --reason "Theo yêu cầu của người nộp"`,
+		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, args[0]); err != nil {
 				return err
@@ -50,7 +51,8 @@ wherever the finding is.
 
 FINDING is the finding's title, its indicator, or the number of an entry that it cites.
 motcua case show lists them.`),
-		Args: cobra.ExactArgs(2),
+		Example: `  motcua case answer 0001 overdue --as minh --text "Cơ sở dữ liệu hộ tịch tạm ngừng"`,
+		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if strings.TrimSpace(text) == "" {
 				return cli.MissingFlag("--text")

@@ -14,8 +14,10 @@ func caseDoCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "do CASE EVENT",
 		Short: a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move, or send a built-in event such as assign, note, resume or take_back"),
-		Args:  cobra.ExactArgs(2),
-		RunE:  a.update(f.do),
+		Example: `  motcua case do 0001 accept --as diep
+  motcua case do 0001 assign --as minh --officer nga`,
+		Args: cobra.ExactArgs(2),
+		RunE: a.update(f.do),
 	}
 	f.add(a, c)
 	return c
@@ -36,10 +38,11 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 func caseClaimCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Claim)
 	c := &cobra.Command{
-		Use:   "claim CASE",
-		Short: a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Claim a case that your unit holds"),
-		Args:  cobra.ExactArgs(1),
-		RunE:  a.update(f.do),
+		Use:     "claim CASE",
+		Short:   a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Claim a case that your unit holds"),
+		Example: "  motcua case claim 0001 --as nga",
+		Args:    cobra.ExactArgs(1),
+		RunE:    a.update(f.do),
 	}
 	f.add(a, c)
 	return c
@@ -48,10 +51,11 @@ func caseClaimCmd(a *app) *cobra.Command {
 func caseReleaseCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Release)
 	c := &cobra.Command{
-		Use:   "release CASE",
-		Short: a.Say("Trả hồ sơ đã nhận về đơn vị", "Release a claimed case back to its unit"),
-		Args:  cobra.ExactArgs(1),
-		RunE:  a.update(f.do),
+		Use:     "release CASE",
+		Short:   a.Say("Trả hồ sơ đã nhận về đơn vị", "Release a claimed case back to its unit"),
+		Example: "  motcua case release 0001 --as nga",
+		Args:    cobra.ExactArgs(1),
+		RunE:    a.update(f.do),
 	}
 	f.add(a, c)
 	return c
@@ -60,9 +64,10 @@ func caseReleaseCmd(a *app) *cobra.Command {
 func caseForwardCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Forward)
 	c := &cobra.Command{
-		Use:   "forward CASE --unit UNIT",
-		Short: a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Forward a case to another unit within the same step"),
-		Args:  cobra.ExactArgs(1),
+		Use:     "forward CASE --unit UNIT",
+		Short:   a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Forward a case to another unit within the same step"),
+		Example: `  motcua case forward 0002 --as phong --unit do-thi --set reason="Thuộc lĩnh vực đô thị"`,
+		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if f.Unit == "" {
 				return cli.MissingFlag("--unit")
@@ -78,9 +83,10 @@ func caseExtendCmd(a *app) *cobra.Command {
 	var add string
 	f := newCommandFlags("")
 	c := &cobra.Command{
-		Use:   "extend CASE CLOCK",
-		Short: a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
-		Args:  cobra.ExactArgs(2),
+		Use:     "extend CASE CLOCK",
+		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
+		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --set reason="Cần xác minh"`,
+		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, args[0]); err != nil {
 				return err

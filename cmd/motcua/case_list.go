@@ -17,8 +17,10 @@ func caseListCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases with their holders and deadlines"),
-		Args:  cobra.NoArgs,
-		RunE:  a.query(&f.at, f.list),
+		Example: `  motcua case list --overdue
+  motcua case list --open --unit ho-tich --order due --limit 20`,
+		Args: cobra.NoArgs,
+		RunE: a.query(&f.at, f.list),
 	}
 	f.add(a, c)
 	return c
@@ -30,8 +32,9 @@ func caseMineCmd(a *app) *cobra.Command {
 		Use: "mine",
 		Short: a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
 			"List an officer's work: held, unclaimed, covered for others and waiting"),
-		Args: cobra.NoArgs,
-		RunE: a.query(&f.at, f.list),
+		Example: "  motcua case mine --as nga",
+		Args:    cobra.NoArgs,
+		RunE:    a.query(&f.at, f.list),
 	}
 	a.Flags(c).Require(&f.Mine, "--as OFFICER", "công chức nào", "List the work of this officer")
 	f.add(a, c)
@@ -44,6 +47,8 @@ func caseFindCmd(a *app) *cobra.Command {
 		Use: "find QUERY",
 		Short: a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
 			"Find cases by number, or by the applicant's name, identity number or telephone"),
+		Example: `  motcua case find 0001
+  motcua case find nguyen van a`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.query(&f.at, f.list),
 	}

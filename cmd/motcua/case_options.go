@@ -15,6 +15,8 @@ func caseOptionsCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
 		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "Show the possible moves, what each needs, and why others are refused"),
+		Example: `  motcua case options 0001 --as minh
+  motcua case options --open birth-registration --as diep`,
 		Args: func(c *cobra.Command, args []string) error {
 			if procedure != "" {
 				return cobra.NoArgs(c, args)

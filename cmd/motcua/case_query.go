@@ -18,6 +18,8 @@ func caseShowCmd(a *app) *cobra.Command {
 		Use: "show CASE",
 		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu",
 			"Show a case: its holder, duty, deadline, next moves and history"),
+		Example: `  motcua case show 0001
+  motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
 			if err := q.resolve(ctx, s, args[0]); err != nil {
@@ -48,7 +50,8 @@ func caseDueCmd(a *app) *cobra.Command {
 		Use: "due CASE",
 		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ",
 			"Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
-		Args: cobra.ExactArgs(1),
+		Example: "  motcua case due 0001 --clock legal",
+		Args:    cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
 			if err := q.resolve(ctx, s, args[0]); err != nil {
 				return err
@@ -71,7 +74,7 @@ func casePaperCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "paper CASE DOCUMENT --out FILE",
 		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Save the uploaded file of a document"),
-		Example: "  motcua case paper 0001 application --out application.pdf",
+		Example: "  motcua case paper 0001 declaration --out declaration.pdf",
 		Args:    cobra.ExactArgs(2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
 			if err := q.resolve(ctx, s, args[0]); err != nil {

@@ -61,7 +61,8 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 		Use: "verify DATABASE...",
 		Short: a.Say("Các cơ sở dữ liệu, bản sao lưu có cùng một danh mục không; thoát với 1 nếu khác",
 			"Check that databases or backups have the same catalogue; exit 1 if not"),
-		Args: cobra.MinimumNArgs(1),
+		Example: "  motcua catalogue verify motcua.db backup.db",
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
 			doc := view.Verification{Divergences: []view.Divergence{}}
 			for _, name := range names {

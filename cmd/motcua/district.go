@@ -18,9 +18,10 @@ func districtCmd(a *app) *cobra.Command {
 func districtShowCmd(a *app) *cobra.Command {
 	var at string
 	c := &cobra.Command{
-		Use:   "show [DISTRICT]",
-		Short: a.Say("Ai được giao việc gì, lịch nào", "Show a district's units, officers, roles and calendar"),
-		Args:  cobra.MaximumNArgs(1),
+		Use:     "show [DISTRICT]",
+		Short:   a.Say("Ai được giao việc gì, lịch nào", "Show a district's units, officers, roles and calendar"),
+		Example: "  motcua district show phuong-hoan-kiem",
+		Args:    cobra.MaximumNArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			for i := range names {
 				if err := s.resolveDistrict(ctx, &names[i]); err != nil {

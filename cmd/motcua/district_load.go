@@ -32,7 +32,9 @@ func districtLoadCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "load FILE|NAME...",
 		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
-		Args:  cobra.MinimumNArgs(1),
+		Example: `  motcua district load phuong-hoan-kiem
+  motcua district load ward.yaml --on 2027-07-01`,
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := l.readFiles(args); err != nil {
 				return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,10 +12,16 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
+// newRoot returns the program's verbs, with the one global flag that examples use.
+func newRoot() *cobra.Command {
+	root := &cobra.Command{}
+	root.PersistentFlags().String("db", "", "")
+	program.Setup(&cli.App{}, root)
+	return root
+}
+
 // allVerbs returns the arguments that name each verb and group of the program.
 func allVerbs() (all [][]string) {
-	root := &cobra.Command{}
-	program.Setup(&cli.App{}, root)
 	var walk func(c *cobra.Command, path []string)
 	walk = func(c *cobra.Command, path []string) {
 		all = append(all, path)
@@ -22,7 +29,7 @@ func allVerbs() (all [][]string) {
 			walk(sub, slices.Concat(path, []string{sub.Name()}))
 		}
 	}
-	walk(root, nil)
+	walk(newRoot(), nil)
 	return all
 }
 
@@ -43,5 +50,28 @@ func TestPlaceholdersAreTranslated(t *testing.T) {
 	}
 	if seen < 10 {
 		t.Errorf("only %d flags take an officer", seen)
+	}
+}
+
+// Every example in the help names a verb, and gives it flags and arguments that it accepts.
+func TestExamplesAreWellFormed(t *testing.T) {
+	argument := regexp.MustCompile(`(?:[^\s"]|"[^"]*")+`)
+	examples := regexp.MustCompile(`(?m)^  motcua ([^|<>\n]*)`)
+	count := 0
+	for _, verb := range allVerbs() {
+		c, _, err := newRoot().Find(verb)
+		must(t, err)
+		for _, example := range examples.FindAllStringSubmatch(c.Example, -1) {
+			count++
+			c, args, err := newRoot().Find(argument.FindAllString(example[1], -1))
+			must(t, err)
+			err = c.ParseFlags(args)
+			if err := errors.Join(err, c.ValidateArgs(c.Flags().Args()), c.ValidateRequiredFlags(), c.ValidateFlagGroups()); err != nil {
+				t.Errorf("%s: %v", example[0], err)
+			}
+		}
+	}
+	if count < 50 {
+		t.Errorf("only %d examples were read", count)
 	}
 }

@@ -16,9 +16,10 @@ func procedureCmd(a *app) *cobra.Command {
 
 func procedureShowCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   "show FILE|NAME",
-		Short: a.Say("Xem một thủ tục", "Show a procedure"),
-		Args:  cobra.ExactArgs(1),
+		Use:     "show FILE|NAME",
+		Short:   a.Say("Xem một thủ tục", "Show a procedure"),
+		Example: "  motcua procedure show birth-registration",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			r, err := readProcedure(args[0])
 			if err != nil {
@@ -32,9 +33,10 @@ func procedureShowCmd(a *app) *cobra.Command {
 func procedureGraphCmd(a *app) *cobra.Command {
 	format := "mermaid"
 	c := &cobra.Command{
-		Use:   "graph FILE|NAME",
-		Short: a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure as a diagram"),
-		Args:  cobra.ExactArgs(1),
+		Use:     "graph FILE|NAME",
+		Short:   a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure as a diagram"),
+		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			r, err := readProcedure(args[0])
 			if err != nil {
@@ -57,9 +59,10 @@ func procedureGraphCmd(a *app) *cobra.Command {
 func procedureLintCmd(a *app) *cobra.Command {
 	strict := false
 	c := &cobra.Command{
-		Use:   "lint FILE...",
-		Short: a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files and report all errors and warnings"),
-		Args:  cobra.MinimumNArgs(1),
+		Use:     "lint FILE...",
+		Short:   a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files and report all errors and warnings"),
+		Example: "  motcua procedure lint permit.yaml --strict",
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error {
 			report := view.Lint{}
 			others := lookupInFiles(files...)
