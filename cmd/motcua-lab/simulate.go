@@ -9,11 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -27,9 +25,6 @@ type simulate struct {
 	score, keep      bool
 	only, labelsFile string
 }
-
-// minControlRate is the least percentage of cases that play a control, even with --rate 0.
-const minControlRate = 20
 
 func simulateCmd(a *cli.App) *cobra.Command {
 	s := &simulate{a: a, seed: 1, weeks: 8, daily: 6, rate: 20, runs: 1}
@@ -114,63 +109,6 @@ func (s *simulate) run(ctx context.Context) error {
 		return err
 	}
 	return s.a.Print(s.summarise(&sum))
-}
-
-// runCity simulates one city with every kind of district.
-func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one outcome, err error) {
-	files, err := city.SampleDistricts(len(procedures.Districts()))
-	if err != nil {
-		return one, err
-	}
-	files = append(files, city.ScenarioDistrict())
-	files = append(files, city.HabitDistricts(s.framework, s.only)...)
-	if s.only == "" {
-		files = append(files, city.DisruptedDistricts()...)
-	}
-	return s.runDistricts(ctx, files, seed, day)
-}
-
-// runDistricts simulates a city of the given districts and scores its findings.
-func (s *simulate) runDistricts(ctx context.Context, files []city.File, seed uint64, day func(int)) (one outcome, err error) {
-	var st store.Store = memory.New(memory.Config{Virtual: true})
-	if s.keep {
-		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
-			return one, err
-		}
-	}
-	defer st.Close()
-	town, err := city.New(ctx, city.Config{
-		Store: st, Procedures: city.World, Seed: seed, Weeks: s.weeks,
-		Rate: s.rate, ControlRate: minControlRate, Only: s.only, Daily: s.daily, Progress: day,
-	}, files)
-	if err != nil {
-		return one, err
-	}
-	tally, err := town.Run(ctx)
-	if err != nil {
-		return one, err
-	}
-	if one.found, err = allFindings(ctx, town.Engine); err != nil {
-		return one, err
-	}
-	one.commands, one.labels = tally.Accepted, town.Labels()
-	one.cases, err = countCases(ctx, st)
-	one.card = scoreFindings(s.scoredIndicators(), one.labels, one.found)
-	return one, err
-}
-
-// scoredIndicators returns the indicators that this run scores.
-func (s *simulate) scoredIndicators() []string {
-	if s.only != "" {
-		return []string{s.only}
-	}
-	return scorableIndicators(s.framework)
-}
-
-// scorableIndicators returns the indicators whose findings can be right or wrong: those about cases and those about
-// offices.
-func scorableIndicators(framework *finding.Framework) []string {
-	return append(framework.CaseIndicators(), framework.OfficeIndicators()...)
 }
 
 // writeLabels writes the file of --labels, if there is one.

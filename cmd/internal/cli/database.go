@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/sqlite"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -184,9 +182,6 @@ func sqlState(err error) string {
 	return ""
 }
 
-// redacted replaces a password in output.
-const redacted = "xxxxx"
-
 // IsPostgres reports whether db is a PostgreSQL address and not a file.
 func IsPostgres(db string) bool {
 	scheme, _, found := strings.Cut(db, "://")
@@ -199,108 +194,4 @@ func isMalformedAddress(db string) bool {
 	lower := strings.ToLower(db)
 	return !IsPostgres(db) && (strings.Contains(lower, "://") || strings.Contains(lower, "password=") ||
 		strings.HasPrefix(lower, "postgres:") || strings.HasPrefix(lower, "postgresql:"))
-}
-
-// Redact returns db without its password.
-func Redact(db string) string {
-	if isMalformedAddress(db) {
-		return "…"
-	}
-	if !IsPostgres(db) {
-		return db
-	}
-	u, err := url.Parse(db)
-	if err != nil {
-		return "postgres://…"
-	}
-	q := u.Query()
-	for name := range q {
-		if strings.Contains(strings.ToLower(name), "password") {
-			q.Set(name, redacted)
-			u.RawQuery = q.Encode()
-		}
-	}
-	return u.Redacted()
-}
-
-// RedactError wraps err so that its message does not contain the password of db.
-func RedactError(db string, err error) error {
-	u, parsed := url.Parse(db)
-	if parsed != nil || !IsPostgres(db) {
-		return err
-	}
-	text := strings.ReplaceAll(err.Error(), db, Redact(db))
-	password, _ := u.User.Password()
-	for _, secret := range []string{password, u.Query().Get("password"), u.Query().Get("sslpassword"), os.Getenv("PGPASSWORD")} {
-		if secret != "" {
-			text = strings.ReplaceAll(text, secret, redacted)
-		}
-	}
-	return &redactedError{text, err}
-}
-
-type redactedError struct {
-	text string
-	err  error
-}
-
-func (d *redactedError) Error() string { return d.text }
-func (d *redactedError) Unwrap() error { return d.err }
-
-// Backup copies the engine's database to a SQLite file or into an empty PostgreSQL database. A file appears only after
-// it is complete and verified.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.BackupResult, error) {
-	source, err := from.BackupInfo(ctx)
-	if err != nil {
-		return engine.BackupResult{}, err
-	}
-	forAudit = forAudit || source.ForAudit // a copy of an audit copy is one too
-	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
-	defer bar.Done()
-	options := engine.BackupOptions{ForAudit: forAudit, Papers: a.Papers(to), Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
-	var result engine.BackupResult
-	fill := func(s store.Store) (err error) {
-		result, err = from.Backup(ctx, s, options)
-		return err
-	}
-	check := func(s store.Store) error { return engine.VerifyBackup(ctx, s, result) }
-	virtual := from.IsVirtual() && (source.At.IsZero() || source.Virtual)
-	switch {
-	case IsPostgres(to) && forAudit:
-		return result, BadInput("bản sao để kiểm tra phải là một tệp", "an audit copy must be written to a file")
-	case IsPostgres(to):
-		s, err := a.OpenStore(ctx, to, Create, virtual)
-		if err != nil {
-			return result, err
-		}
-		defer s.Close()
-		if districts, err := s.Districts(ctx); err != nil || len(districts) > 0 {
-			return result, errors.Join(err, NotEmptyError(to))
-		}
-		if err := fill(s); err != nil {
-			return result, err
-		}
-		return result, check(s)
-	case isMalformedAddress(to):
-		return result, openError(to, Create, store.ErrInvalid)
-	}
-	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
-		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
-	if errors.Is(err, fs.ErrExist) && forAudit {
-		return result, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",
-			"%q already exists and is not an audit copy, so it was not overwritten; choose another name", to)
-	}
-	if errors.Is(err, fs.ErrExist) {
-		return result, BadInput("%q đã có và không phải bản sao, không ghi đè; chọn tên khác",
-			"%q already exists and is not a backup, so it was not overwritten; choose another name", to)
-	}
-	var engineErr *engine.Error
-	switch {
-	case err == nil:
-	case !errors.As(err, &engineErr):
-		err = WriteError(to, err)
-	case errors.Is(err, engine.ErrUnavailable) && engineErr.Err != nil: // drops the engine's advice to resend the command
-		err = WriteError(to, engineErr.Err)
-	}
-	return result, err
 }

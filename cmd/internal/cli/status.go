@@ -8,7 +8,6 @@ import (
 	"net"
 	"os"
 	"os/signal"
-	"regexp"
 	"strings"
 	"syscall"
 
@@ -118,17 +117,6 @@ func (a *App) PrintError(err error) int {
 		fmt.Fprintf(a.Err, "%s: %s\n", a.Name, view.Sanitise(scrubPasswords(text)))
 	}
 	return status
-}
-
-var (
-	passwordInAddress = regexp.MustCompile(`(?i)(postgres(?:ql)?://[^\s"':/@]*:)[^\s"']*@`)
-	passwordInQuery   = regexp.MustCompile(`(?i)(password=)[^\s"'&]+`)
-)
-
-// scrubPasswords removes the passwords of addresses from a message, because a user may type an address in any argument.
-func scrubPasswords(text string) string {
-	text = passwordInAddress.ReplaceAllString(text, "${1}"+redacted+"@")
-	return passwordInQuery.ReplaceAllString(text, "${1}"+redacted)
 }
 
 // withCause appends the cause to a message. Drivers and operating systems report only in English, so their text goes on

@@ -2,78 +2,15 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// outcome is the result of one city, or the sum of several.
-type outcome struct {
-	cases, commands int
-	labels          []city.Label
-	card            scorecard
-	found           []caseFinding
-}
-
-func (sum *outcome) add(o outcome) {
-	sum.cases += o.cases
-	sum.commands += o.commands
-	sum.labels = append(sum.labels, o.labels...)
-	sum.found = append(sum.found, o.found...)
-	if sum.card.scores == nil {
-		sum.card = o.card
-		return
-	}
-	sum.card.add(o.card)
-}
-
-// allFindings returns the findings of every district, about cases and about offices.
-func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
-	districts, err := eng.Districts(ctx)
-	for i := 0; err == nil && i < len(districts); i++ {
-		var r engine.Report
-		r, err = eng.Report(ctx, engine.ReportOptions{District: districts[i]})
-		for _, f := range r.Findings {
-			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
-		}
-		for _, o := range r.Offices {
-			f := finding.Finding{
-				Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters,
-			}
-			if o.Unit != "" {
-				f.Parties = []finding.Party{{Part: finding.Held, Unit: o.Unit, Officer: o.Officer}}
-			}
-			var cases []string
-			for _, c := range o.Cites {
-				cases = append(cases, c.Case)
-			}
-			all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})
-		}
-	}
-	return all, err
-}
-
-func countCases(ctx context.Context, st store.Store) (n int, err error) {
-	districts, err := st.Districts(ctx)
-	for _, d := range districts {
-		for _, err := range store.All(ctx, st, store.Query{District: d.Name}) {
-			if err != nil {
-				return n, err
-			}
-			n++
-		}
-	}
-	return n, err
-}
 
 // findingCount is the number of findings of an indicator.
 type findingCount struct {
