@@ -46,17 +46,17 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 	f.Add(&districts, "--districts N,...", "trải việc lên bấy nhiêu địa phương", "Spread the load over these numbers of districts")
 	f.Add(&callers, "--callers N,...", "bấy nhiêu người gọi cùng lúc", "Measure with these numbers of concurrent callers")
 	f.Add(&o.Time, "--time DURATION", "mỗi bên đo bao lâu trong một vòng", "Run each contender for this long in each round")
-	f.Add(&o.Rounds, "--rounds N", "số vòng", "Run N rounds")
-	f.Add(&o.Cases, "--cases N", "số hồ sơ được chuyển", "Spread the moves over N cases")
-	f.Add(&o.History, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "First write N journal entries of closed cases")
+	f.Range(&o.Rounds, 1, cli.Unlimited, "--rounds N", "số vòng", "Run N rounds")
+	f.Range(&o.Cases, 512, cli.Unlimited, "--cases N", "số hồ sơ được chuyển", "Spread the moves over N cases")
+	f.Range(&o.History, 0, cli.Unlimited, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "First write N journal entries of closed cases")
 	f.Add(&o.City, "--city N", "đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
 		"Measure motcua serve on a city of 120 districts with N past cases")
 	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city)", "With --city, start this motcua program")
 	f.Add(&o.Steady, "--steady DURATION", "rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
 		"With --city, keep the server under load for this long and record its memory")
 	f.Add(&timers, "--timers", "đo cả hạn giờ", "Also measure timers")
-	f.Add(&o.Pending, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
-	f.Add(&o.Storm, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
+	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
+	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
 	f.Add(&o.Events, "--events N", "đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
 		"Measure reading an event log of N events, and motcua's own journals; 0 skips this")
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
@@ -85,10 +85,9 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 		if !timers {
 			o.Pending = 0
 		}
-		if o.Time < 10*time.Millisecond || o.Rounds < 1 || o.Cases < 512 || o.History < 0 || o.Steady < 0 ||
-			o.City != 0 && o.City < 120 || o.Events != 0 && o.Events < 1000 || timers && (o.Pending < 100 || o.Storm < 100) {
-			return cli.BadInput("--time ít nhất 10ms, --rounds ít nhất 1, --cases ít nhất 512, --pending và --storm ít nhất 100, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
-				"out of range: --time must be at least 10ms, --rounds at least 1, --cases at least 512, --pending and --storm at least 100, --events 0 or at least 1000, --city 0 or at least 120")
+		if o.Time < 10*time.Millisecond || o.Steady < 0 || o.City != 0 && o.City < 120 || o.Events != 0 && o.Events < 1000 {
+			return cli.BadInput("--time ít nhất 10ms, --steady không âm, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
+				"--time must be at least 10ms, --steady not negative, --events 0 or at least 1000, and --city 0 or at least 120")
 		}
 		if o.City > 0 { // fail now, not after minutes of filling the database
 			if _, err := exec.LookPath(o.Program); err != nil {
