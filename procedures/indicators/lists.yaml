@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../indicators.schema.json
-# What the daily lists of official systems can show of how dossiers are passed
-# round: who had one on a morning, and no hour, work or reason. Several handovers of
-# a day look like one, so a single return that is sent out again counts already.
+# Indicators for the daily lists of official systems. A list shows who held a dossier
+# that morning, but no times, work or reasons. Several handovers in one day look like
+# one, so a single return counts as soon as the dossier is sent out again.
 language: 1
 framework: lists
 edition: "2026-12"

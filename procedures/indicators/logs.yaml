@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../indicators.schema.json
-# What the event log of another system can show of how cases are passed round and lie
-# still: who did something when, and not why. `motcua log analyse --findings` tells it.
+# Indicators for the event logs of other systems, which show who did what and when,
+# but not why. `motcua log analyse --findings` uses them.
 language: 1
 framework: logs
 edition: "2026-12"

@@ -1,15 +1,17 @@
 # yaml-language-server: $schema=../indicators.schema.json
 # What motcua looks for unless a district chooses otherwise.
+# Titles and messages are hashed into the framework's version and recorded in each
+# district's register, so rewording one makes a new version.
 language: 1
 framework: standard
 edition: "2026-12"
 title: Bộ chỉ số luân chuyển hồ sơ và thời hạn | Indicators of how cases circulate and keep their time
 levels: [commune, district, province, ministry]
 source: ["Chỉ thị 24-CT/TU ngày 07/8/2023 của Thành ủy Hà Nội", "Thông tư 01/2018/TT-VPCP", "Quyết định 766/QĐ-TTg ngày 23/6/2022"]
-# The 25 manifestations of Directive 24-CT/TU. H1 to H5 are those of its annex
-# whose words were seen. W6 to W25 are a working list after speeches and laws,
-# not the annex: whoever has that puts it in their place. `measured` says how far
-# a history of steps can show a manifestation at all: fully, partly or never.
+# The 25 manifestations of Directive 24-CT/TU. H1 to H5 follow the parts of its annex
+# that were available. W6 to W25 are a working list based on speeches and laws:
+# replace them if you have the full annex. `measured` says how much of a
+# manifestation a case's history can show: fully, partly or never.
 manifestations:
   H1: {title: "Vi phạm điều đảng viên không được làm, quy định phòng, chống tham nhũng | Breaks the rules for party members or against corruption", measured: never, official: true}
   H2: {title: "Suy thoái đạo đức, lối sống, vi phạm quy tắc ứng xử | Moral decline, breach of the code of conduct", measured: never, official: true}
@@ -149,7 +151,7 @@ indicators:
     severity: praise
     weight: 2
     measures: [W16]
-  # Stagnation: a case lies still, or is late. Nobody is blamed within the limit of their own step.
+  # Stagnation: a case is idle or late. Nobody is flagged while their own step is within its limit.
   idle:
     title: Chưa có thao tác xử lý | No action recorded
     detector: idle
@@ -243,7 +245,7 @@ indicators:
     severity: warning
     weight: 2
     measures: [W14]
-  # Clock integrity: clocks that were stopped, restarted or moved to look well.
+  # Clock integrity: clocks that were stopped, restarted or moved to make the figures look good.
   late-supplement:
     title: Yêu cầu bổ sung muộn | Papers asked for too late
     detector: late-supplement
@@ -344,7 +346,7 @@ indicators:
   backdated-receipt:
     title: Ghi ngày nhận sớm hơn ngày vào sổ | Backdated receipt
     detector: backdated-receipt
-    # The field in which the desk writes the date of receipt. Clocks never follow it; a procedure without it is not measured.
+    # The field in which the desk records the date of receipt. It never affects a clock, and a procedure without it is not measured.
     with: {field: received_on, apart: 1 working day}
     says: "Hồ sơ vào sổ lúc {to}, nhưng {holder} ghi ngày nhận sớm hơn {lost} làm việc; khoảng thời gian đó không được tính vào thời hạn | The case was entered on {to}, but {holder} wrote a date of receipt {lost} of working time earlier, which no time limit has counted"
     severity: warning
@@ -367,7 +369,7 @@ indicators:
     says: "{units} giải quyết xong lúc {from}, sớm {lost} làm việc so với hạn {to} | {units} finished on {from}, {lost} of working time before it was due on {to}"
     severity: praise
     weight: 1
-  # Offices: what the log of a district shows, and no single case.
+  # Offices: patterns that show in a district's log but not in a single case.
   after-cut-off:
     title: Để qua giờ chốt mới tiếp nhận | Received only after the cut-off
     detector: after-cut-off
@@ -409,7 +411,7 @@ indicators:
     severity: note
     weight: 2
     measures: [W12]
-  # Readings: what is counted at an instant, whoever is to be praised or blamed.
+  # Readings: figures as of an instant, which neither praise nor blame anyone.
   flow:
     title: Tình hình giải quyết hồ sơ | What became of the cases
     reading: flow
