@@ -61,15 +61,15 @@ func (req *request) showAudit() error {
 	}
 	if req.Export != nil {
 		p.Exports = append(p.Exports, exportLink{
-			"xes", req.say("Nhật ký của địa phương", "The journal of the district"),
-			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data"),
+			"xes", req.say("Nhật ký của địa phương", "The district's journal"),
+			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for process mining tools (XES), without personal data"),
 		})
 		if req.authorise(access.Audit, allDistricts) == nil {
 			p.Exports = append(p.Exports, exportLink{
-				"db", req.say("Bản sao để kiểm tra", "A copy for an audit"),
+				"db", req.say("Bản sao để kiểm tra", "Audit copy"),
 				req.say(
 					"kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ",
-					"can be audited on another machine, without this server; without personal data and papers"),
+					"can be audited on another machine without this server; contains no personal data or papers"),
 			})
 		}
 	}
@@ -110,7 +110,7 @@ func (req *request) export() error {
 	req.w.Header().Set("Content-Type", "application/octet-stream")
 	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.auditedDistrict()+extension+`"`)
 	if err := req.Export(req.ctx(), req.w, format, req.auditedDistrict(), req.lang); err != nil {
-		req.Log.ErrorContext(req.ctx(), "an export broke off", "as", format, "error", err)
+		req.Log.ErrorContext(req.ctx(), "an export was interrupted", "as", format, "error", err)
 		panic(http.ErrAbortHandler) // a partial download must not look complete
 	}
 	return nil

@@ -260,7 +260,7 @@ func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail
 // drawThread draws the thread of a case twice, for wide screens and for phones.
 func (req *request) drawThread(p *casePage, t *thread.Thread, cal *calendar.Calendar) {
 	t.Label = cmp.Or(t.Label, req.say(
-		"Đường đi hồ sơ %s: %d mục, %d đơn vị", "The way of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
+		"Đường đi hồ sơ %s: %d mục, %d đơn vị", "Timeline of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
 	p.WideThread = template.HTML(thread.Draw(t, cal, thread.Wide, req.lang)) // package thread escapes its text
 	p.NarrowThread = template.HTML(thread.Draw(t, cal, thread.Phone, req.lang))
 }
@@ -274,7 +274,7 @@ func (req *request) addRelatives(p *casePage, c *engine.Case, doc *view.CaseDeta
 		p.Relatives = append(p.Relatives, r)
 	}
 	if at := strings.LastIndexByte(c.Number, '.'); c.Parent.Case != "" && at > 0 {
-		add("Hồ sơ phối hợp của", "Part of", c.Parent.District, c.Number[:at], "")
+		add("Hồ sơ phối hợp của", "Parent case", c.Parent.District, c.Number[:at], "")
 	}
 	for i := range doc.Children {
 		ch := &doc.Children[i]
@@ -285,7 +285,7 @@ func (req *request) addRelatives(p *casePage, c *engine.Case, doc *view.CaseDeta
 		if ch.Outcome != nil {
 			state = req.say("đã trả lời", "answered")
 		}
-		add("Hồ sơ thành phần", "Part", ch.District, ch.Number, state)
+		add("Hồ sơ thành phần", "Child case", ch.District, ch.Number, state)
 	}
 	if doc.Follows != nil {
 		add("Tiếp nối", "Follows", c.District, doc.Numbers[*doc.Follows], "")
@@ -328,7 +328,7 @@ func (req *request) addWatched(p *casePage, c *engine.Case, doc *view.CaseDetail
 	p.Duty, p.Officer = uncapitalise(c.StateTitle.In(req.lang)), c.Holder.Officer
 	t, _ := watchedThread(cal, c.Watched.Seen, c.Due, req.now)
 	t.Now = req.now
-	t.Label = req.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "The way of case %s, inferred from daily lists", p.Number)
+	t.Label = req.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "Timeline of case %s, inferred from daily lists", p.Number)
 	if len(t.Segments) > 0 {
 		req.drawThread(p, &t, cal)
 	}

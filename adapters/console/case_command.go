@@ -89,7 +89,7 @@ func (req *request) renderRefusal(c *engine.Case, r *engine.RefusedError) error 
 	status := http.StatusUnprocessableEntity
 	if len(refusal.Since) > 0 {
 		status, notice.IsError = http.StatusConflict, false
-		notice.Text = req.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed meanwhile, so nothing was recorded:")
+		notice.Text = req.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed in the meantime, so nothing was recorded:")
 	}
 	if form.From == "desk" {
 		return req.renderDesk(status, notice, form)
@@ -112,7 +112,7 @@ func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 		}
 	}
 	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {
-		return req.say("Cần xem lại: %s.", "To be checked: %s.", strings.Join(lacks, ", "))
+		return req.say("Cần xem lại: %s.", "Please check: %s.", strings.Join(lacks, ", "))
 	}
 	return sentence(r.Reason)
 }
@@ -241,7 +241,7 @@ func (req *request) draftName(c *engine.Case, event string) string {
 func (req *request) saveDraft(c *engine.Case, event string) error {
 	value, err := json.Marshal(draft{At: req.now, Form: commandFields(req.r.PostForm)})
 	if err != nil {
-		return fmt.Errorf("console: a draft: %w", err)
+		return fmt.Errorf("console: save draft: %w", err)
 	}
 	name := req.draftName(c, event)
 	notes := []store.Note{{Kind: draftKind, Name: name, Value: value}}

@@ -74,14 +74,14 @@ func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar
 		}
 		for j := range h.Case.Clocks {
 			if k := &h.Case.Clocks[j]; k.Name == d.Name && !k.Active && !k.Stopped.IsZero() && !k.Due.IsZero() {
-				due.Ended = req.say("Kết thúc %s, %s", "It ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, k.Stopped, k.Due).In(req.lang))
+				due.Ended = req.say("Kết thúc %s, %s", "Ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, k.Stopped, k.Due).In(req.lang))
 			}
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {
 				due.Changes = append(due.Changes, req.say(
 					"Mục %d: %s, trước là %s",
-					"Entry %d: %s, before it was %s",
+					"Entry %d: %s, previously %s",
 					ch.Entry, view.LongDue(cal, *ch.To).In(req.lang), view.LongDue(cal, *ch.From).In(req.lang)))
 			}
 		}
@@ -121,7 +121,7 @@ func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]c
 				case calendar.StepCounted:
 					week[i].Class, week[i].Label = "in", strconv.FormatInt(s.SoFar-int64(s.To-d), 10)
 				case calendar.StepPaused:
-					week[i].Class, week[i].Label = "shut", say(l, "dừng", "stop")
+					week[i].Class, week[i].Label = "shut", say(l, "dừng", "pause")
 				default:
 					week[i].Class, week[i].Label = "shut", say(l, "nghỉ", "off")
 				}

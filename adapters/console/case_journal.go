@@ -70,7 +70,7 @@ func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *v
 			row.Title = strings.Replace(row.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)
 		}
 		if row.Auto {
-			row.Actor = say(lang, "tự động", "by itself")
+			row.Actor = say(lang, "tự động", "automatic")
 		}
 		for _, name := range e.Documents {
 			paper := paperLink{Title: cmp.Or(names.Labels.Documents[name].In(lang), name)}

@@ -154,11 +154,11 @@ func (req *request) showCaseList() error {
 	case q.Has("between"):
 		err = b.addBetween(q.Get("between"), q.Get("and"))
 	case q.Get("officer") != "":
-		b.page.Heading = req.say("Hồ sơ của %s", "Cases of %s", req.home.Names.Officer(q.Get("officer")))
+		b.page.Heading = req.say("Hồ sơ của %s", "Cases held by %s", req.home.Names.Officer(q.Get("officer")))
 		b.districts = slices.DeleteFunc(b.districts, func(name string) bool { return name != req.home.Name })
 		b.queryEachDistrict(engine.Query{Open: true, Officer: q.Get("officer")})
 	default:
-		b.page.Heading = req.say("Hồ sơ đang trễ", "Cases that are late")
+		b.page.Heading = req.say("Hồ sơ đang trễ", "Late cases")
 		b.queryEachDistrict(engine.Query{Open: true, Overdue: true, Own: len(b.districts) > maxColumns}) // matches cityBuilder.countWatched
 	}
 	if err == nil {
@@ -173,7 +173,7 @@ func (req *request) showCaseList() error {
 
 // selectSettled selects the settled cases of a procedure, or of all procedures for "".
 func (b *listBuilder) selectSettled(procedure string) {
-	b.page.Heading, b.settled = b.say("Hồ sơ đã có kết quả", "Cases that were settled"), map[string]time.Time{}
+	b.page.Heading, b.settled = b.say("Hồ sơ đã có kết quả", "Settled cases"), map[string]time.Time{}
 	b.queryEachDistrict(engine.Query{Procedure: procedure, Own: true, Order: "-" + engine.ByChange})
 	b.filter = func(c *engine.Case) (bool, error) {
 		h, err := b.History(b.ctx(), c.District, c.ID)
@@ -187,7 +187,7 @@ func (b *listBuilder) selectSettled(procedure string) {
 // selectCirculating selects the open cases that are being passed around. It searches
 // only the units whose summaries show such cases.
 func (b *listBuilder) selectCirculating() error {
-	b.page.Heading = b.say("Hồ sơ luân chuyển lòng vòng", "Cases that go round")
+	b.page.Heading = b.say("Hồ sơ luân chuyển lòng vòng", "Cases going round in circles")
 	b.filter = func(c *engine.Case) (bool, error) { return b.isCirculating(c.District, c.ID) }
 	sums, err := b.Overview(b.ctx(), engine.Grouping{Unit: true, Found: true}, b.districts...)
 	for _, sum := range sums {

@@ -277,7 +277,7 @@ func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error 
 	}
 	if c.Watched != nil {
 		t, _ := watchedThread(act.Calendar, c.Watched.Seen, c.Due, cb.now)
-		row.Text = cb.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(cb.lang), c.Watched.System)
+		row.Text = cb.say("%s, theo danh sách của %s.", "%s, according to the lists from %s.", c.Title.In(cb.lang), c.Watched.System)
 		from := slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare)
 		row.Thread = template.HTML(thread.SpanAxis(act.Calendar, from, cb.now, 230).Row(&t, 30)) // package thread escapes its text
 		cb.page.FollowUp = append(cb.page.FollowUp, row)
@@ -285,7 +285,7 @@ func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error 
 	}
 	holder := cb.say("chưa phân công", "not claimed")
 	if c.OfficerName != "" {
-		holder = cb.say("%s đang xử lý", "%s has it", c.OfficerName)
+		holder = cb.say("%s đang xử lý", "held by %s", c.OfficerName)
 	}
 	row.Text = c.Duty.In(cb.lang) + ", " + holder + "."
 	h, err := cb.History(cb.ctx(), c.District, c.ID)

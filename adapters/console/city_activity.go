@@ -149,8 +149,8 @@ func (cb *cityBuilder) noteCirculation(act *districtActivity, h *history.History
 	act.circulating = append(act.circulating, highlight{
 		URL: caseURL(&c), District: act.title, Unit: c.UnitTitle.In(cb.lang),
 		Thread: cb.drawThread(act, h, time.Time{}),
-		Badge:  cb.say("luân chuyển lòng vòng", "going round"),
-		Text:   cb.say("%s, đã qua %d đơn vị.", "%s, went through %d units.", h.Machine.Title.In(cb.lang), len(unitsOf(h))),
+		Badge:  cb.say("luân chuyển lòng vòng", "going in circles"),
+		Text:   cb.say("%s, đã qua %d đơn vị.", "%s, passed through %d units.", h.Machine.Title.In(cb.lang), len(unitsOf(h))),
 	})
 	return nil
 }

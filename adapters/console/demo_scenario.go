@@ -43,66 +43,66 @@ var scenarios = []scenario{
 		[]scenarioStep{
 			{"/", nil, text(
 				"Việc gấp nhất đứng trên cùng, màu đỏ là đã trễ. Bấm vào tên một hồ sơ để biết vì sao.",
-				"The most urgent case stands on top; red is late. Press the name of a case to see why.")},
+				"The most urgent case is at the top; red means late. Click the name of a case to see why.")},
 			{"/cases/*", (*request).urgentCaseURL, text(
 				"Câu lớn nói ai phải làm gì, chậm nhất khi nào. Sổ bên dưới ghi ai đã làm gì; “Thời hạn” cho thấy hạn tính từ đâu.",
-				"The large sentence says who has to do what, and by when. The book below tells who did what; “Time limits” shows where the date comes from.")},
+				"The headline says who must do what, and by when. The journal below shows who did what; “Time limits” shows how the date was calculated.")},
 			{"/", nil, text(
 				"Nút tô đậm là bước thường làm tiếp theo. Bấm thử một nút: hồ sơ sang người kế tiếp và bước ấy vào nhật ký.",
-				"The filled button is the usual next move. Press one: the case goes on, and the journal has the move.")},
+				"The filled button is the usual next move. Click one: the case moves on, and the journal records the move.")},
 			{"/procedures", nil, text(
 				"Bước nào làm được, hạn bao lâu là do thủ tục quy định. Mở một thủ tục để xem cả con đường.",
-				"What can be done, and in what time, is laid down by the procedure. Open one to see its whole road.")},
+				"The procedure sets the possible moves and their time limits. Open a procedure to see all its steps.")},
 		}},
 	{"leader", text("Năm phút của lãnh đạo", "A leader's five minutes"),
-		text("cần đôn đốc việc gì, biểu dương ai", "what to ask about, and what to praise"), officerWithRole("signer"),
+		text("cần đôn đốc việc gì, biểu dương ai", "what to follow up, and who to praise"), officerWithRole("signer"),
 		[]scenarioStep{
 			{"/city", nil, text(
 				"Bên trái là hồ sơ cần đôn đốc hôm nay, bên phải là việc làm tốt. Bấm vào dòng đầu bên trái để biết hồ sơ nằm ở đâu.",
-				"On the left is what to ask about today, on the right what went well. Press the first row on the left to see where that case lies.")},
+				"The left side shows what to follow up today; the right side shows what went well. Click the first row on the left to see where that case is.")},
 			{"/cases/*", (*request).mostOverdueCaseURL, text(
 				"Câu lớn nói đơn vị nào phải làm gì. “Giờ làm việc, theo người giữ” cho thấy thời gian đã đi đâu.",
-				"The large sentence says which unit has to do what. “Working time, by holder” shows where the time went.")},
+				"The headline says which unit must do what. “Working time, by holder” shows where the time went.")},
 			{"/cases", nil, text(
 				"Đây là mọi hồ sơ đang trễ: con số nào ở trang Điều hành cũng mở ra được như vậy.",
-				"These are all cases that are late: each figure of the overview opens its cases like this.")},
+				"These are all the late cases. Every figure on the overview opens its cases like this.")},
 			{"/", nil, text(
 				"Đây là việc của chính lãnh đạo. “Ai đang giữ bao nhiêu” giúp phân công cho đều.",
-				"This is the leader's own work. “Who has how much” helps to share work evenly.")},
+				"This is the leader's own work. “Workload” helps to share work evenly.")},
 		}},
-	{"auditor", text("Mối nghi của người kiểm tra", "An auditor's doubt"),
-		text("nhật ký có bị sửa không, hồ sơ này đã qua tay ai", "was the journal altered, and who had this case"),
+	{"auditor", text("Mối nghi của người kiểm tra", "An auditor's suspicion"),
+		text("nhật ký có bị sửa không, hồ sơ này đã qua tay ai", "whether the journal was altered, and who handled a case"),
 		officerWithRole(organisation.Auditor),
 		[]scenarioStep{
 			{"/audit", nil, text(
 				"Có ai sửa nhật ký không? Bấm “Kiểm tra ngay”: mọi mục được quyết định lại từ đầu.",
-				"Did anybody alter the journal? Press “Audit it now”: every entry is decided again.")},
+				"Has anyone altered the journal? Click “Audit now”: every entry is recomputed from scratch.")},
 			{"/audit?now", nil, text(
 				"Câu lớn là kết quả. “Bản sao để kiểm tra” mang về kiểm tra lại được ở máy khác. Bước tiếp là một hồ sơ đáng xem.",
-				"The large sentence is the result. “A copy for an audit” can be audited again on another machine. Next comes a case worth a look.")},
+				"The headline is the result. The “Audit copy” can be audited again on another machine. The next step shows a case worth a look.")},
 			{"/cases/*", (*request).flaggedCaseURL, text(
 				"Dấu hiệu cần kiểm tra đứng cạnh các mục chứng minh nó. Đó là câu hỏi, chưa phải kết luận. Bấm “Xem lại từng mục”.",
-				"A sign to check stands beside the entries that prove it. It is a question, not a verdict. Press “Replay it entry by entry”.")},
+				"A sign to check appears beside the entries that support it. It is a question, not a verdict. Click “Replay entry by entry”.")},
 			{"/cases/*?entry", (*request).flaggedEntryURL, text(
 				"Hồ sơ như lúc đó: ai giữ, phải làm gì, hạn nào. Các nút đi dọc nhật ký, từng mục một.",
-				"The case as it stood then: who had it, what they owed, and by when. The buttons walk along the journal, entry by entry.")},
+				"This is the case as it was then: who held it, what they had to do, and by when. The buttons step through the journal one entry at a time.")},
 		}},
 	{"clerk", text("Một công chức soạn thủ tục đầu tiên", "A clerk's first procedure"),
-		text("sửa một thời hạn, chạy thử, chưa ràng buộc ai", "change a time limit and try it, before anybody is bound"),
+		text("sửa một thời hạn, chạy thử, chưa ràng buộc ai", "change a time limit and try it before it binds anyone"),
 		officerWithRole(organisation.Administrator),
 		[]scenarioStep{
 			{"/procedures/*", (*request).procedureURL, text(
 				"Vạch đậm đi thẳng đến kết quả, bên cạnh là thời hạn của từng bước. Bấm “Sửa trên một bản sao”.",
-				"The heavy line leads to the result, with the time for each step beside it. Press “Change a copy”.")},
+				"The thick line leads to the result, with each step's time limit beside it. Click “Edit a copy”.")},
 			{"/editor", (*request).editorURL, text(
 				"Đổi một con số sau “within:”, rồi bấm “Mở thử một hồ sơ”. Viết sai thì trang nói ngay ở dòng nào.",
-				"Change a number after “within:”, then press “Try a case”. Where something is wrong, the page names the line.")},
+				"Change a number after “within:”, then click “Try a case”. If there is a mistake, the page shows its line.")},
 			{"/editor/walk", (*request).trialURL, text(
 				"Bấm “Xác nhận” để tiếp nhận hồ sơ thử, rồi đi từng bước đến kết quả; không có gì được lưu. Xong thì bấm “Sửa thủ tục”.",
-				"Press “Confirm” to open a trial case, then walk it to its result; nothing is saved. Then press “Change the procedure”.")},
+				"Click “Confirm” to open a trial case, then step through to its result; nothing is saved. Then click “Edit the procedure”.")},
 			{"/editor", (*request).editorURL, text(
 				"“Tải tệp về” giữ lại bản vừa viết. “Công bố” đưa nó vào danh mục chung; nơi nào nêu nó trong tệp của mình mới áp dụng.",
-				"“Download the file” keeps what was written. “Publish” puts it into the catalogue of all; it runs only in districts whose own file names it.")},
+				"“Download the file” saves your work. “Publish” adds it to the shared catalogue; it applies only in districts whose own file names it.")},
 		}},
 }
 

@@ -165,7 +165,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		if err != nil {
 			return err
 		}
-		if l.Title = req.say("Đang giữ", "Held"); list.name == "pool" {
+		if l.Title = req.say("Đang giữ", "In hand"); list.name == "pool" {
 			l.Pool, l.Title = true, req.poolTitle(pool)
 		}
 		page.Lists = append(page.Lists, l)
@@ -243,7 +243,7 @@ func (b *deskBuilder) buildList(name string, cases []engine.Case, pageSize int) 
 func (b *deskBuilder) newDayGroup(day calendar.Date) dayGroup {
 	today := b.home.Calendar.DateOf(b.now)
 	if day == 0 {
-		return dayGroup{Name: b.say("không có hạn", "no date")}
+		return dayGroup{Name: b.say("không có hạn", "no due date")}
 	}
 	_, month, n := day.Civil()
 	group := dayGroup{Class: "next", Day: strconv.Itoa(n), Name: i18n.ShortWeekday(day.Weekday()).In(b.lang)}
@@ -266,7 +266,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 		return r, 0, err
 	}
 	cal, due, day := b.home.Calendar, workingDue(c, b.now), calendar.Date(0)
-	r.Left, r.Class = b.say("không có hạn", "no date"), "later"
+	r.Left, r.Class = b.say("không có hạn", "no due date"), "later"
 	if !due.IsZero() {
 		day = cal.DueDate(due)
 		r.Left = view.TimeLeft(cal, due, b.now).In(b.lang)
@@ -312,7 +312,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 	if r.Tall {
 		height = tallRowHeight
 	}
-	t.Label = b.say("Đường đi hồ sơ %s, %s", "The way of case %s, %s", r.Number, r.Left)
+	t.Label = b.say("Đường đi hồ sơ %s, %s", "Timeline of case %s, %s", r.Number, r.Left)
 	r.Thread = template.HTML(b.axis.Row(&t, height)) // package thread escapes its text
 	return r, day, nil
 }
@@ -378,10 +378,10 @@ func (b *deskBuilder) waitGroups(cases []engine.Case) ([]waitGroup, error) {
 		c := &cases[i]
 		duty := cmp.Or(c.Duty, c.StateTitle).In(b.lang)
 		if c.Why == engine.WhyVacant {
-			duty = b.say("Khuyết người, cần phân công: ", "Vacant, somebody has to be named: ") + c.UnitTitle.In(b.lang)
+			duty = b.say("Khuyết người, cần phân công: ", "Vacant, assign someone: ") + c.UnitTitle.In(b.lang)
 		}
 		if c.Why == engine.WhyAbsent {
-			duty = b.say("%s đang nghỉ, có thể phân công người khác", "%s is away, somebody else can be named", c.OfficerName)
+			duty = b.say("%s đang nghỉ, có thể phân công người khác", "%s is away; someone else can be assigned", c.OfficerName)
 		}
 		at := slices.IndexFunc(groups, func(w waitGroup) bool { return w.For == duty })
 		if at < 0 {

@@ -26,7 +26,7 @@ func (req *request) newBulkForm(team []colleague, cases []engine.Case) (*bulkFor
 	form := &bulkForm{}
 	for _, x := range team {
 		if x.Away == "" {
-			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, has %d", x.Name, x.Cases)})
+			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, holds %d", x.Name, x.Cases)})
 		}
 	}
 	seen := map[[3]string]bool{} // the targets depend only on procedure, state and holding unit
@@ -94,6 +94,6 @@ func (req *request) postBulk() error {
 	if len(notice.Lines) == 0 {
 		return req.redirect("/?" + url.Values{"many": {"1"}, "recorded": {strconv.Itoa(done)}}.Encode())
 	}
-	notice.Text = req.say("Đã ghi %d hồ sơ; %d hồ sơ chưa ghi được:", "Recorded for %d case(s); not for %d:", done, len(notice.Lines))
+	notice.Text = req.say("Đã ghi %d hồ sơ; %d hồ sơ chưa ghi được:", "Recorded for %d case(s); %d could not be recorded:", done, len(notice.Lines))
 	return req.renderDesk(http.StatusUnprocessableEntity, notice, nil)
 }

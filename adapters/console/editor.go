@@ -141,7 +141,7 @@ func packForm(form url.Values) string {
 func unpackForm(s string) (form url.Values, err error) {
 	decompressor := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err = json.NewDecoder(io.LimitReader(decompressor, maxEditorBytes)).Decode(&form); err != nil {
-		err = badRequest(err, "địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is not whole; copy all of it again")
+		err = badRequest(err, "địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is incomplete; copy the whole address again")
 	}
 	return form, err
 }
@@ -229,7 +229,7 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 		if same {
 			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
 				Message: text(
-					"chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still as in the template; fill it in before you publish")})
+					"chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still the template's placeholder; fill it in before you publish")})
 		}
 	}
 	add("procedure", d.Name == skeleton.Name)
@@ -263,7 +263,7 @@ func (req *request) publishFile() error {
 	}
 	if !req.r.PostForm.Has("sure") {
 		return req.renderEditor(f, &banner{Text: req.say("Công bố “%s”, bản %d, cho mọi địa phương? Bản đã công bố không sửa, không gỡ được nữa. Mỗi nơi chỉ áp dụng khi tệp của nơi ấy nêu bản này.",
-			"Publish “%s”, version %d, to every district? What is published can be neither changed nor withdrawn. A district runs it only once its own file names this version.", m.Title.In(req.lang), m.Version)})
+			"Publish “%s”, version %d, to every district? A published version cannot be changed or withdrawn. A district uses it only once its own file names this version.", m.Title.In(req.lang), m.Version)})
 	}
 	all, err := req.PublishCatalogue(req.ctx(), f)
 	var sourceErr *source.Error

@@ -87,13 +87,13 @@ func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
 		steps = steps[:len(steps)-1]
 	}
 	if len(steps) >= maxTrialSteps {
-		return p, badRequest(nil, "lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; begin anew")
+		return p, badRequest(nil, "lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; start again")
 	}
 	var notice *banner
 	for i, s := range steps {
 		step, err := url.ParseQuery(s)
 		if err != nil {
-			return p, badRequest(err, "trang gửi lên không đúng; hãy bắt đầu lại", "what the page sent is damaged; begin anew")
+			return p, badRequest(err, "trang gửi lên không đúng; hãy bắt đầu lại", "the submitted form is invalid; start again")
 		}
 		err = t.applyStep(step)
 		if reason, err := t.explain(err, nil); err != nil {
@@ -158,7 +158,7 @@ func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) 
 	}
 	for i := range f.Fields {
 		if x := &f.Fields[i]; x.Input == "file" {
-			x.Input, x.Choices = "many", []view.Choice{{Value: "1", Title: t.say("có nộp", "handed in")}}
+			x.Input, x.Choices = "many", []view.Choice{{Value: "1", Title: t.say("có nộp", "submitted")}}
 			if !x.Optional && len(commandFields(given)) == 0 {
 				x.Given = []string{"1"}
 			}
@@ -275,7 +275,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 	if t.current.ID == "" && slices.Equal(m.Open.By, []string{procedure.ByParent}) {
 		message := t.say(
 			"Chỉ hồ sơ khác mới mở được hồ sơ loại này: hãy chạy thử thủ tục của hồ sơ ấy.",
-			"Only another case opens one of these: try the procedure of that one.")
+			"Only another case can open a case of this kind; try that case's procedure instead.")
 		p.Name, p.Notice = m.Title.In(t.lang), &banner{Text: message}
 		return p, nil
 	}

@@ -97,7 +97,7 @@ func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 	if len(ends) > 0 {
 		f.Warning = req.say(
 			"Hồ sơ sẽ kết thúc (%s), không mở lại được.",
-			"This ends the case (%s). It cannot be opened again.", strings.Join(ends, req.say(" hoặc ", " or ")))
+			"This ends the case (%s). It cannot be reopened.", strings.Join(ends, req.say(" hoặc ", " or ")))
 		return nil
 	}
 	if !slices.ContainsFunc(f.Fields, func(x formField) bool { return x.Name == "lacks" }) {
@@ -110,7 +110,7 @@ func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 		if len(e.Lacks) > 0 && e.Event != casefile.EventErase {
 			f.Warning = req.say(
 				"Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.",
-				"Papers were asked for before (entry %d). The national portal counts a second request as late.", e.Seq)
+				"Documents were already requested once (entry %d). The national portal counts a second request as late.", e.Seq)
 			return nil
 		}
 	}
@@ -210,7 +210,7 @@ func (req *request) receivePapers(cmd *engine.Command) error {
 		}
 		file, err := files[0].Open()
 		if err != nil {
-			return fmt.Errorf("console: a paper: %w", err)
+			return fmt.Errorf("console: receive paper: %w", err)
 		}
 		paper, err := req.Receive(req.ctx(), file)
 		if err := errors.Join(err, file.Close()); err != nil {

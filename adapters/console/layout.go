@@ -41,25 +41,25 @@ var tabs = []struct {
 }{
 	{"/", text("Việc của tôi", "My work"), text(
 		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút tô đậm là bước thường làm tiếp theo.",
-		"Cases stand by the time left, the urgent ones on top; the filled button is the usual next move.")},
+		"Cases are sorted by time left, most urgent first; the filled button is the usual next move.")},
 	{"/reception", text("Tiếp nhận", "Reception"), text(
 		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
-		"Choose the procedure and fill in from top to bottom; the receipt is then ready to print.")},
+		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
 	{"/city", text("Điều hành", "Overview"), text(
 		"Bên trái là hồ sơ cần đôn đốc hôm nay, bên phải là việc làm tốt; bấm vào một dòng để xem hồ sơ.",
-		"On the left what to ask about today, on the right what went well; a row opens its case.")},
+		"The left side shows what to follow up today, the right side what went well; click a row to open its case.")},
 	{"/procedures", text("Thủ tục", "Procedures"), text(
 		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
-		"Each procedure is drawn as a road: the heavy line leads to the result, arcs on the left lead back.")},
+		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
 	{"/editor", i18n.Text{}, text(
 		"Viết thủ tục vào tệp: trang vẽ ngay con đường của nó và chỉ ra chỗ sai. Chưa công bố thì chưa ràng buộc ai.",
-		"Write the procedure into the file: the page draws its road at once, and shows what is wrong. Nobody is bound before it is published.")},
+		"Write the procedure in the file: the page draws its route at once and points out mistakes. It binds nobody until it is published.")},
 	{"/editor/walk", i18n.Text{}, text(
 		"Chọn ai làm và lúc nào, rồi bấm một bước: hồ sơ thử đi tiếp như thật, thời hạn cũng tính như thật.",
-		"Choose who acts and when, then press a move: the trial case goes on as a real one would, and so do its time limits.")},
+		"Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},
 	{"/audit", text("Kiểm tra", "Audit"), text(
 		"Kiểm tra xem có ai sửa nhật ký không; trang này chỉ đọc, không ghi gì.",
-		"See whether anybody altered the journal; this page only reads.")},
+		"Check whether anyone has altered the journal; this page changes nothing.")},
 }
 
 // helpCookie holds the indexes of the tabs whose help the user has seen.

@@ -29,13 +29,13 @@ var lineStyles = []struct {
 	text i18n.Text
 }{
 	{thread.Claimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
-	{thread.Unclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit has it, and nobody has claimed it.")},
+	{thread.Unclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit holds it, but nobody has claimed it.")},
 	{thread.WaitsForApplicant, false, text(
 		"Nét đứt: chờ người nộp, hoặc chờ đến ngày.",
-		"Dashed: it waits for the applicant, or for a date.")},
-	{thread.WaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: it waits for another office.")},
-	{thread.Suspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended, and charged to nobody.")},
-	{thread.Claimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red from the mark on: this step is late.")},
+		"Dashed: waiting for the applicant, or for a date.")},
+	{thread.WaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
+	{thread.Suspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
+	{thread.Claimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red after the due mark: this step is late.")},
 }
 
 func (req *request) showLegend() error {
@@ -43,7 +43,7 @@ func (req *request) showLegend() error {
 	at := func(day, hour, minute int) time.Time {
 		return cal.Midnight(calendar.DateOf(2026, time.December, 7) + calendar.Date(day)).Add(time.Duration(hour*60+minute) * time.Minute)
 	}
-	p := legendPage{layout: req.newLayout(req.say("Cách đọc đường đi của hồ sơ", "How to read the way of a case"), "")}
+	p := legendPage{layout: req.newLayout(req.say("Cách đọc đường đi của hồ sơ", "How to read a case timeline"), "")}
 	for _, s := range lineStyles {
 		t := thread.Thread{Lanes: []thread.Lane{{}}, Segments: []thread.Segment{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
 		if s.late {
@@ -70,7 +70,7 @@ func (req *request) showLegend() error {
 		Findings: []thread.Finding{{Number: 1, Entry: 5, Cites: []int{4}}},
 		Label: req.say(
 			"Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn",
-			"An example: three units, one return, a result before its date"),
+			"Example: three units, one return, and an early result"),
 	}
 	for i, s := range t.Segments {
 		lane := s.Lane

@@ -73,7 +73,7 @@ func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 			status, p.Error = http.StatusTooManyRequests, sentence(e.Text().In(req.lang))
 			w.Header().Set("Retry-After", "60")
 		default:
-			status, p.Error = http.StatusServiceUnavailable, req.say("Chưa tra cứu được. Hãy thử lại.", "No answer now. Please try again.")
+			status, p.Error = http.StatusServiceUnavailable, req.say("Chưa tra cứu được. Hãy thử lại.", "The lookup is unavailable. Please try again.")
 			s.Log.ErrorContext(r.Context(), "a page failed", "route", r.Pattern, "error", err)
 		}
 	}

@@ -136,7 +136,7 @@ func (req *request) addDistrictUse(p *procedurePage, c *engine.CatalogueVersion,
 		}
 		tightened := strings.Join(limits, req.say(" hoặc ", " or "))
 		if i := slices.IndexFunc(p.Rows, func(s stateRow) bool { return s.Name == t.Name }); i >= 0 {
-			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Rút ngắn ở %s: %s", "Shorter in %s: %s", use.District, tightened))
+			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Rút ngắn ở %s: %s", "Shortened in %s: %s", use.District, tightened))
 		} else {
 			use.Tightened = tightened
 		}
@@ -254,7 +254,7 @@ func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 		}
 	}
 	if len(except) > 0 {
-		rule.Text += d.say("; trừ bước ", "; but for step ") + strings.Join(except, ", ")
+		rule.Text += d.say("; trừ bước ", "; except at step ") + strings.Join(except, ", ")
 	}
 	return rule
 }
@@ -287,7 +287,7 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 	for _, n := range needs {
 		title := map[string]string{
 			procedure.NeedReason: d.say("lý do", "the reason"),
-			procedure.NeedLacks:  d.say("giấy tờ còn thiếu", "the papers that lack"),
+			procedure.NeedLacks:  d.say("giấy tờ còn thiếu", "the missing documents"),
 		}[n.Name]
 		list := &values
 		if f := d.diagram.m.Field(n.Name); f != nil {
@@ -311,7 +311,7 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		parts = append(parts, d.say("nhiều nhất %d lần", "at most %d time(s)", mv.AtMost))
 	}
 	if mv.Automatic() {
-		parts = append(parts, d.say("tự động", "by itself"))
+		parts = append(parts, d.say("tự động", "automatic"))
 	} else if !slices.Contains(mv.By, procedure.ByHolder) {
 		var by []string
 		for _, name := range mv.By {

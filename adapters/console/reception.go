@@ -179,7 +179,7 @@ func (req *request) postReception() error {
 		if refused == nil { // an old page was reused for another case; the new form gets a fresh id
 			return req.renderReception(http.StatusConflict, &banner{IsError: true, Text: req.say(
 				"Chưa ghi gì: trang này đã dùng để tiếp nhận một hồ sơ có nội dung khác. Nếu đây là hồ sơ mới, hãy bấm tiếp nhận lần nữa.",
-				"Nothing was recorded: this page was used to receive a case with other content. If this is a new case, press the button again.")}, form)
+				"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}, form)
 		}
 		refusal := req.describeRefusal(refused)
 		return req.renderReception(http.StatusUnprocessableEntity, &banner{Text: req.explainRefusal(refusal, form), IsError: true}, form)

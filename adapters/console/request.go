@@ -122,7 +122,7 @@ func (req *request) parseForm() error {
 		err = req.r.ParseMultipartForm(8 << 20)
 	}
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return badRequest(err, "nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large")
+		return badRequest(err, "nội dung gửi lên không đọc được, hoặc quá lớn", "the submitted form is unreadable or too large")
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if eng == nil || c.Caller == nil || c.Access == nil {
 		return nil, &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("thiếu engine, Config.Caller hoặc Config.Access", "no engine, Config.Caller or Config.Access"),
+			Message: text("thiếu engine, Config.Caller hoặc Config.Access", "the engine, Config.Caller or Config.Access is missing"),
 		}
 	}
 	if c.Log == nil {
@@ -121,7 +121,7 @@ func badRequest(cause error, vi, en string) error {
 }
 
 func badDate(input string) error {
-	return badRequest(nil, "không đọc được ngày «"+input+"»", "no date can be read in «"+input+"»")
+	return badRequest(nil, "không đọc được ngày «"+input+"»", "cannot read the date «"+input+"»")
 }
 
 type errorPage struct {
@@ -151,7 +151,7 @@ func (req *request) renderError(err error) {
 	} else if status >= http.StatusInternalServerError {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 	}
-	page := errorPage{req.newLayout(req.say("Không xem được", "Not shown"), ""), message}
+	page := errorPage{req.newLayout(req.say("Không xem được", "Cannot show this page"), ""), message}
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, message, status)
 	}

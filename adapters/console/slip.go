@@ -38,9 +38,9 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipSupplement: text("Phiếu yêu cầu bổ sung", "Supplement request"),
 	view.SlipRefusal:    text("Phiếu từ chối", "Refusal"),
 	view.SlipApology:    text("Phiếu xin lỗi và hẹn lại", "Apology"),
-	view.SlipStop:       text("Thông báo dừng giải quyết", "Notice of stopping"),
+	view.SlipStop:       text("Thông báo dừng giải quyết", "Termination notice"),
 	view.SlipControl:    text("Phiếu kiểm soát quá trình", "Control sheet"),
-	view.SlipRegister:   text("Sổ theo dõi hồ sơ", "Register of cases"),
+	view.SlipRegister:   text("Sổ theo dõi hồ sơ", "Case register"),
 }
 
 // slipURL returns the URL of the slip that an entry issued.
@@ -69,7 +69,7 @@ func (req *request) showSlip() error {
 				Kind: access.ErrDenied,
 				Message: text(
 					"chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp",
-					"only units that have worked on the case see papers that name the applicant"),
+					"only units that have worked on the case can see slips that name the applicant"),
 			}
 		}
 	}
