@@ -9,7 +9,7 @@ import (
 )
 
 func (c *call) listTokens(in *struct {
-	District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
+	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 }) (doc view.Tokens, err error) {
 	district, err := c.authoriseDistrict(in.District)
 	if err != nil {
@@ -27,7 +27,7 @@ func (c *call) visibleTokens(district string) (view.Tokens, error) {
 
 func (c *call) createToken(in *struct {
 	Body struct {
-		Days int `json:"days" minimum:"1" maximum:"3660" doc:"For how many days it is good" example:"90"`
+		Days int `json:"days" minimum:"1" maximum:"3660" doc:"How many days the token is valid" example:"90"`
 	}
 }) (doc view.Token, err error) {
 	district, err := c.authoriseDistrict("")
@@ -45,7 +45,7 @@ func (c *call) createToken(in *struct {
 
 func (c *call) revokeToken(in *struct {
 	Token    string `path:"token" maxLength:"64" doc:"The id of a token"`
-	District string `query:"district" maxLength:"64" doc:"Its district; one's own if it is left out"`
+	District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
 }) (doc view.Tokens, err error) {
 	district, err := c.authoriseDistrict(in.District)
 	if err != nil {
@@ -66,9 +66,9 @@ func (c *call) revokeToken(in *struct {
 
 func (c *call) updatePassword(in *struct {
 	Body struct {
-		Current string `json:"current_password" maxLength:"1000" doc:"The password that one has"`
-		New     string `json:"new_password" maxLength:"1000" doc:"Another one, of at least 12 characters"`
-		Code    string `json:"code,omitempty" maxLength:"7" doc:"The code of the second factor, for who has one" example:"123456"`
+		Current string `json:"current_password" maxLength:"1000" doc:"The current password"`
+		New     string `json:"new_password" maxLength:"1000" doc:"The new password, at least 12 characters"`
+		Code    string `json:"code,omitempty" maxLength:"7" doc:"The second-factor code, if the account has one" example:"123456"`
 	}
 }) (doc view.Tokens, err error) {
 	district, err := c.authoriseDistrict("")
@@ -86,7 +86,7 @@ func (c *call) updatePassword(in *struct {
 func (c *call) createInvitation(in *struct {
 	Body struct {
 		Officer  string `json:"officer" minLength:"1" maxLength:"64" doc:"The id of the officer" example:"binh"`
-		District string `json:"district,omitempty" maxLength:"64" doc:"Their district; one's own if it is left out"`
+		District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
 	}
 }) (doc view.Invitation, err error) {
 	district := cmp.Or(in.Body.District, c.caller.District)

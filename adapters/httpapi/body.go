@@ -50,10 +50,10 @@ func (c *call) readBody(isJSON bool) error {
 	if utf8.Valid(body) {
 		scanner.scanValue("body", 0)
 		if _, err := scanner.Token(); scanner.fault.IsZero() && err != io.EOF { //nolint:errorlint // encoding/json does not wrap it
-			scanner.fault = text("sau nội dung còn có thứ khác", "something follows the document")
+			scanner.fault = text("sau nội dung còn có thứ khác", "there is extra data after the JSON document")
 		}
 	} else {
-		scanner.fault = text("không phải UTF-8", "it is not UTF-8")
+		scanner.fault = text("không phải UTF-8", "not valid UTF-8")
 	}
 	c.bodyTexts = scanner.texts
 	if scanner.fault.IsZero() {
@@ -98,15 +98,15 @@ func (sc *jsonScanner) fail(place, vi, en string) bool {
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	t, err := sc.Token()
 	if err != nil {
-		return sc.fail(place, "không phải JSON đúng", "it is no valid JSON")
+		return sc.fail(place, "không phải JSON đúng", "not valid JSON")
 	}
 	if s, isText := t.(string); isText {
 		sc.texts = append(sc.texts, inputText{place: place, text: s})
-		return isLegible(s) || sc.fail(place, "chữ có ký tự không viết được", "a text has characters that cannot be written")
+		return isLegible(s) || sc.fail(place, "chữ có ký tự không viết được", "a string contains invalid characters")
 	}
 	open, _ := t.(json.Delim)
 	if depth++; open != 0 && depth > maxJSONDepth {
-		return sc.fail("body", "lồng nhau quá nhiều lớp", "it is nested too deeply")
+		return sc.fail("body", "lồng nhau quá nhiều lớp", "nested too deeply")
 	}
 	names := map[string]bool{}
 	for i := 0; open != 0 && sc.More(); i++ {
@@ -116,11 +116,11 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 			name, _ := t.(string)
 			folded := strings.ToLower(norm.NFC.String(name)) // names that differ only in case or normalisation would collide later
 			if err != nil || !isLegible(name) {
-				return sc.fail(place, "không phải JSON đúng", "it is no valid JSON")
+				return sc.fail(place, "không phải JSON đúng", "not valid JSON")
 			}
 			inner = place + "." + name
 			if names[folded] {
-				return sc.fail(inner, "một trường có hai lần", "a member stands twice")
+				return sc.fail(inner, "một trường có hai lần", "the field appears twice")
 			}
 			names[folded], sc.texts = true, append(sc.texts, inputText{place: inner, text: name})
 		}
@@ -130,7 +130,7 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	}
 	if open != 0 {
 		if _, err := sc.Token(); err != nil {
-			return sc.fail(place, "không phải JSON đúng", "it is no valid JSON")
+			return sc.fail(place, "không phải JSON đúng", "not valid JSON")
 		}
 	}
 	return true
@@ -152,20 +152,20 @@ var validationMessages = []struct {
 	message i18n.Text
 }{
 	{regexp.MustCompile(`^expected required property (\S+) to be present$`), "missing", text("thiếu «$1»", "«$1» is missing")},
-	{regexp.MustCompile(`^required \w+ parameter is missing$`), "missing", text("còn thiếu", "it is missing")},
-	{regexp.MustCompile(`^request body is required$`), "missing", text("thiếu nội dung", "there is no body")},
-	{regexp.MustCompile(`^(?:unexpected property|unknown query parameter)$`), "unknown", text("có tên không dùng ở đây", "there is a name that has no use here")},
-	{regexp.MustCompile(`^expected string$`), "type", text("phải là chữ, trong ngoặc kép", "it must be text, in quotes")},
-	{regexp.MustCompile(`^(?:expected|invalid) (?:integer|number)$`), "type", text("phải là số", "it must be a number")},
-	{regexp.MustCompile(`^(?:expected|invalid) boolean$`), "type", text("phải là true hoặc false", "it must be true or false")},
-	{regexp.MustCompile(`^expected string to (?:be RFC 3339 date$|match pattern \^\(\[0-9\]\{4\}-)`), "invalid", text("viết ngày như 2026-12-01", "write a date as in 2026-12-01")},
-	{regexp.MustCompile(`^expected array$`), "type", text("phải là danh sách [ ]", "it must be a list [ ]")},
-	{regexp.MustCompile(`^expected object$`), "type", text("phải là { }", "it must be { }")},
-	{regexp.MustCompile(`^expected number >= (\S+)$`), "invalid", text("phải từ $1 trở lên", "it must be at least $1")},
-	{regexp.MustCompile(`^expected number <= (\S+)$`), "invalid", text("nhiều nhất là $1", "it must be at most $1")},
-	{regexp.MustCompile(`^expected length >= (\S+)$`), "invalid", text("phải có ít nhất $1 ký tự", "it must have at least $1 characters")},
-	{regexp.MustCompile(`^expected length <= (\S+)$`), "invalid", text("nhiều nhất $1 ký tự", "it must have at most $1 characters")},
-	{regexp.MustCompile(`^expected value to be one of "(.+)"$`), "invalid", text("phải là một trong: $1", "it must be one of: $1")},
+	{regexp.MustCompile(`^required \w+ parameter is missing$`), "missing", text("còn thiếu", "a value is required")},
+	{regexp.MustCompile(`^request body is required$`), "missing", text("thiếu nội dung", "the request body is missing")},
+	{regexp.MustCompile(`^(?:unexpected property|unknown query parameter)$`), "unknown", text("có tên không dùng ở đây", "unknown field or parameter")},
+	{regexp.MustCompile(`^expected string$`), "type", text("phải là chữ, trong ngoặc kép", "must be a string in quotes")},
+	{regexp.MustCompile(`^(?:expected|invalid) (?:integer|number)$`), "type", text("phải là số", "must be a number")},
+	{regexp.MustCompile(`^(?:expected|invalid) boolean$`), "type", text("phải là true hoặc false", "must be true or false")},
+	{regexp.MustCompile(`^expected string to (?:be RFC 3339 date$|match pattern \^\(\[0-9\]\{4\}-)`), "invalid", text("viết ngày như 2026-12-01", "write the date like 2026-12-01")},
+	{regexp.MustCompile(`^expected array$`), "type", text("phải là danh sách [ ]", "must be an array [ ]")},
+	{regexp.MustCompile(`^expected object$`), "type", text("phải là { }", "must be an object { }")},
+	{regexp.MustCompile(`^expected number >= (\S+)$`), "invalid", text("phải từ $1 trở lên", "must be at least $1")},
+	{regexp.MustCompile(`^expected number <= (\S+)$`), "invalid", text("nhiều nhất là $1", "must be at most $1")},
+	{regexp.MustCompile(`^expected length >= (\S+)$`), "invalid", text("phải có ít nhất $1 ký tự", "must have at least $1 characters")},
+	{regexp.MustCompile(`^expected length <= (\S+)$`), "invalid", text("nhiều nhất $1 ký tự", "must have at most $1 characters")},
+	{regexp.MustCompile(`^expected value to be one of "(.+)"$`), "invalid", text("phải là một trong: $1", "must be one of: $1")},
 	{regexp.MustCompile(``), "invalid", text("giá trị không đúng", "the value is not valid")},
 }
 

@@ -12,7 +12,7 @@ import (
 func (c *call) showCase(in *struct {
 	CaseParam
 	AsOfParam
-	Entry int64 `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
+	Entry int64 `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
 }) (doc view.CaseDetail, err error) {
 	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
 		return doc, err
@@ -34,8 +34,8 @@ func (c *call) showCase(in *struct {
 func (c *call) showDues(in *struct {
 	CaseParam
 	AsOfParam
-	Entry int64  `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
-	Clock string `query:"clock" maxLength:"64" doc:"This time limit only; visit is that of the step"`
+	Entry int64  `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
+	Clock string `query:"clock" maxLength:"64" doc:"Only this time limit; visit is the limit of the current step"`
 }) (doc view.CaseDues, err error) {
 	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
 		return doc, err
@@ -53,27 +53,27 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 // ListParams are the filters, order and paging of a list of cases.
 type ListParams struct {
 	AsOfParam
-	District     string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
-	Procedure    string `query:"procedure" maxLength:"64" doc:"Of this procedure only"`
-	State        string `query:"state" maxLength:"64" doc:"In this state only"`
-	Outcome      string `query:"outcome" maxLength:"64" doc:"With this outcome only"`
-	Unit         string `query:"unit" maxLength:"64" doc:"Held by this unit only"`
-	Officer      string `query:"officer" maxLength:"64" doc:"Claimed by this officer only"`
-	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date" doc:"Only those that wait for them"`
-	Open         bool   `query:"open" doc:"Without ended cases"`
-	Ended        bool   `query:"ended" doc:"Without open cases"`
-	Overdue      bool   `query:"overdue" doc:"Only those in which an office is late"`
-	Suspended    bool   `query:"suspended" doc:"Only those that are suspended"`
-	Watched      bool   `query:"watched" doc:"Only dossiers of official systems, known from their lists"`
-	DueFrom      string `query:"due_from" maxLength:"40" doc:"Due on this date, at this instant, or later" example:"2026-11-16"`
-	DueUntil     string `query:"due_until" maxLength:"40" doc:"Due on this date, at this instant, or earlier" example:"2026-12-31"`
-	OpenedFrom   string `query:"opened_from" maxLength:"40" doc:"Opened on this date, at this instant, or later"`
-	OpenedUntil  string `query:"opened_until" maxLength:"40" doc:"Opened on this date, at this instant, or earlier"`
-	ChangedFrom  string `query:"changed_from" maxLength:"40" doc:"Changed last on this date, at this instant, or later"`
-	ChangedUntil string `query:"changed_until" maxLength:"40" doc:"Changed last on this date, at this instant, or earlier"`
-	Order        string `query:"order" enum:"opened,due,changed,-opened,-due,-changed" doc:"By which instant they are ordered; with - the latest first"`
-	Limit        int    `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The most cases of a page"`
-	After        string `query:"after" maxLength:"256" doc:"next of the page before, with the same order"`
+	District     string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Procedure    string `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
+	State        string `query:"state" maxLength:"64" doc:"Only cases in this state"`
+	Outcome      string `query:"outcome" maxLength:"64" doc:"Only cases with this outcome"`
+	Unit         string `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
+	Officer      string `query:"officer" maxLength:"64" doc:"Only cases claimed by this officer"`
+	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date" doc:"Only cases waiting for this"`
+	Open         bool   `query:"open" doc:"Only open cases"`
+	Ended        bool   `query:"ended" doc:"Only ended cases"`
+	Overdue      bool   `query:"overdue" doc:"Only cases in which an office is late"`
+	Suspended    bool   `query:"suspended" doc:"Only suspended cases"`
+	Watched      bool   `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
+	DueFrom      string `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
+	DueUntil     string `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
+	OpenedFrom   string `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
+	OpenedUntil  string `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
+	ChangedFrom  string `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
+	ChangedUntil string `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
+	Order        string `query:"order" enum:"opened,due,changed,-opened,-due,-changed" doc:"The time to sort by; a leading - puts the latest first"`
+	Limit        int    `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
+	After        string `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
 }
 
 // queryCases returns one page of cases. The caller sets in q whose work is wanted or
@@ -124,7 +124,7 @@ func (c *call) listCases(in *ListParams) (doc view.Cases, err error) {
 
 func (c *call) searchCases(in *struct {
 	ListParams
-	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"The end of a number, and, of cases whose personal values the caller may see, a name without diacritics, an identity or telephone number" example:"nguyen van a"`
+	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"The end of a case number; or a name (without diacritics), ID number or phone number, for cases whose personal values the caller may see" example:"nguyen van a"`
 }) (doc view.Cases, err error) {
 	district, err := c.authoriseDistrict(in.District)
 	if err != nil {
@@ -139,7 +139,7 @@ func (c *call) searchCases(in *struct {
 
 func (c *call) listWork(in *struct {
 	ListParams
-	As string `query:"as" maxLength:"64" doc:"Whose work; one's own if it is left out"`
+	As string `query:"as" maxLength:"64" doc:"The officer whose work to list; defaults to the caller"`
 }) (doc view.Cases, err error) {
 	district, officer, err := c.authoriseOfficer(in.District, in.As)
 	if err != nil {

@@ -14,29 +14,29 @@ import (
 // Form is the payload of a command. The options of a case list the fields that a move
 // takes; the kind of a field says which member of Form carries it.
 type Form struct {
-	For        string            `json:"for,omitempty" maxLength:"64" doc:"For whom the caller acts: an officer on leave, or applicant"`
-	Values     map[string]string `json:"values,omitempty" doc:"Values of the kinds value and reason, by name, as text: 2, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
-	Documents  map[string]string `json:"documents,omitempty" doc:"Papers by name: what POST documents answered for each" example:"{\"original\": \"…\"}"`
-	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The papers that are asked for; of erase the value"`
-	Amounts    map[string]string `json:"amounts,omitempty" doc:"By how much time limits are extended, by name" example:"{\"visit\": \"2 working days\"}"`
-	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that has the case next, where several can"`
-	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit of each part of the case, by the part's name"`
-	Officer    string            `json:"officer,omitempty" maxLength:"64" doc:"Who gets the case, of assign"`
-	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"The finding that is answered, of answer_finding"`
+	For        string            `json:"for,omitempty" maxLength:"64" doc:"Who the caller acts for: an officer on leave, or applicant"`
+	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings: 2, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
+	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /documents returned for each" example:"{\"original\": \"…\"}"`
+	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
+	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name" example:"{\"visit\": \"2 working days\"}"`
+	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
+	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
+	Officer    string            `json:"officer,omitempty" maxLength:"64" doc:"For assign: the officer who gets the case"`
+	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding: the finding to answer"`
 }
 
 // Opening is the request body that opens a case.
 type Opening struct {
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
-	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; one's own if it is left out"`
+	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Follows   string `json:"follows,omitempty" maxLength:"64" doc:"The case that this one corrects, repeats or appeals against"`
-	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"Who applies, best with an identity number"`
+	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
 	Form
 }
 
 // Command is the request body that moves a case.
 type Command struct {
-	Event string `json:"event" minLength:"1" maxLength:"64" doc:"What is done: an event of the case's options" example:"claim"`
+	Event string `json:"event" minLength:"1" maxLength:"64" doc:"The action to take: an event from the case's options" example:"claim"`
 	Form
 }
 
@@ -49,7 +49,7 @@ type Draft struct {
 
 // IdempotencyParam is embedded in the input of operations that are safe to retry.
 type IdempotencyParam struct {
-	Key string `header:"Idempotency-Key" maxLength:"255" doc:"Sent again with the same key and content, a command gets its first answer"`
+	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
 }
 
 // newCommand builds the caller's command. Values are normalised to NFC, like the choices
@@ -154,7 +154,7 @@ var etagPattern = regexp.MustCompile(`^"([1-9][0-9]{0,17})"$`)
 func (c *call) doCommand(in *struct {
 	CaseParam
 	IdempotencyParam
-	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller saw it; refused with 412 if somebody changed it since" example:"\"3\""`
+	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it; the command fails with 412 if the case has changed since" example:"\"3\""`
 	Body  Command
 }) (doc view.Answer, err error) {
 	cmd := c.newCommand(in.district, &in.Body.Form, in.Key)
@@ -162,7 +162,7 @@ func (c *call) doCommand(in *struct {
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
 		cmd.Expect, _ = strconv.ParseInt(match[1], 10, 64) // at most 18 digits
 	} else if in.Match != "" && in.Match != "*" {
-		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `it must be an ETag of the case, as in "3"`)
+		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `must be an ETag of the case, such as "3"`)
 	}
 	var a engine.Answer
 	if cmd.Event == casefile.EventErase && len(cmd.Lacks) == 1 {

@@ -38,8 +38,8 @@ func (c *call) showDistrictHistory(in *struct {
 
 func (c *call) showCalendar(in *struct {
 	DistrictParam
-	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; this one if it is left out" example:"2026"`
-	Version string `query:"version" maxLength:"256" doc:"The version that an entry names; the one in force if it is left out"`
+	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; defaults to the current year" example:"2026"`
+	Version string `query:"version" maxLength:"256" doc:"The calendar version named in an entry; defaults to the one in force"`
 }) (doc view.Year, err error) {
 	d, err := c.District(c.ctx(), in.District)
 	if err != nil {
@@ -63,13 +63,13 @@ func (c *call) showCalendar(in *struct {
 
 func (c *call) loadDistrict(in *struct {
 	DistrictParam
-	On      string `query:"on" maxLength:"10" doc:"The date on which the file begins; it is recorded then" example:"2027-01-01"`
+	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.LoadResult, err error) {
 	name := in.District + ".yaml"
 	f := source.District(name, in.RawBody)
 	if f.District != "" && f.District != in.District {
-		return doc, c.invalid("path.district", "tệp là của địa phương khác", "the file is that of another district")
+		return doc, c.invalid("path.district", "tệp là của địa phương khác", "the file belongs to another district")
 	}
 	for _, other := range f.Continues { // the new district takes over all their cases
 		if err := c.authorise(other, ""); err != nil {
@@ -82,7 +82,7 @@ func (c *call) loadDistrict(in *struct {
 	} else if on, ok := calendar.ParseDate(in.On); ok {
 		l, err = c.Plan(c.ctx(), on, c.actor(in.District), name, in.RawBody, nil)
 	} else {
-		return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write a date as in 2027-01-01")
+		return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write the date like 2027-01-01")
 	}
 	if err != nil {
 		return doc, err
@@ -105,8 +105,8 @@ func (c *call) eraseOfficer(in *struct {
 func (c *call) watchLists(in *struct {
 	DistrictParam
 	Body struct {
-		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that made the lists, named the same each time; the office in the codes if it is left out" example:"Đất đai"`
-		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"What each list says; it takes the place of the one of the same day and file. A long one is sent in parts, each a file of its own"`
+		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the dossier codes" example:"Đất đai"`
+		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
 	}
 }) (doc view.WatchedDistrict, err error) {
 	now, err := c.Now(c.ctx())
@@ -119,7 +119,7 @@ func (c *call) watchLists(in *struct {
 	}
 	for i, l := range in.Body.Lists {
 		if l.Day > d.Calendar.DateOf(now) {
-			return doc, c.invalid(fmt.Sprintf("body.lists[%d].day", i), "ngày này chưa đến", "this day has not come yet")
+			return doc, c.invalid(fmt.Sprintf("body.lists[%d].day", i), "ngày này chưa đến", "this date is in the future")
 		}
 	}
 	if err := c.Watch(c.ctx(), in.District, norm.NFC.String(in.Body.System), in.Body.Lists); err != nil {

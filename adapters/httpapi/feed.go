@@ -89,7 +89,7 @@ func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
 	for {
 		more, err := s.readEvents(ctx, k, t.end)
 		if err != nil && ctx.Err() == nil {
-			s.Log.ErrorContext(ctx, "a log cannot be followed", "district", k.district, "error", err)
+			s.Log.ErrorContext(ctx, "cannot follow a log", "district", k.district, "error", err)
 		}
 		if len(more) > 0 {
 			t.mu.Lock()
@@ -139,15 +139,15 @@ func (s *server) readEvents(ctx context.Context, k tailKey, after int64) ([]even
 // document.
 func mountFeed(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
-		Description: "Server-sent events named entry; the id of each is its position, the data a document",
+		Description: "Server-sent events named entry; each has its log position as id and a JSON document as data",
 		Content: map[string]*huma.MediaType{"text/event-stream": {
 			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.FeedEvent](), true, ""),
 		}},
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
-		District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out. A position belongs to one log: after a merger, follow each district in its continues, too"`
-		After    string `query:"after" pattern:"^[0-9]{1,18}$" doc:"What comes behind this position of the log, 0 for all; what happens from now on if it is left out" example:"0"`
-		Last     string `header:"Last-Event-ID" pattern:"^[0-9]{1,18}$" doc:"The same, as browsers say it when they come back"`
+		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's. A position belongs to one log, so after a merger also follow each district listed in continues"`
+		After    string `query:"after" pattern:"^[0-9]{1,18}$" doc:"Start after this log position, or 0 for the whole log; defaults to new entries only" example:"0"`
+		Last     string `header:"Last-Event-ID" pattern:"^[0-9]{1,18}$" doc:"The same as after; browsers send it when they reconnect"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		district, err := c.authoriseDistrict(in.District)

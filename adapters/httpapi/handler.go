@@ -53,7 +53,7 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	}
 	for name, values := range r.URL.Query() {
 		if len(values) > 1 { // a proxy might act on a different one than we do
-			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "it stands twice"))
+			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "the parameter appears twice"))
 			return
 		}
 	}
@@ -121,7 +121,7 @@ func (c *call) prepare(in any) error {
 
 // AsOfParam is embedded in the input of operations that can read as of another instant.
 type AsOfParam struct {
-	At string `query:"at" doc:"As of this instant, or the end of this date; now if it is left out" example:"2026-12-01"`
+	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
 }
 
 func (p *AsOfParam) apply(c *call) error {
@@ -143,7 +143,7 @@ func (p *DistrictParam) resolve(c *call) error { return c.authorise(p.District, 
 // CaseParam is embedded in the input of operations with {case} in their path. The case
 // is looked up, and the caller's right checked, before the handler runs.
 type CaseParam struct {
-	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or the code that an official system gave it" example:"000.00.16.H29-261116-0001"`
+	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or its code in an official system" example:"000.00.16.H29-261116-0001"`
 
 	district, id string // set by resolve
 }

@@ -49,17 +49,17 @@ func (s *server) humaConfig() huma.Config {
 			Info: &huma.Info{
 				Title:       "motcua",
 				Version:     "1",
-				Description: "Administrative procedures: who holds a case, what they owe, by when, and how it got there. Answers are the documents that the command line prints with --json.",
+				Description: "Administrative procedures: who holds a case, what they must do, by when, and how it got there. Responses are the same JSON documents that the command line prints with --json.",
 			},
 			Servers:  []*huma.Server{{URL: apiPrefix}},
 			Security: []map[string][]string{{"token": {}}, {"session": {}}},
 			Components: &huma.Components{
 				Schemas: schemas,
 				SecuritySchemes: map[string]*huma.SecurityScheme{
-					"token": {Type: "http", Scheme: "bearer", Description: "A token of `motcua token new`"},
+					"token": {Type: "http", Scheme: "bearer", Description: "A token from `motcua token new`"},
 					"session": {
 						Type: "apiKey", In: "cookie", Name: "__Host-motcua",
-						Description: "What a browser has once somebody signed in; without HTTPS its name is motcua",
+						Description: "The session cookie of a signed-in browser; without HTTPS it is named motcua",
 					},
 				},
 			},
@@ -95,7 +95,7 @@ func schemaName(t reflect.Type, hint string) string {
 // describe returns the huma form of an operation. huma adds its parameters and schemas.
 func (o *operation) describe(s *server) huma.Operation {
 	problem := &huma.Response{
-		Description: "What went wrong, by RFC 9457",
+		Description: "An error, as RFC 9457 problem details",
 		Content: map[string]*huma.MediaType{"application/problem+json": {
 			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[Problem](), true, ""),
 		}},

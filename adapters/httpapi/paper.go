@@ -55,7 +55,7 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 // Content-Security-Policy permits nothing.
 func mountDownload(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
-		Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: binaryContent,
+		Description: "The file, as an image, a PDF or application/octet-stream", Content: binaryContent,
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		CaseParam

@@ -60,7 +60,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 			Kind: access.ErrUnauthenticated,
 			Message: text(
 				"liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới",
-				"this link was used or is too old; ask an administrator for a new one"),
+				"this link has been used or has expired; ask an administrator for a new one"),
 		}
 	}
 	if err != nil {

@@ -21,23 +21,23 @@ import (
 // instead. It never echoes input from the URL or the body.
 type Problem struct {
 	Type   string `json:"type" format:"uri-reference" doc:"Where the code is explained"`
-	Title  string `json:"title" doc:"What kind of problem it is, in the reader's language"`
-	Status int    `json:"status" doc:"The status of the answer"`
+	Title  string `json:"title" doc:"The kind of problem, in the requested language"`
+	Status int    `json:"status" doc:"The HTTP status code"`
 	Code   string `json:"code" doc:"The kind of problem, for programs"`
-	Detail string `json:"detail" doc:"What happened, in the reader's language"`
-	Place  string `json:"place,omitempty" doc:"Where in the input it is: body.values.copies, query.limit, or body:2:34 for a line and a column of a file"`
+	Detail string `json:"detail" doc:"What happened, in the requested language"`
+	Place  string `json:"place,omitempty" doc:"The location in the input: body.values.copies, query.limit, or body:2:34 for a line and column of a file"`
 
-	Names   []string       `json:"names,omitempty" doc:"What the detail is about: fields, papers, clocks, units"`
+	Names   []string       `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, clocks, units"`
 	Allowed []string       `json:"allowed,omitempty" doc:"The events that are possible now"`
-	Since   []view.Entry   `json:"since,omitempty" doc:"The entries that the caller has not seen, when somebody was faster"`
-	Faults  []InvalidInput `json:"errors,omitempty" doc:"All that is wrong with the input, if it is more than one thing"`
+	Since   []view.Entry   `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
+	Faults  []InvalidInput `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
 }
 
 // InvalidInput is one fault in the input.
 type InvalidInput struct {
-	Place  string `json:"place" doc:"Where in the input it is"`
-	Code   string `json:"code" doc:"missing, unknown, type or invalid; of a file the code of the rule that it breaks"`
-	Detail string `json:"detail" doc:"What is wrong, in the reader's language"`
+	Place  string `json:"place" doc:"The location in the input"`
+	Code   string `json:"code" doc:"missing, unknown, type or invalid; for a file, the code of the rule it breaks"`
+	Detail string `json:"detail" doc:"What is wrong, in the requested language"`
 }
 
 // Error returns the code and the detail, which is in the caller's language.
@@ -75,44 +75,44 @@ var problemKinds = map[string]struct {
 	Status int
 	Title  i18n.Text
 }{
-	codeBody:            {http.StatusBadRequest, text("Nội dung gửi lên không đọc được", "What was sent cannot be read")},
-	codeConflict:        {http.StatusConflict, text("Vướng một yêu cầu khác", "Another request stands in the way")},
-	codeCorrupt:         {http.StatusInternalServerError, text("Dữ liệu lưu không đọc được; báo người quản trị", "What is stored cannot be read; tell the administrator")},
+	codeBody:            {http.StatusBadRequest, text("Nội dung gửi lên không đọc được", "The request body cannot be read")},
+	codeConflict:        {http.StatusConflict, text("Vướng một yêu cầu khác", "The request conflicts with another")},
+	codeCorrupt:         {http.StatusInternalServerError, text("Dữ liệu lưu không đọc được; báo người quản trị", "Stored data cannot be read; contact the administrator")},
 	codeDenied:          {http.StatusForbidden, text("Không được phép", "Not permitted")},
-	codeFailed:          {http.StatusInternalServerError, text("Máy chủ gặp lỗi; báo người quản trị", "The server failed; tell the administrator")},
-	codeTooManyAttempts: {http.StatusTooManyRequests, text("Đã nhập sai quá nhiều lần", "Too many attempts failed")},
-	codeHost:            {http.StatusMisdirectedRequest, text("Máy chủ này không có tên ấy", "This server does not go by that name")},
-	codeInvalid:         {http.StatusUnprocessableEntity, text("Nội dung gửi lên có chỗ sai", "Something in the input is wrong")},
-	codeTooLarge:        {http.StatusRequestEntityTooLarge, text("Nội dung gửi lên quá lớn", "What was sent is too large")},
-	codeMethod:          {http.StatusMethodNotAllowed, text("Địa chỉ này không nhận phương thức ấy", "This address does not take that method")},
+	codeFailed:          {http.StatusInternalServerError, text("Máy chủ gặp lỗi; báo người quản trị", "The server failed; contact the administrator")},
+	codeTooManyAttempts: {http.StatusTooManyRequests, text("Đã nhập sai quá nhiều lần", "Too many failed attempts")},
+	codeHost:            {http.StatusMisdirectedRequest, text("Máy chủ này không có tên ấy", "Unknown host name")},
+	codeInvalid:         {http.StatusUnprocessableEntity, text("Nội dung gửi lên có chỗ sai", "The input is invalid")},
+	codeTooLarge:        {http.StatusRequestEntityTooLarge, text("Nội dung gửi lên quá lớn", "The request body is too large")},
+	codeMethod:          {http.StatusMethodNotAllowed, text("Địa chỉ này không nhận phương thức ấy", "Method not allowed at this address")},
 	codeNotFound:        {http.StatusNotFound, text("Không tìm thấy", "Not found")},
 	codeNoRoute:         {http.StatusNotFound, text("Không có địa chỉ này; xem "+apiPrefix+"/docs", "There is no such address; see "+apiPrefix+"/docs")},
-	codeOrigin:          {http.StatusForbidden, text("Trang của nơi khác không được gửi yêu cầu này", "The page of another site may not send this")},
-	codeSlow:            {http.StatusRequestTimeout, text("Gửi quá chậm", "It was sent too slowly")},
-	codeContentType:     {http.StatusUnsupportedMediaType, text("Kiểu nội dung này không nhận được", "Content of this type is not taken")},
+	codeOrigin:          {http.StatusForbidden, text("Trang của nơi khác không được gửi yêu cầu này", "Cross-site requests are not allowed")},
+	codeSlow:            {http.StatusRequestTimeout, text("Gửi quá chậm", "The request was sent too slowly")},
+	codeContentType:     {http.StatusUnsupportedMediaType, text("Kiểu nội dung này không nhận được", "Unsupported content type")},
 	codeSignedOut:       {http.StatusUnauthorized, text("Chưa đăng nhập", "Not signed in")},
-	codeUnavailable:     {http.StatusServiceUnavailable, text("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "No answer now; send the same request again")},
+	codeUnavailable:     {http.StatusServiceUnavailable, text("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "Temporarily unavailable; send the same request again")},
 
 	string(casefile.CodeClosed):      {http.StatusConflict, text("Hồ sơ đã kết thúc", "The case has ended")},
-	string(casefile.CodeContinued):   {http.StatusConflict, text("Địa phương đã nhập vào nơi khác", "The district is part of another")},
+	string(casefile.CodeContinued):   {http.StatusConflict, text("Địa phương đã nhập vào nơi khác", "The district has merged into another")},
 	string(casefile.CodeSuspended):   {http.StatusConflict, text("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
 	string(casefile.CodeStale):       {http.StatusPreconditionFailed, text("Hồ sơ đã thay đổi", "The case has changed")},
 	string(casefile.CodeNoSuchMove):  {http.StatusConflict, text("Không có bước này", "There is no such move")},
-	string(casefile.CodeAutomatic):   {http.StatusConflict, text("Bước này tự diễn ra", "The move takes itself")},
-	string(casefile.CodeFinal):       {http.StatusConflict, text("Không rút lại được nữa", "It cannot be taken back any more")},
-	string(casefile.CodeNotYours):    {http.StatusForbidden, text("Không phải việc của người này", "Not for this person")},
-	string(casefile.CodeAway):        {http.StatusConflict, text("Người ấy đang nghỉ", "They are away")},
-	string(casefile.CodeSeparation):  {http.StatusForbidden, text("Phải là người khác", "Somebody else must do it")},
-	string(casefile.CodeAtMost):      {http.StatusConflict, text("Đã làm đủ số lần", "Made as often as allowed")},
-	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, text("Nội dung của bước chưa đúng", "The form of the move is not right")},
+	string(casefile.CodeAutomatic):   {http.StatusConflict, text("Bước này tự diễn ra", "The move is automatic")},
+	string(casefile.CodeFinal):       {http.StatusConflict, text("Không rút lại được nữa", "It can no longer be undone")},
+	string(casefile.CodeNotYours):    {http.StatusForbidden, text("Không phải việc của người này", "This person may not do this")},
+	string(casefile.CodeAway):        {http.StatusConflict, text("Người ấy đang nghỉ", "The officer is away")},
+	string(casefile.CodeSeparation):  {http.StatusForbidden, text("Phải là người khác", "A different person must do this")},
+	string(casefile.CodeAtMost):      {http.StatusConflict, text("Đã làm đủ số lần", "The move has reached its limit")},
+	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, text("Nội dung của bước chưa đúng", "The move's inputs are missing or invalid")},
 	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, text("Ngày đã qua", "The date has passed")},
-	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, text("Không gia hạn được", "It cannot be extended")},
-	string(casefile.CodeGuard):       {http.StatusConflict, text("Điều kiện chưa đúng", "A condition does not hold")},
+	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, text("Không gia hạn được", "The time limit cannot be extended")},
+	string(casefile.CodeGuard):       {http.StatusConflict, text("Điều kiện chưa đúng", "A condition is not met")},
 	string(casefile.CodeGuardError):  {http.StatusConflict, text("Không tính được điều kiện", "A condition cannot be evaluated")},
-	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, text("Cần nêu đơn vị", "Name the unit")},
+	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, text("Cần nêu đơn vị", "A unit must be specified")},
 	string(casefile.CodeLoopPolicy):  {http.StatusConflict, text("Đã trả lại quá số lần", "Sent back too often")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, text("Không có dấu hiệu này", "There is no such finding")},
-	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "An official system has the case")},
+	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
 }
 
 // newProblem returns the problem for a code, with the title as its detail.

@@ -12,7 +12,7 @@ func (c *call) listProcedures(*struct{}) (view.Catalogue, error) {
 
 func (c *call) showProcedure(in *struct {
 	Procedure string `path:"procedure" maxLength:"64" doc:"The name of a procedure" example:"certified-copy"`
-	Version   int    `query:"version" minimum:"1" doc:"The version; the last if it is left out"`
+	Version   int    `query:"version" minimum:"1" doc:"The version; defaults to the latest"`
 }) (doc view.Procedure, err error) {
 	m, d, err := c.Procedure(c.ctx(), in.Procedure, in.Version)
 	if err != nil {

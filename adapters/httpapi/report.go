@@ -9,9 +9,9 @@ import (
 
 func (c *call) showProducts(in *struct {
 	AsOfParam
-	District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
-	As       string `query:"as" maxLength:"64" doc:"Who did it; oneself if it is left out"`
-	Month    string `query:"month" maxLength:"7" doc:"The month; this one if it is left out" example:"2026-12"`
+	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	As       string `query:"as" maxLength:"64" doc:"The officer; defaults to the caller"`
+	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
 }) (doc view.Products, err error) {
 	district, officer, err := c.authoriseOfficer(in.District, in.As)
 	if err != nil {
@@ -23,14 +23,14 @@ func (c *call) showProducts(in *struct {
 func (c *call) showReport(in *struct {
 	DistrictParam
 	AsOfParam
-	Unit      string `query:"unit" maxLength:"64" doc:"Cases and findings of this unit only"`
-	Procedure string `query:"procedure" maxLength:"64" doc:"This procedure only"`
-	From      string `query:"from" maxLength:"40" doc:"From this date or instant on; from the beginning if it is left out" example:"2026-12-01"`
-	To        string `query:"to" maxLength:"40" doc:"Until this date or instant; until now if it is left out" example:"2026-12-31"`
-	Owner     string `query:"not_mine" maxLength:"64" doc:"A unit or an officer: of each case, the time they had it and the time they did not"`
-	Network   bool   `query:"network" doc:"How work goes between units"`
-	Designed  bool   `query:"include_designed" doc:"Rounds, too, that the procedure designs in"`
-	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank units with at least so many cases only"`
+	Unit      string `query:"unit" maxLength:"64" doc:"Only the cases and findings of this unit"`
+	Procedure string `query:"procedure" maxLength:"64" doc:"Only this procedure"`
+	From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
+	To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`
+	Owner     string `query:"not_mine" maxLength:"64" doc:"A unit or an officer: show how long each case was with them and how long with others"`
+	Network   bool   `query:"network" doc:"Include the handovers between units"`
+	Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
+	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
 }) (doc view.Report, err error) {
 	none := ""
 	if err := c.resolveFilters(in.District, &in.Procedure, &none, &in.Unit, &none); err != nil {

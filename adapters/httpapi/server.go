@@ -70,7 +70,7 @@ type server struct {
 // concurrent use. The caller still owns the engine and must call its Run method.
 func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "no engine, or no Config.Access")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)

@@ -98,7 +98,7 @@ func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.
 func providerUnavailable(err error) error {
 	return &engine.Error{
 		Kind:    engine.ErrUnavailable,
-		Message: text("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"),
+		Message: text("nơi xác thực tài khoản không trả lời", "the identity provider is not responding"),
 		Hint:    text("thử lại", "try again"), Err: err,
 	}
 }
@@ -138,7 +138,7 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 		err = s.replaceSession(w, r, secret, who)
 	}
 	if err != nil {
-		s.Log.WarnContext(r.Context(), "nobody was signed in by the identity provider", "error", err)
+		s.Log.WarnContext(r.Context(), "sign-in through the identity provider failed", "error", err)
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
@@ -154,7 +154,7 @@ func (s *server) verifyCallback(r *http.Request) (next string, who access.Identi
 	}
 	parts := strings.Split(cookie.Value, "/")
 	if len(parts) != 4 || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(r.URL.Query().Get("state"))) != 1 {
-		return "", who, notVerified(errors.New("the state is another"))
+		return "", who, notVerified(errors.New("the state does not match"))
 	}
 	if next, err = url.QueryUnescape(parts[3]); err != nil {
 		return "", who, notVerified(err)
@@ -178,8 +178,8 @@ func (s *server) verifyCallback(r *http.Request) (next string, who access.Identi
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, access.ErrUnauthenticated) {
 		err = &engine.Error{Kind: access.ErrDenied,
-			Message: text("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
-			Hint:    text("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
+			Message: text("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account is not linked to an officer who holds a post here"),
+			Hint:    text("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to add it as login in the district file")}
 	}
 	return next, who, err
 }
@@ -200,7 +200,7 @@ func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider,
 		return "", err
 	}
 	if subtle.ConstantTimeCompare([]byte(signed.Nonce), []byte(nonce)) != 1 {
-		return "", errors.New("the nonce is another")
+		return "", errors.New("the nonce does not match")
 	}
 	var claims map[string]any
 	if err := signed.Claims(&claims); err != nil {
@@ -209,7 +209,7 @@ func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider,
 	name := cmp.Or(c.Claim, "preferred_username")
 	login, _ := claims[name].(string)
 	if verified, _ := claims["email_verified"].(bool); login == "" || name == "email" && !verified {
-		return "", fmt.Errorf("no claim %s", name)
+		return "", fmt.Errorf("claim %s is missing", name)
 	}
 	return login, nil
 }
@@ -217,7 +217,7 @@ func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider,
 func notVerified(err error) error {
 	return &engine.Error{
 		Kind:    access.ErrUnauthenticated,
-		Message: text("chưa xác nhận được tài khoản", "the account could not be confirmed"),
+		Message: text("chưa xác nhận được tài khoản", "the account could not be verified"),
 		Hint:    text("đăng nhập lại", "sign in again"), Err: err,
 	}
 }

@@ -92,11 +92,11 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	expectPage(t, b.send(t, "/password", form), 422, "at least 12 characters", "Lê Thị Bình")
 	form.Set("password", "correct horse battery")
 	expectPage(t, b.send(t, "/password", form), 303)
-	expectPage(t, b.send(t, "/password", form), 401, "this link was used")
+	expectPage(t, b.send(t, "/password", form), 401, "this link has been used")
 	expectPage(t, b.send(t, "/sign-in", nil), 200, "Lê Thị Bình", "Sign out")
 
 	change := url.Values{"current": {"wrong"}, "password": {"battery horse correct"}}
-	expectPage(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "by a link that was given out by Phạm Chi")
+	expectPage(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "using a link issued by Phạm Chi")
 	expectPage(t, b.send(t, "/password", change), 422, "the current password or the code is wrong", "Lê Thị Bình")
 	change.Set("current", "correct horse battery")
 	expectPage(t, b.send(t, "/password", url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}), 422, "must differ from the current one")
