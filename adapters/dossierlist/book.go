@@ -18,7 +18,7 @@ const (
 
 var (
 	errLarge   = i18n.NewError("tệp quá lớn so với một danh sách hồ sơ", "the file is too large for a list of dossiers")
-	errDamaged = i18n.NewError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or cut; export it again")
+	errDamaged = i18n.NewError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or truncated; export it again")
 )
 
 // book is the text of a file in any format: its sheets with their non-empty rows.

@@ -114,7 +114,7 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 	}
 	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
 		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: i18n.NewError("chưa có danh sách nào đến ngày %s", "there is no list until %s", today)}
+			Err: i18n.NewError("chưa có danh sách nào đến ngày %s", "there is no list dated %s or earlier", today)}
 	}
 	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
 	files, missed := slices.Clone(asked), []string(nil)
@@ -302,7 +302,7 @@ func (f *Folder) Notes(err error) []i18n.Text {
 	}
 	if siblings := strings.Join(f.Siblings, ", "); siblings != "" {
 		notes = append(notes, i18n.Textf("cùng ngày còn có %s; đưa cả thư mục để đọc chung",
-			"of the same day there is also %s; give the folder to read them together", siblings))
+			"the same day also has %s; pass the folder to read them together", siblings))
 	}
 	for _, l := range f.Lists {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {
@@ -334,7 +334,7 @@ func (f *Folder) Explain(lang i18n.Lang) string {
 			means := string(c.Meaning)
 			switch {
 			case c.Meaning == Personal:
-				means = p.Say("thông tin cá nhân, không lấy", "personal, not taken")
+				means = p.Say("thông tin cá nhân, không lấy", "personal data, not imported")
 			case c.Meaning == "":
 				means = p.Say("không dùng", "not used")
 			case !c.Used:

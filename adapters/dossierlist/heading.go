@@ -164,7 +164,7 @@ func (c Corrections) Add(correction string) error {
 	heading, word := clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
 		return i18n.NewError(`không hiểu cột %q; viết như "Hạn xử lý=due", sau dấu = là một trong: %s`,
-			`column %q is not understood; write as in "Hạn xử lý=due", after = one of: %s`, correction, correctable)
+			`cannot read column %q; write it like "Hạn xử lý=due", with one of these after =: %s`, correction, correctable)
 	}
 	c.merge(Corrections{heading: Meaning(word)})
 	return nil

@@ -85,7 +85,7 @@ func TestHostileFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const large, damaged = "the file is too large for a list of dossiers", "the file is damaged or cut; export it again"
+	const large, damaged = "the file is too large for a list of dossiers", "the file is damaged or truncated; export it again"
 	const csvHead = "STT;Mã hồ sơ;Trạng thái;Hẹn trả\n"
 	for name, c := range map[string]struct{ file, want string }{
 		"a list": {list, listDescribed},
@@ -108,7 +108,7 @@ func TestHostileFiles(t *testing.T) {
 		}), listDescribed},
 		"a text that is not there":   {workbookOf(t, func(w io.Writer) { io.WriteString(w, `<row><c t="s"><v>99999</v></c></row>`) }), damaged},
 		"a cut workbook":             {list[:len(list)/2], damaged},
-		"a workbook with a password": {string(locked), "the file has a password; save it without one"},
+		"a workbook with a password": {string(locked), "the file is password-protected; save it without a password"},
 		"a cut binary workbook":      {string(binary[:len(binary)/2]), damaged},
 		"a workbook in a circle":     {string(circle), damaged},
 		"a cut page":                 {page(csvHead + "1;A-261201-0001;x;y\n")[:120], damaged},
@@ -116,11 +116,11 @@ func TestHostileFiles(t *testing.T) {
 		"a cut text":                 {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n2;A-2612", damaged},
 		"cut inside a letter":        {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n2;A-261201-0002;T\xe1\xba", damaged},
 		"a sum without a line end":   {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n;Tổng cộng: 1", listDescribed},
-		"another archive":            {"PK\x05\x06" + strings.Repeat("\x00", 18), "the file is no spreadsheet; save it as .xlsx or .csv"},
-		"a picture":                  {"\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00", "the file is no list; export it again as .xlsx or .csv"},
+		"another archive":            {"PK\x05\x06" + strings.Repeat("\x00", 18), "the file is not a spreadsheet; save it as .xlsx or .csv"},
+		"a picture":                  {"\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00", "the file is not a list; export it again as .xlsx or .csv"},
 		"a line without end":         {strings.Repeat(";", 20<<20), large},
 		"tables in tables":           {strings.Repeat("<table><tr><td>", 1e5), damaged},
-		"cells over all rows":        {"<table>" + strings.Repeat("<td rowspan=9999999 colspan=9999999>x", 1000) + strings.Repeat("<tr><td>", 2e5) + "</table>", "no list of dossiers: it needs a column for the code and two more that are known. Its columns: x"},
+		"cells over all rows":        {"<table>" + strings.Repeat("<td rowspan=9999999 colspan=9999999>x", 1000) + strings.Repeat("<tr><td>", 2e5) + "</table>", "not a list of dossiers: it needs a code column and at least two other known columns. Its columns: x"},
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

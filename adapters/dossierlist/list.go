@@ -43,7 +43,7 @@ func (e *NoListError) Text() i18n.Text {
 		return i18n.Text{VI: "tệp không có bảng nào", EN: "the file has no table"}
 	}
 	return i18n.Textf("không phải danh sách hồ sơ: cần cột mã hồ sơ và ít nhất hai cột quen thuộc khác. Các cột có: %s",
-		"no list of dossiers: it needs a column for the code and two more that are known. Its columns: %s", strings.Join(e.Columns, ", "))
+		"not a list of dossiers: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
 }
 
 // parser finds the dossiers in the rows of a file.
@@ -78,7 +78,7 @@ func parse(b *book, corrections Corrections) (*List, error) {
 	if empty && r.codeHeading != "" {
 		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codeHeading
 		return nil, i18n.NewError(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`,
-			`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other)
+			`the codes are in column %q, not %q; add --column "%s=code"`, other, own, other)
 	}
 	if r.layout == nil || empty && r.notCodes {
 		return nil, &NoListError{likelyHeadings(b)}
@@ -128,7 +128,7 @@ func (r *parser) parseRow(sheet string, row row, above []string) {
 		r.notCodes = true
 	} else if due, ok := parseMoment(r.layout.value(row.cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
 		r.warn(sheet, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
-			"the code "+strconv.Quote(code)+" has not the form of one, the row is left out")
+			"the code "+strconv.Quote(code)+" is malformed; the row is skipped")
 	}
 }
 
@@ -142,7 +142,7 @@ func (r *parser) addDossier(code, sheet string, row row) {
 		m, ok := r.date(r.layout.raw(row.cells, w))
 		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
 			s := strconv.Quote(r.layout.value(row.cells, w))
-			r.warn(sheet, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of "+code)
+			r.warn(sheet, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
 		}
 		return m
 	}

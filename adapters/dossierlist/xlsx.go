@@ -91,7 +91,7 @@ func readXLSX(b []byte) (*book, error) {
 		return nil, err
 	}
 	if len(sheets) == 0 {
-		return nil, i18n.NewError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is no spreadsheet; save it as .xlsx or .csv")
+		return nil, i18n.NewError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is not a spreadsheet; save it as .xlsx or .csv")
 	}
 	shared, err := a.sharedStrings(targets["sharedStrings"])
 	if err != nil {

@@ -202,9 +202,9 @@ func csvError(err error) *Error {
 	case csv.ErrFieldCount:
 		return newError("số ô khác với dòng tiêu đề", "the number of cells differs from the header")
 	case csv.ErrQuote, csv.ErrBareQuote:
-		return newError("dấu ngoặc kép sai chỗ hoặc chưa đóng", "a quote that is misplaced or not closed")
+		return newError("dấu ngoặc kép sai chỗ hoặc chưa đóng", "a quote is misplaced or not closed")
 	}
-	return wrapError(err, "dòng CSV không đọc được", "a line that is no CSV")
+	return wrapError(err, "dòng CSV không đọc được", "the line is not valid CSV")
 }
 
 // readHeader reads the column names and selects the wanted columns. Among columns with
@@ -248,7 +248,7 @@ func (s *csvReader) column(name string) int {
 
 func (s *csvReader) errNoColumn(name, flag string) *Error {
 	return newError("không có cột %q; nêu %s, nhật ký có: %s",
-		"there is no column %q; give %s, the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
+		"there is no column %q; specify %s; the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
 // assemble builds the trace of case c.

@@ -123,16 +123,16 @@ func TestHostileCSVIsRefused(t *testing.T) {
 		{"only a mark", strings.NewReader("\xef\xbb\xbf"), "line 1, column 1: the file is empty"},
 		{"zip", strings.NewReader("PK\x03\x04"), "line 1, column 1: this is a zip archive"},
 		{"utf-16", strings.NewReader("\xff\xfea\x00"), "line 1, column 1: the file is UTF-16"},
-		{"latin1", strings.NewReader("case:concept:name,a\n1,x\n2,\xe9\n"), "line 3, column 3: text that is not UTF-8"},
-		{"a byte of no text", strings.NewReader("case:concept:name,a\n1,\"\xff\"\n"), "line 2, column 3: text that is not UTF-8"},
-		{"no case", strings.NewReader("a,b\n"), `line 1, column 1: there is no column "case:concept:name"; give --case-column, the log has: a, b`},
+		{"latin1", strings.NewReader("case:concept:name,a\n1,x\n2,\xe9\n"), "line 3, column 3: the text is not UTF-8"},
+		{"a byte of no text", strings.NewReader("case:concept:name,a\n1,\"\xff\"\n"), "line 2, column 3: the text is not UTF-8"},
+		{"no case", strings.NewReader("a,b\n"), `line 1, column 1: there is no column "case:concept:name"; specify --case-column; the log has: a, b`},
 		{"too few cells", strings.NewReader("case:concept:name,a\n1,x\n2\n"), "line 3, column 1: the number of cells"},
 		{"an open quote", strings.NewReader("case:concept:name,a\n1,\"x\n"), "line 2, column 6: a quote"},
 		{"an endless cell", &repeat{head: "case:concept:name,a\n1,\"", unit: "x", n: 1 << 30}, "line 2, column 1: a line is longer than 131072 bytes"},
 		{"an endless header", &repeat{unit: "x,", n: 1 << 30}, "line 1, column 1: a line is longer"},
 		{"too much to hold", scattered, "the log needs more than 1048576 bytes"},
-		{"too long a case", strings.NewReader("case:concept:name,a\n" + many[:1<<18]), "one trace is longer than 524288 bytes"},
-		{"cut off", bytes.NewReader(packed(t, strings.NewReader("case:concept:name,a\n"+many[:1<<15]))[:90]), "the compressed file is cut off"},
+		{"too long a case", strings.NewReader("case:concept:name,a\n" + many[:1<<18]), "a trace is longer than 524288 bytes"},
+		{"cut off", bytes.NewReader(packed(t, strings.NewReader("case:concept:name,a\n"+many[:1<<15]))[:90]), "the compressed file is truncated"},
 	} {
 		_, _, err := openAll(c.in, "log.csv", Options{Limits: small})
 		var where *Error

@@ -316,18 +316,18 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 var systemActivities = map[string]i18n.Text{
 	string(casefile.ChildEnded):      {VI: "Hồ sơ thành phần kết thúc", EN: "Child case ended"},
 	casefile.EventParentEnded:        {VI: "Hồ sơ mẹ đã kết thúc", EN: "Parent case ended"},
-	casefile.EventChildNotified:      {VI: "Hồ sơ thành phần đã được báo", EN: "Child case told"},
-	string(casefile.Supplied):        {VI: "Đủ giấy tờ được yêu cầu", EN: "Papers complete"},
+	casefile.EventChildNotified:      {VI: "Hồ sơ thành phần đã được báo", EN: "Child case notified"},
+	string(casefile.Supplied):        {VI: "Đủ giấy tờ được yêu cầu", EN: "Documents complete"},
 	string(casefile.NotTaken):        {VI: "Bước tự động không thực hiện được", EN: "Automatic move not taken"},
 	string(casefile.AdvanceWarning):  {VI: "Sắp đến hạn", EN: "Due soon"},
 	string(casefile.Reminder):        {VI: "Nhắc: vẫn quá hạn", EN: "Reminder: still overdue"},
 	string(casefile.Overdue):         {VI: "Quá hạn", EN: "Overdue"},
-	string(casefile.WaitOver):        {VI: "Hết thời gian chờ", EN: "The wait is over"},
-	string(casefile.TargetMissed):    {VI: "Quá hạn của địa phương", EN: "The district's limit missed"},
-	string(casefile.Lifted):          {VI: "Bỏ ghi nhận trước đó", EN: "Earlier mark lifted"},
+	string(casefile.WaitOver):        {VI: "Hết thời gian chờ", EN: "Waiting period ended"},
+	string(casefile.TargetMissed):    {VI: "Quá hạn của địa phương", EN: "District's limit missed"},
+	string(casefile.Lifted):          {VI: "Bỏ ghi nhận trước đó", EN: "Earlier record cancelled"},
 	string(casefile.RefusedByPolicy): {VI: "Trả lại bị từ chối", EN: "Return refused"},
-	string(casefile.Reorganised):     {VI: "Tổ chức thay đổi", EN: "The organisation changed"},
-	string(casefile.Recomputed):      {VI: "Tính lại hạn", EN: "Dues counted again"},
+	string(casefile.Reorganised):     {VI: "Tổ chức thay đổi", EN: "Organisation changed"},
+	string(casefile.Recomputed):      {VI: "Tính lại hạn", EN: "Due dates recalculated"},
 }
 
 // title returns the title of a name, or the name itself if it has none.

@@ -150,13 +150,13 @@ func (g *gunzip) Read(p []byte) (int, error) {
 	g.out += int64(n)
 	if g.out > ratioThreshold && g.out/g.ratio > g.packed.n {
 		return 0, newError("tệp nén nở ra hơn %d lần sau %d byte: có thể là bom nén",
-			"the file swells more than %d times after %d compressed bytes: this may be a bomb", g.ratio, g.packed.n)
+			"the file expands more than %d times after %d compressed bytes: it may be a decompression bomb", g.ratio, g.packed.n)
 	}
 	switch {
 	case err == nil || errors.Is(err, io.EOF):
 		return n, err
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, newError("tệp nén bị cắt cụt ở byte %d", "the compressed file is cut off at byte %d", g.packed.n)
+		return n, newError("tệp nén bị cắt cụt ở byte %d", "the compressed file is truncated at byte %d", g.packed.n)
 	}
 	return n, wrapError(err, "tệp gzip hỏng", "the gzip file is damaged")
 }

@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	errTime = errors.New("not an instant")
-	errZone = errors.New("an instant without an offset")
+	errTime = errors.New("not a valid time")
+	errZone = errors.New("time without an offset")
 )
 
 // parseTime is ParseInstant with a time.Time result. If local is nil, a text without an

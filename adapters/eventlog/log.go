@@ -189,16 +189,16 @@ func wrapError(cause error, vi, en string) *Error {
 // Errors that several formats share. Each call returns a new one, because the caller sets
 // its position.
 
-func errNotUTF8() *Error { return newError("chữ không theo UTF-8", "text that is not UTF-8") }
+func errNotUTF8() *Error { return newError("chữ không theo UTF-8", "the text is not UTF-8") }
 
 func errRead(cause error) *Error {
-	return wrapError(cause, "không đọc tiếp được", "cannot read on")
+	return wrapError(cause, "không đọc tiếp được", "cannot read further")
 }
 
 func errTraceTooLong(limit int) *Error {
-	return newError("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", limit)
+	return newError("một hồ sơ dài quá %d byte", "a trace is longer than %d bytes", limit)
 }
 
 func errLogTooLarge(limit int64) *Error {
-	return newError("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes to be held in memory", limit)
+	return newError("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes of memory", limit)
 }

@@ -56,11 +56,11 @@ func (r *mappingReader) fault(path, vi, en string, args ...any) { r.f.add(r.m, p
 // parse returns the syntax tree of the file, or nil after a fault.
 func (r *mappingReader) parse(b []byte) ast.Node {
 	if len(b) > maxMappingBytes || isTooDeep(b) {
-		r.fault("", "bảng ánh xạ dài quá 256 KB hoặc lồng nhau quá sâu", "the mapping is longer than 256 KB or nested too deep")
+		r.fault("", "bảng ánh xạ dài quá 256 KB hoặc lồng nhau quá sâu", "the mapping is larger than 256 KB or nested too deeply")
 		return nil
 	}
 	if !utf8.Valid(b) {
-		r.fault("", "chữ không theo UTF-8", "text that is not UTF-8")
+		r.fault("", "chữ không theo UTF-8", "the text is not UTF-8")
 		return nil
 	}
 	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
@@ -70,11 +70,11 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		if t := syntax.GetToken(); t != nil {
 			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
-		r.fault("yaml", "không đọc được: %s", "not readable: %s", syntax.GetMessage())
+		r.fault("yaml", "không đọc được: %s", "cannot be read: %s", syntax.GetMessage())
 	case err != nil:
-		r.fault("yaml", "không đọc được: %s", "not readable: %s", err.Error())
+		r.fault("yaml", "không đọc được: %s", "cannot be read: %s", err.Error())
 	case len(f.Docs) != 1 || f.Docs[0].Body == nil:
-		r.fault("", "cần đúng một tài liệu YAML", "one YAML document is needed")
+		r.fault("", "cần đúng một tài liệu YAML", "expected exactly one YAML document")
 	default:
 		return f.Docs[0].Body
 	}
@@ -114,7 +114,7 @@ func (r *mappingReader) root(n ast.Node) {
 		switch key {
 		case "mapping":
 			if seenEdition = true; r.scalar(v, key) != "1" {
-				r.fault(key, "phiên bản phải là 1", "the edition must be 1")
+				r.fault(key, "phiên bản phải là 1", "the version must be 1")
 			}
 		case "procedure":
 			r.m.Procedure = r.scalar(v, key)
@@ -130,7 +130,7 @@ func (r *mappingReader) root(n ast.Node) {
 			if o, ok := ParseDateOrder(r.scalar(v, key)); ok {
 				r.m.Dates = &o
 			} else {
-				r.fault(key, "cần ngày, tháng và năm, như dd/mm/yyyy", "give day, month and year, as in dd/mm/yyyy")
+				r.fault(key, "cần ngày, tháng và năm, như dd/mm/yyyy", "specify day, month and year, such as dd/mm/yyyy")
 			}
 		case "attributes":
 			r.attributes(v)
@@ -163,7 +163,7 @@ func (r *mappingReader) root(n ast.Node) {
 		r.fault("", "thiếu activities", "activities are missing")
 	}
 	if len(r.m.Roles) > 0 && r.m.Role == "" {
-		r.fault("roles", "có roles nhưng attributes không nêu role", "there are roles, but attributes names no role")
+		r.fault("roles", "có roles nhưng attributes không nêu role", "roles is set, but attributes does not name a role")
 	}
 }
 
@@ -210,7 +210,7 @@ func (r *mappingReader) meaning(n ast.Node, path string) Meaning {
 		}
 	})
 	if m.Ignore == (len(m.Events) > 0 || m.State != "") {
-		r.fault(path, "cần event, state, hoặc ignore: true", "give event, state, or ignore: true")
+		r.fault(path, "cần event, state, hoặc ignore: true", "specify event, state, or ignore: true")
 	}
 	return m
 }
@@ -238,7 +238,7 @@ func (r *mappingReader) source(n ast.Node, path string) Source {
 }
 
 func (r *mappingReader) unknown(path string) {
-	r.fault(path, "khóa này không có trong bảng ánh xạ", "there is no such key in a mapping")
+	r.fault(path, "khóa này không có trong bảng ánh xạ", "unknown key in a mapping")
 }
 
 func isMap(n ast.Node) bool {
@@ -259,7 +259,7 @@ func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v a
 	case *ast.MappingValueNode:
 		values = []*ast.MappingValueNode{n}
 	default:
-		r.fault(path, "cần các cặp «khóa: giá trị»", "pairs «key: value» are needed")
+		r.fault(path, "cần các cặp «khóa: giá trị»", "expected «key: value» pairs")
 		return
 	}
 	seen := map[string]bool{}
@@ -291,7 +291,7 @@ func (r *mappingReader) scalar(n ast.Node, path string) string {
 		return strings.TrimRight(n.Value.Value, "\n")
 	}
 	if n != nil && n.GetToken().Type != token.ImplicitNullType {
-		r.fault(path, "cần một lời", "a text is needed")
+		r.fault(path, "cần một lời", "expected a string")
 		return ""
 	}
 	r.fault(path, "thiếu giá trị", "the value is missing")
@@ -366,7 +366,7 @@ func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
 		r.fault(path, "thiếu from", "from is missing")
 	}
 	if u.As != "" && u.Match == nil {
-		r.fault(path, "có as mà không có match", "there is as without match")
+		r.fault(path, "có as mà không có match", "«as» requires «match»")
 	}
 	if u.As == "" && u.Match != nil {
 		u.As = "$0"

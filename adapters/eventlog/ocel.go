@@ -119,7 +119,7 @@ func (s *ocelReader) read() (kind string, err error) {
 		case name == "objects":
 			err = s.readArray(s.readObject)
 		case strings.HasPrefix(name, "ocel:"):
-			return "", newError("đây là OCEL 1.0; chỉ đọc được OCEL 2.0", "this is OCEL 1.0; only OCEL 2.0 is read")
+			return "", newError("đây là OCEL 1.0; chỉ đọc được OCEL 2.0", "this is OCEL 1.0; only OCEL 2.0 is supported")
 		default: // type declarations, which hold no values
 			var skipped json.RawMessage
 			err = s.decode(&skipped)
@@ -144,14 +144,14 @@ func (s *ocelReader) groupByCase() (string, error) {
 	}
 	if !slices.Contains(kinds, kind) {
 		return "", newError("cần --case-column LOẠI, loại đối tượng nào là hồ sơ; nhật ký có: %s",
-			"give --case-column TYPE, which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
+			"use --case-column TYPE to say which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
 	}
 	for i, e := range s.events {
 		orphan := true
 		for _, r := range e.Relationships {
 			t, ok := s.types[r.Object]
 			if !ok {
-				return "", newError("sự kiện %d nêu đối tượng không có: %q", "event %d names an object that is not there: %q", i+1, r.Object)
+				return "", newError("sự kiện %d nêu đối tượng không có: %q", "event %d refers to an unknown object: %q", i+1, r.Object)
 			}
 			of := s.cases[r.Object]
 			if t == kind && (len(of) == 0 || of[len(of)-1] != int32(i)) {
@@ -239,7 +239,7 @@ func (s *ocelReader) token() (json.Token, error) {
 func (s *ocelReader) expect(want json.Delim) error {
 	t, err := s.token()
 	if err == nil && t != want {
-		return newError("không phải OCEL 2.0: ở byte %d cần %s", "not OCEL 2.0: at byte %d %s is needed", s.json.InputOffset(), want)
+		return newError("không phải OCEL 2.0: ở byte %d cần %s", "not OCEL 2.0: at byte %d, expected %s", s.json.InputOffset(), want)
 	}
 	return err
 }
@@ -253,9 +253,9 @@ func (s *ocelReader) decodeError(err error) error {
 	case errors.As(err, &logErr):
 		return logErr
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return newError("tệp JSON kết thúc giữa chừng", "the JSON file ends early")
+		return newError("tệp JSON kết thúc giữa chừng", "the JSON file ends unexpectedly")
 	}
-	return newError("JSON hỏng sau byte %d: %s", "the JSON is broken after byte %d: %s", s.json.InputOffset(), err.Error())
+	return newError("JSON hỏng sau byte %d: %s", "invalid JSON after byte %d: %s", s.json.InputOffset(), err.Error())
 }
 
 // assemble builds the trace of one object.

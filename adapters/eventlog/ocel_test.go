@@ -53,19 +53,19 @@ func TestReadOCEL(t *testing.T) {
 
 func TestHostileOCELIsRefused(t *testing.T) {
 	for _, c := range []struct{ doc, want string }{
-		{`{`, "the JSON file ends early"},
-		{`{"events": [{}`, "the JSON file ends early"},
-		{`[]`, "not OCEL 2.0: at byte 1 { is needed"},
-		{`{"events": {}}`, "not OCEL 2.0: at byte 12 [ is needed"},
-		{`{"events": [7]}`, "the JSON is broken"},
-		{`{"events" 7}`, "the JSON is broken"},
+		{`{`, "the JSON file ends unexpectedly"},
+		{`{"events": [{}`, "the JSON file ends unexpectedly"},
+		{`[]`, "not OCEL 2.0: at byte 1, expected {"},
+		{`{"events": {}}`, "not OCEL 2.0: at byte 12, expected ["},
+		{`{"events": [7]}`, "invalid JSON"},
+		{`{"events" 7}`, "invalid JSON"},
 		{`{"ocel:events": {}}`, "this is OCEL 1.0"},
-		{`{"events": []}`, "give --case-column TYPE"},
+		{`{"events": []}`, "use --case-column TYPE"},
 		{`{"objects": [{"id": "a", "type": "b"}, {"id": "a", "type": "b"}]}`, `two objects have the id "a"`},
-		{`{"objects": [{"id": "a", "type": "b"}], "events": [{"relationships": [{"objectId": "c"}]}]}`, `event 1 names an object that is not there: "c"`},
+		{`{"objects": [{"id": "a", "type": "b"}], "events": [{"relationships": [{"objectId": "c"}]}]}`, `event 1 refers to an unknown object: "c"`},
 		{`{"objects": [{"id": "a", "type": "b"}, {"id": "c", "type": "d"}]}`, "the log has: b, d"},
 		{`{"objects": [{"id": "` + strings.Repeat("a", 1<<21) + `"}]}`, "a line is longer"},
-		{`{"objects": [` + strings.Repeat(`{"id": "b", "type": "b"},`, 1) + strings.Repeat("[", 20000), "the JSON is broken"},
+		{`{"objects": [` + strings.Repeat(`{"id": "b", "type": "b"},`, 1) + strings.Repeat("[", 20000), "invalid JSON"},
 	} {
 		_, _, err := openAll(strings.NewReader(c.doc), "x.json", Options{})
 		var where *Error

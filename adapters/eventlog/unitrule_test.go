@@ -63,8 +63,8 @@ func TestUnitRulesThatCannotBe(t *testing.T) {
 	for _, c := range []struct{ doc, want string }{
 		{"units: {a: {from: x, match: '('}}", "not a regular expression"},
 		{"units: {a: {match: x}}", "from is missing"},
-		{"units: {a: {from: x, as: y}}", "there is as without match"},
-		{"units: {a: {from: x, odd: y}}", "there is no such key"},
+		{"units: {a: {from: x, as: y}}", "«as» requires «match»"},
+		{"units: {a: {from: x, odd: y}}", "unknown key"},
 		{"units: 3", "pairs"},
 	} {
 		if _, err := ParseAnalysisMapping("x.yaml", []byte("mapping: 1\n"+c.doc)); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -183,9 +183,9 @@ func (r *XESReader) readEvent() error {
 func badTime(text string, err error) *Error {
 	text = string(clip([]byte(text)))
 	if err == errZone {
-		return newError("thời điểm %q không có chênh lệch múi giờ: cần nêu --offset", "the instant %q has no offset: give --offset", text)
+		return newError("thời điểm %q không có chênh lệch múi giờ: cần nêu --offset", "the time %q has no offset: use --offset", text)
 	}
-	return newError("%q không phải thời điểm", "%q is no instant", text)
+	return newError("%q không phải thời điểm", "%q is not a valid time", text)
 }
 
 // isWanted records the key of the event attribute whose start tag was just read, and

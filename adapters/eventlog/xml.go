@@ -104,7 +104,7 @@ func (s *scanner) finish() error {
 	switch {
 	case len(s.starts) > 0:
 		name := s.open[s.starts[len(s.starts)-1]:]
-		return s.locate(newError("tệp kết thúc giữa chừng, <%s> chưa đóng", "the file ends early, <%s> is not closed", name))
+		return s.locate(newError("tệp kết thúc giữa chừng, <%s> chưa đóng", "the file ends unexpectedly: <%s> is not closed", name))
 	case !s.seen:
 		return s.locate(newError("không có phần tử XML nào", "there is no XML element"))
 	}
@@ -193,7 +193,7 @@ func (s *scanner) readTag() error {
 			case c == quote:
 				quote = 0
 			case c == '<':
-				return s.locate(newError("thẻ chưa đóng đã gặp <", "a < inside a tag that is not closed"))
+				return s.locate(newError("thẻ chưa đóng đã gặp <", "unexpected < inside an unclosed tag"))
 			}
 		}
 		if err == nil && quote == 0 {
@@ -202,7 +202,7 @@ func (s *scanner) readTag() error {
 	}
 	s.raw = s.raw[:len(s.raw)-1]
 	if len(s.raw) == 0 {
-		return s.locate(newError("thẻ trống <>", "an empty tag <>"))
+		return s.locate(newError("thẻ trống <>", "empty tag <>"))
 	}
 	return nil
 }
@@ -223,7 +223,7 @@ func isSpecialComplete(raw []byte) (done bool, err error) {
 	case len(raw) < len("![CDATA[") && bytes.HasPrefix([]byte("![CDATA["), raw):
 		return false, nil
 	}
-	return false, newError("khai báo <!DOCTYPE hay <!ENTITY không được chấp nhận", "declarations such as <!DOCTYPE and <!ENTITY are refused")
+	return false, newError("khai báo <!DOCTYPE hay <!ENTITY không được chấp nhận", "declarations such as <!DOCTYPE and <!ENTITY are not allowed")
 }
 
 func (s *scanner) tooLong() error {
@@ -259,7 +259,7 @@ func (s *scanner) parseStartTag() error {
 	}
 	name, rest := cutName(raw)
 	if !validName(name) {
-		return s.locate(newError("tên phần tử %q không hợp lệ", "%q is no name of an element", clip(name)))
+		return s.locate(newError("tên phần tử %q không hợp lệ", "%q is not a valid element name", clip(name)))
 	}
 	if len(s.starts) == 0 && s.seen {
 		return s.locate(newError("có phần tử thứ hai sau phần tử gốc", "there is a second element after the root"))
@@ -278,10 +278,10 @@ func (s *scanner) parseStartTag() error {
 func (s *scanner) parseEndTag() error {
 	name := bytes.TrimRight(s.raw[1:], " \t\r\n")
 	if len(s.starts) == 0 {
-		return s.locate(newError("</%s> không có thẻ mở", "</%s> closes nothing", clip(name)))
+		return s.locate(newError("</%s> không có thẻ mở", "</%s> has no opening tag", clip(name)))
 	}
 	if want := s.open[s.starts[len(s.starts)-1]:]; !bytes.Equal(want, name) {
-		return s.locate(newError("</%s> đứng ở chỗ của </%s>", "</%s> stands where </%s> should", clip(name), clip(want)))
+		return s.locate(newError("</%s> đứng ở chỗ của </%s>", "found </%s>, expected </%s>", clip(name), clip(want)))
 	}
 	s.pop()
 	return nil
@@ -300,7 +300,7 @@ func (s *scanner) parseAttributes(rest []byte) error {
 		name, after := cutName(trimmed)
 		after = trimLeft(after)
 		if !validName(name) || len(after) == 0 || after[0] != '=' {
-			return newError("thuộc tính XML %q không hợp lệ", "%q is no XML attribute", clip(trimmed))
+			return newError("thuộc tính XML %q không hợp lệ", "%q is not a valid XML attribute", clip(trimmed))
 		}
 		after = trimLeft(after[1:])
 		if len(after) == 0 || (after[0] != '"' && after[0] != '\'') {
@@ -308,7 +308,7 @@ func (s *scanner) parseAttributes(rest []byte) error {
 		}
 		end := bytes.IndexByte(after[1:], after[0])
 		if end < 0 {
-			return newError("giá trị của %q chưa đóng ngoặc", "the value of %q is not closed", clip(name))
+			return newError("giá trị của %q chưa đóng ngoặc", "the value of %q has no closing quote", clip(name))
 		}
 		value, err := s.decodeValue(after[1 : 1+end])
 		if err != nil {
@@ -341,7 +341,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 	plain := true
 	for _, c := range raw {
 		if c < 0x20 && c != '\t' && c != '\n' && c != '\r' {
-			return nil, newError("ký tự điều khiển %#02x không được có trong XML", "the control character %#02x may not stand in XML", c)
+			return nil, newError("ký tự điều khiển %#02x không được có trong XML", "the control character %#02x is not allowed in XML", c)
 		}
 		if c == '&' || c < 0x20 || c >= 0x80 {
 			plain = false
@@ -354,7 +354,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 		return nil, errNotUTF8()
 	}
 	if bytes.Contains(raw, []byte("\uFFFE")) || bytes.Contains(raw, []byte("\uFFFF")) {
-		return nil, newError("ký tự không được có trong XML", "a character that may not stand in XML")
+		return nil, newError("ký tự không được có trong XML", "a character is not allowed in XML")
 	}
 	from := len(s.text)
 	for i := 0; i < len(raw); {
@@ -385,7 +385,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 func decodeReference(raw []byte) (rune, int, error) {
 	end := bytes.IndexByte(raw[:min(len(raw), 16)], ';')
 	if end < 0 {
-		return 0, 0, newError("dấu & phải viết là &amp;", "a & must be written &amp;")
+		return 0, 0, newError("dấu & phải viết là &amp;", "& must be written as &amp;")
 	}
 	switch string(raw[1:end]) {
 	case "lt":
@@ -410,7 +410,7 @@ func decodeReference(raw []byte) (rune, int, error) {
 			return rune(n), end + 1, nil
 		}
 	}
-	return 0, 0, newError("thực thể &%s; không được chấp nhận", "the entity &%s; is refused", name)
+	return 0, 0, newError("thực thể &%s; không được chấp nhận", "the entity &%s; is not allowed", name)
 }
 
 // isXMLChar reports whether XML 1.0 allows the character.
@@ -430,7 +430,7 @@ func (s *scanner) parseDeclaration() error {
 	for _, a := range s.attrs {
 		if string(a.name) == "encoding" && !bytes.EqualFold(a.value, []byte("utf-8")) && !bytes.EqualFold(a.value, []byte("us-ascii")) {
 			return newError("bảng mã %q không được hỗ trợ: chuyển sang UTF-8",
-				"the encoding %q is not read: convert the file to UTF-8", clip(a.value))
+				"the encoding %q is not supported: convert the file to UTF-8", clip(a.value))
 		}
 	}
 	return nil

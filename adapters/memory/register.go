@@ -22,7 +22,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 			d = newDistrict()
 		}
 		if size := int64(len(d.register)); size != expect {
-			return fmt.Errorf("register of %q at %d, not %d: %w", name, size, expect, store.ErrConflict)
+			return fmt.Errorf("register of %q is at %d, not %d: %w", name, size, expect, store.ErrConflict)
 		}
 		last := d.last
 		for _, r := range records {

@@ -110,7 +110,7 @@ type intArray []int64
 func (a *intArray) Scan(value any) error {
 	b, ok := value.([]byte)
 	if !ok || len(b) < 2 || b[0] != '{' {
-		return fmt.Errorf("%w: %T where an array of numbers was asked for", store.ErrCorrupt, value)
+		return fmt.Errorf("%w: got %T, expected an array of numbers", store.ErrCorrupt, value)
 	}
 	*a = make(intArray, 0, len(b)/2)
 	n, sign := int64(0), int64(1)
@@ -124,7 +124,7 @@ func (a *intArray) Scan(value any) error {
 			*a = append(*a, sign*n)
 			n, sign = 0, 1
 		default:
-			return fmt.Errorf("%w: %.40q is no array of numbers", store.ErrCorrupt, b)
+			return fmt.Errorf("%w: %.40q is not an array of numbers", store.ErrCorrupt, b)
 		}
 	}
 	return nil

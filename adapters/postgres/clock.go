@@ -43,7 +43,7 @@ func (s *Store) WallTime(ctx context.Context) (time.Time, error) {
 func (s *Store) makeVirtual(ctx context.Context) error {
 	made, err := call[bool](ctx, s, sqlVirtual)
 	if err == nil && !made {
-		err = fmt.Errorf("%w: it has districts already, whose time is real", store.ErrNotVirtual)
+		err = fmt.Errorf("%w: it already has districts that run on real time", store.ErrNotVirtual)
 	}
 	return err
 }

@@ -81,7 +81,7 @@ func (s *Store) fillOutcomes(ctx context.Context, changes []store.Change, valid 
 		case kindFenced:
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced)}
 		default:
-			return fmt.Errorf("%w: the commit function answers %d", store.ErrCorrupt, result.kind[k])
+			return fmt.Errorf("%w: the commit function returned %d", store.ErrCorrupt, result.kind[k])
 		}
 	}
 	if len(replays) == 0 {
@@ -95,7 +95,7 @@ func (s *Store) fillOutcomes(ctx context.Context, changes []store.Change, valid 
 		return err
 	}
 	if len(found) != len(replays) {
-		return fmt.Errorf("%w: %d of %d entries of commands that were just seen", store.ErrCorrupt, len(found), len(replays))
+		return fmt.Errorf("%w: found %d of %d entries of repeated commands", store.ErrCorrupt, len(found), len(replays))
 	}
 	for k := range found {
 		i := replays[found[k].N-1]
@@ -116,7 +116,7 @@ func callCommit(ctx context.Context, on sqlx.QueryerContext, args []any, changes
 		return result, err
 	}
 	if len(kind) != changes || len(seq) != changes || len(position) != changes || len(register) != changes || len(number) != changes {
-		return result, fmt.Errorf("%w: the commit function gives %d answers to %d changes", store.ErrCorrupt, len(kind), changes)
+		return result, fmt.Errorf("%w: the commit function returned %d results for %d changes", store.ErrCorrupt, len(kind), changes)
 	}
 	return commitResult{kind, seq, position, register, number}, nil
 }

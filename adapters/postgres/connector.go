@@ -53,7 +53,7 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 func completeURL(rawURL string) (string, error) {
 	u, err := url.Parse(rawURL)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
-		return "", fmt.Errorf("%w: the address of the database begins with postgres://", store.ErrInvalid)
+		return "", fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 	}
 	q := u.Query()
 	q.Set("binary_parameters", "yes")

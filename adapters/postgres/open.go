@@ -118,7 +118,7 @@ func prepareSchema(ctx context.Context, c Config, db *sqlx.DB) (owner bool, err 
 	case !schema.Begun && schema.Used:
 		return false, store.ErrForeign
 	case !schema.Begun && (!schema.Owner || c.Mode == ReadOnly):
-		return false, fmt.Errorf("%w: it holds no schema yet", store.ErrMissing)
+		return false, fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
 	case !schema.Begun:
 		return true, migrate(ctx, c)
 	}
@@ -139,7 +139,7 @@ func createSchema(ctx context.Context, c Config, db *sqlx.DB) error {
 		return err
 	}
 	if c.Mode != Create || !allowed {
-		return fmt.Errorf("%w: it holds no schema yet", store.ErrMissing)
+		return fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
 	}
 	return migrate(ctx, c)
 }
@@ -250,7 +250,7 @@ func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bo
 		return false, err
 	}
 	if done.Steps > 0 && done.Edition != edition {
-		return false, fmt.Errorf("%w (schema %q, this is %q)", store.ErrEdition, done.Edition, edition)
+		return false, fmt.Errorf("%w (the schema is %q, this program needs %q)", store.ErrEdition, done.Edition, edition)
 	}
 	return steps.IsComplete(done.Steps)
 }

@@ -23,7 +23,7 @@ type Setting struct {
 
 // Text describes the problem to an administrator.
 func (s Setting) Text() i18n.Text {
-	return i18n.Textf("%s = %s, cần %s: %s", "%s = %s, wanted %s: %s", s.Name, s.Value, s.Wanted, s.Why)
+	return i18n.Textf("%s = %s, cần %s: %s", "%s = %s, expected %s: %s", s.Name, s.Value, s.Wanted, s.Why)
 }
 
 // SettingsError reports a server that could lose or corrupt acknowledged commits. Nothing was
@@ -42,7 +42,7 @@ func (e *SettingsError) Text() i18n.Text {
 	for _, s := range e.Settings {
 		texts = append(texts, s.Text())
 	}
-	return i18n.Textf("máy chủ PostgreSQL chưa đạt yêu cầu: %s", "the PostgreSQL server is not fit: %s", i18n.Join(texts, "; "))
+	return i18n.Textf("máy chủ PostgreSQL chưa đạt yêu cầu: %s", "the PostgreSQL server does not meet the requirements: %s", i18n.Join(texts, "; "))
 }
 
 // facts are the results of sqlFacts, by name.
@@ -98,28 +98,28 @@ var rules = []rule{
 	{name: "server_version_num", wanted: "15 … 18", warn: true, ok: integer(func(n int64) bool { return n < 190000 }),
 		why: reason("bản mới này chưa được thử", "this newer version is not tested")},
 	{name: "fsync", wanted: "on", ok: equals("on"),
-		why: reason("mất điện là mất việc đã xác nhận", "a power cut would lose what was acknowledged")},
+		why: reason("mất điện là mất việc đã xác nhận", "a power cut would lose acknowledged commits")},
 	{name: "full_page_writes", wanted: "on", ok: equals("on"),
 		why: reason("mất điện có thể làm hỏng trang dữ liệu", "a power cut could tear a page")},
 	{name: "synchronous_commit", wanted: "on", ok: func(v string, f facts) bool {
 		return v != "off" && (v != "local" || f["synchronous_standby_names"] == "")
-	}, why: reason("việc được xác nhận trước khi nằm trên đĩa", "a commit would be acknowledged before it is safe")},
+	}, why: reason("việc được xác nhận trước khi nằm trên đĩa", "a commit would be acknowledged before it is on disk")},
 	{name: "synchronous_commit of a role", wanted: "on", ok: noneOf("off", "local"),
-		why: reason("một vai đặt riêng giá trị này", "a role or database sets it for itself")},
+		why: reason("một vai đặt riêng giá trị này", "a role or database overrides it")},
 	{name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
-		why: reason("hàm ghi dựa vào mức cô lập này", "the commit function rests on it")},
+		why: reason("hàm ghi dựa vào mức cô lập này", "the commit function relies on it")},
 	{name: "pg_is_in_recovery", wanted: "false", ok: equals("false"),
 		why: reason("máy dự phòng không ghi được", "a standby cannot write")},
 	{name: "default_transaction_read_only", wanted: "off", ok: equals("off"),
 		why: reason("không ghi được", "nothing could be written")},
 	{name: "TimeZone", wanted: "UTC", ok: equals("UTC"),
-		why: reason("mọi mốc thời gian là UTC", "every instant is UTC")},
+		why: reason("mọi mốc thời gian là UTC", "all times are stored in UTC")},
 	{name: "server_encoding", wanted: "UTF8", ok: equals("UTF8"),
 		why: reason("tên tiếng Việt cần UTF8", "Vietnamese names need UTF8")},
 	{name: "max_prepared_transactions", wanted: "0", ok: func(v string, f facts) bool { return v == "0" || f["citus"] == "true" },
-		why: reason("giao dịch chuẩn bị bị bỏ quên giữ khóa mãi", "a forgotten prepared transaction holds its locks for ever")},
+		why: reason("giao dịch chuẩn bị bị bỏ quên giữ khóa mãi", "a forgotten prepared transaction holds its locks forever")},
 	{name: "autovacuum", wanted: "on", ok: equals("on"),
-		why: reason("bảng phình ra mãi", "tables would grow for ever")},
+		why: reason("bảng phình ra mãi", "tables would grow without limit")},
 	{name: "track_counts", wanted: "on", ok: equals("on"),
 		why: reason("autovacuum cần số đếm này", "autovacuum needs the counts")},
 	{name: "superuser", wanted: "false", ok: equals("false"),
@@ -129,23 +129,23 @@ var rules = []rule{
 	{name: "owner of the tables", wanted: "false", ok: equals("false"),
 		why: reason("vai ứng dụng không được sở hữu bảng", "the application must not own the tables")},
 	{name: "UPDATE, journal", wanted: "denied", ok: equals("denied"),
-		why: reason("nhật ký chỉ được ghi thêm, qua hàm", "the journal is only appended to, by the function")},
+		why: reason("nhật ký chỉ được ghi thêm, qua hàm", "the journal is append-only and written only by the commit function")},
 	{name: "DELETE, journal", wanted: "denied", ok: equals("denied"),
-		why: reason("nhật ký chỉ được ghi thêm, qua hàm", "the journal is only appended to, by the function")},
+		why: reason("nhật ký chỉ được ghi thêm, qua hàm", "the journal is append-only and written only by the commit function")},
 	{name: "autovacuum_naptime", wanted: "10s", warn: true, ok: integer(func(n int64) bool { return n <= 10 }),
-		why: reason("chỉ mục phình ra giữa hai lần dọn", "indexes grow between two rounds")},
+		why: reason("chỉ mục phình ra giữa hai lần dọn", "indexes bloat between vacuum runs")},
 	{name: "max_wal_size", wanted: "4GB", warn: true, ok: integer(func(n int64) bool { return n >= 4096 }),
-		why: reason("điểm kiểm tra quá dày làm ghi chậm", "frequent checkpoints slow writing down")},
+		why: reason("điểm kiểm tra quá dày làm ghi chậm", "frequent checkpoints slow down writes")},
 	{name: "checkpoint_timeout", wanted: "15min", warn: true, ok: integer(func(n int64) bool { return n >= 900 }),
-		why: reason("điểm kiểm tra quá dày làm ghi chậm", "frequent checkpoints slow writing down")},
+		why: reason("điểm kiểm tra quá dày làm ghi chậm", "frequent checkpoints slow down writes")},
 	{name: "wal_compression", wanted: "lz4", warn: true, ok: noneOf("off"),
-		why: reason("ảnh trang chiếm phần lớn WAL", "page images are most of the WAL")},
+		why: reason("ảnh trang chiếm phần lớn WAL", "page images make up most of the WAL")},
 	{name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
 		why: reason("chỉ hàm ghi được đặt các giá trị này; ở nơi khác chúng làm chậm báo cáo",
-			"only the commit function sets them; elsewhere they spoil reports")},
+			"only the commit function should set them; elsewhere they slow down reports")},
 	{name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
 		why: reason("thiếu chỗ trống trong trang thì chỉ mục và bảng phình ra",
-			"without room in its pages, and vacuum, the table and its indexes grow")},
+			"the table and its indexes bloat without free space in pages and regular vacuuming")},
 	{name: "settings of motcua.journal", warn: true, ok: equals(journalSettings), wanted: journalSettings,
 		why: reason("bảng lớn dần mà thống kê và bản đồ hiển thị bị cũ", "its statistics and visibility map fall behind as it grows")},
 	{name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
@@ -231,7 +231,7 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 				found = append(found, Setting{
 					Name: "pg_read_all_stats", Value: "false", Wanted: "true",
 					Why: reason("chủ lược đồ không thấy phiên của người khác giữ ảnh dữ liệu cũ",
-						"the owner of the schema cannot see old snapshots of other users"),
+						"the schema owner cannot see other users' old snapshots"),
 				})
 			}
 			continue
@@ -248,7 +248,7 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 			found = append(found, Setting{
 				Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter,
 				Why: reason("giữ ảnh dữ liệu cũ, dòng chết không dọn được; hãy kết thúc nó",
-					"it holds an old snapshot, and dead rows cannot be removed; end it"),
+					"it holds an old snapshot, so dead rows cannot be removed; terminate it"),
 			})
 		}
 	}

@@ -44,11 +44,11 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	case err != nil:
 		return err
 	case result.Kind == resultConflict:
-		return fmt.Errorf("register of %q at %d, not %d: %w", name, result.Size, expect, store.ErrConflict)
+		return fmt.Errorf("register of %q is at %d, not %d: %w", name, result.Size, expect, store.ErrConflict)
 	case result.Kind == resultPast:
 		return &store.PastError{District: name, NotBefore: result.At.Time}
 	case result.Kind == resultUnknown:
-		return fmt.Errorf("%w: the number of district %q is that of another name", store.ErrInvalid, name)
+		return fmt.Errorf("%w: the id of district %q collides with that of another district", store.ErrInvalid, name)
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	}
 	stored, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())
 	if err == nil && !stored {
-		err = fmt.Errorf("a procedure and version that is there: %w", store.ErrConflict)
+		err = fmt.Errorf("the procedure version already exists: %w", store.ErrConflict)
 	}
 	return err
 }

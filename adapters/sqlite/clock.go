@@ -55,7 +55,7 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 		if found, err := t.get(&d, sqlstore.SQLDistricts); err != nil {
 			return err
 		} else if found {
-			return fmt.Errorf("%w: it has districts already, whose time is real", store.ErrNotVirtual)
+			return fmt.Errorf("%w: it already has districts that run on real time", store.ErrNotVirtual)
 		}
 		_, err := t.exec(sqlNewClock)
 		return err

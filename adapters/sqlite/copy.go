@@ -19,7 +19,7 @@ import (
 var _ store.CopyMarker = (*Store)(nil)
 
 // ErrForAudit means that a copy for auditors was opened for writing. It lacks data that work needs.
-var ErrForAudit = errors.New("a copy for auditors can only be read")
+var ErrForAudit = errors.New("an audit copy is read-only")
 
 // MarkAsCopy implements [store.CopyMarker].
 func (s *Store) MarkAsCopy(ctx context.Context, c store.Copy) error {
@@ -128,7 +128,7 @@ func checkReplaceable(ctx context.Context, c Config, forAudit bool) error {
 		return err
 	})
 	if err != nil || mark.At.IsZero() || forAudit && !mark.ForAudit {
-		return fmt.Errorf("%w, and is no copy of this kind", fs.ErrExist)
+		return fmt.Errorf("%w, and is not a copy of this kind", fs.ErrExist)
 	}
 	return nil
 }

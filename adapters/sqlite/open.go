@@ -107,7 +107,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 	}
 	upToDate, err := probe(ctx, c)
 	if err == nil && !upToDate && c.Mode == ReadOnly {
-		err = fmt.Errorf("%w: it was begun and holds no tables yet", store.ErrMissing)
+		err = fmt.Errorf("%w: the file exists but has no tables yet", store.ErrMissing)
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
@@ -194,7 +194,7 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 		return false, store.ErrForeign
 	}
 	if id == applicationID && fileEdition != edition {
-		return false, fmt.Errorf("%w (edition %d of the schema, this is %d)", store.ErrEdition, fileEdition, edition)
+		return false, fmt.Errorf("%w (the schema is edition %d, this program needs %d)", store.ErrEdition, fileEdition, edition)
 	}
 	if !slices.Contains(tables, versionTable) {
 		return false, nil
@@ -303,7 +303,7 @@ func migrate(ctx context.Context, steps sqlstore.Migrations, db *sql.DB) (err er
 
 // ErrUnfinished means that a file in a read-only folder has commits in its -wal, which only a
 // writer can merge.
-var ErrUnfinished = errors.New("a -wal beside it holds commits, and its folder cannot be written to")
+var ErrUnfinished = errors.New("its -wal file holds commits, and its folder is not writable")
 
 // immutable is the read mode for a file that nobody can change.
 const immutable = "immutable"

@@ -31,7 +31,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 			return err
 		}
 		if d.RegisterSize != expect {
-			return fmt.Errorf("register of %q at %d, not %d: %w", name, d.RegisterSize, expect, store.ErrConflict)
+			return fmt.Errorf("register of %q is at %d, not %d: %w", name, d.RegisterSize, expect, store.ErrConflict)
 		}
 		last := d.LastAt.Time
 		for i := range records {
@@ -190,7 +190,7 @@ func (s *Store) emptyWAL(ctx context.Context) error {
 		return translate(err)
 	}
 	if busy != 0 {
-		return fmt.Errorf("%w: erased, but a reader keeps the WAL with the old bytes", store.ErrUnavailable)
+		return fmt.Errorf("%w: erased, but an open reader keeps the old bytes in the WAL", store.ErrUnavailable)
 	}
 	return nil
 }

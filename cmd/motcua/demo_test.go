@@ -66,7 +66,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "Cases by district:", "overdue", "Most travelled:"} {
+	for _, want := range []string{"A sample city: 2 districts", "Cases by district:", "overdue", "Most handovers:"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}

@@ -94,7 +94,7 @@ func TestLogCheckJSON(t *testing.T) {
 func TestLogCheckText(t *testing.T) {
 	log := xes([]string{"T00", "T02"}, []string{"T00", "T04"})
 	for _, c := range []struct{ lang, want string }{
-		{"en", "fitting: 1 case (50.0%)"},
+		{"en", "conforming: 1 case (50.0%)"},
 		{"vi", "khớp: 1 hồ sơ (50,0%)"},
 	} {
 		status, out, errs := runEnglish(log, "log", "check", "-", "--procedure", "environmental-permit-receipt", "--lang", c.lang)
@@ -143,8 +143,8 @@ func TestLogCheckExit(t *testing.T) {
 		{"an unknown calendar", append([]string{whole, "--calendar", "moon"}, receipt...), 2, "moon"},
 		{"a negative bound", append([]string{whole, "--fail-on", "-3"}, receipt...), 2, "at least 0"},
 		{"no file", append([]string{"nowhere.xes"}, receipt...), 2, "cannot read file"},
-		{"a broken file", append([]string{broken}, receipt...), 2, "broken.xes: line 1, column 13: the file ends early"},
-		{"a file cut off", append([]string{cut}, receipt...), 2, "cut off"},
+		{"a broken file", append([]string{broken}, receipt...), 2, "broken.xes: line 1, column 13: the file ends unexpectedly"},
+		{"a file cut off", append([]string{cut}, receipt...), 2, "truncated"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			status, out, errs := runEnglish("", append([]string{"log", "check"}, c.args...)...)
@@ -173,7 +173,7 @@ func TestLogCheckReceiptLog(t *testing.T) {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
 	for _, want := range []string{
-		"1434 cases, 8577 events", "fitting: 1422 cases (99.2%)", "no_such_move              25", "guard                      5", "Cases over a limit: 71",
+		"1434 cases, 8577 events", "conforming: 1422 cases (99.2%)", "no_such_move              25", "guard                      5", "Cases over a time limit: 71",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is missing in\n%s", want, out)

@@ -70,7 +70,7 @@ func (v Tokens) Text(lang i18n.Lang) string {
 		return p.String()
 	}
 	rows := Table{{
-		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Made"), p.Say("Dùng đến", "Until"),
+		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Issued"), p.Say("Dùng đến", "Valid until"),
 	}}
 	for _, t := range v.Tokens {
 		rows.Row(t.ID, t.Name, t.DistrictTitle, formatTime(t.Made, calendar.Vietnam), formatTime(t.Until, calendar.Vietnam))
@@ -128,9 +128,9 @@ var scopes = map[access.Scope]struct {
 	access.Nothing:      {"none", i18n.Text{VI: "–", EN: "–"}},
 	access.Own:          {"own", i18n.Text{VI: "của mình", EN: "their own"}},
 	access.Units:        {"units", i18n.Text{VI: "của đơn vị mình", EN: "their units'"}},
-	access.District:     {"district", i18n.Text{VI: "cả địa phương", EN: "all of the district"}},
-	access.AllDistricts: {"districts", i18n.Text{VI: "của mọi địa phương", EN: "of every district"}},
-	access.AsProcedure:  {"procedure", i18n.Text{VI: "theo quy trình", EN: "as the procedure says"}},
+	access.District:     {"district", i18n.Text{VI: "cả địa phương", EN: "the whole district"}},
+	access.AllDistricts: {"districts", i18n.Text{VI: "của mọi địa phương", EN: "every district"}},
+	access.AsProcedure:  {"procedure", i18n.Text{VI: "theo quy trình", EN: "per the procedure"}},
 	access.Everywhere:   {"everywhere", i18n.Text{VI: "có", EN: "yes"}},
 }
 
@@ -154,7 +154,7 @@ func (v Rights) Text(lang i18n.Lang) string {
 		labels[r.name] = r.label.In(lang)
 	}
 	rows := Table{{
-		"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of a unit"), auditor.In(lang), administrator.In(lang),
+		"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of unit"), auditor.In(lang), administrator.In(lang),
 	}}
 	for _, r := range v.Rights {
 		rows.Row(r.Title, labels[r.Officer], labels[r.Head], labels[r.Auditor], labels[r.Administrator])
@@ -162,7 +162,7 @@ func (v Rights) Text(lang i18n.Lang) string {
 	p.Table("", len(rows[0]), rows...)
 	p.Line("")
 	p.Line("%s", p.Say("Mỗi người chỉ có quyền ở địa phương nơi mình giữ vị trí, và mất quyền khi thôi giữ. Người kiểm tra và quản trị viên là các vai trò auditor, administrator trong tệp địa phương; có thể giao cho đơn vị của nơi khác.",
-		"Rights hold in the district where somebody has the post, and end with it. Auditors and administrators have the roles auditor and administrator of the district's file, which may give them to a unit of another district."))
+		"Rights apply in the district where a person holds a post, and end with that post. Auditors and administrators are the roles auditor and administrator in the district file, which may assign them to a unit of another district."))
 	return p.String()
 }
 

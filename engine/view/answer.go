@@ -30,7 +30,7 @@ func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engi
 	v := Answer{Case: newCase(&c, lang), Command: a.Command, Replayed: a.Replayed, Entry: newEntry(&a.Entry, n, lang)}
 	if a.Entry.Kind == casefile.Erased {
 		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
-			EN: "Copies made before still have it; delete or replace them, too"}.In(lang))
+			EN: "Earlier backups still contain this data; delete or replace them too"}.In(lang))
 	}
 	if a.Entry.Kind == casefile.Opened && err == nil {
 		var m *procedure.Machine
@@ -57,7 +57,7 @@ func (a Answer) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	head := p.Say("Đã ghi", "Recorded")
 	if a.Replayed {
-		head = p.Say("Đã ghi từ trước", "Recorded before")
+		head = p.Say("Đã ghi từ trước", "Already recorded")
 	}
 	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
 	p.Table("", 2, a.summaryRows(&p)...)
@@ -122,7 +122,7 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.Text{VI: "đơn vị", EN: "units"}
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
-		heading = i18n.Text{VI: "tên trong lệnh", EN: "as the command calls it"}
+		heading = i18n.Text{VI: "tên trong lệnh", EN: "names in the command"}
 	case len(r.Allowed) > 0:
 		heading, names = i18n.Text{VI: "hiện có thể", EN: "possible now"}, r.Allowed
 	default:

@@ -42,7 +42,7 @@ func (a AsOf) Text(lang i18n.Lang) string {
 	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At), logs)
 	if a.ForAudit {
 		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.",
-			"A copy for an audit: personal values, reasons, notes and documents were left out."))
+			"Audit copy: personal values, reasons, notes and documents are left out."))
 	}
 	return p.String()
 }

@@ -27,18 +27,18 @@ func (v Audit) Text(lang i18n.Lang) string {
 		p.Line("%s: %s.", p.Say("Khớp", "Sound"), strings.Join(v.totals(&p), ", "))
 		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
 		if m := v.FirstMissingPaper; m != nil {
-			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"),
+			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
 				m.Number, m.Seq, m.Message.In(lang))
 		}
 	case b.Case == "" && b.District == "":
-		p.Line(p.Say("SAI: %s", "WRONG: %s"), message)
+		p.Line(p.Say("SAI: %s", "MISMATCH: %s"), message)
 	case b.Case == "" && b.Seq == 0:
-		p.Line(p.Say("SAI: địa phương %s: %s", "WRONG: district %s: %s"), b.District, message)
+		p.Line(p.Say("SAI: địa phương %s: %s", "MISMATCH: district %s: %s"), b.District, message)
 	case b.Case == "":
-		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "WRONG: register of district %s, record %d: %s"),
+		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "MISMATCH: register of district %s, record %d: %s"),
 			b.District, b.Seq, message)
 	default:
-		p.Line(p.Say("SAI: hồ sơ %s, mục %d: %s", "WRONG: case %s, entry %d: %s"), cmp.Or(b.Number, b.Case), b.Seq, message)
+		p.Line(p.Say("SAI: hồ sơ %s, mục %d: %s", "MISMATCH: case %s, entry %d: %s"), cmp.Or(b.Number, b.Case), b.Seq, message)
 		if b.Number != "" {
 			p.Line("  "+p.Say("mã nội bộ: %s", "internal id: %s"), b.Case)
 		}
@@ -54,7 +54,7 @@ func (v Audit) totals(p *Printer) []string {
 			totals = append(totals, p.Count(int(n), vi, one, many))
 		}
 	}
-	add(v.MissingPapers, "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here")
+	add(v.MissingPapers, "giấy tờ không có tệp ở đây", "document with no file here", "documents with no file here")
 	add(v.Erased, "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased")
 	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này",
 		"personal value left out of this copy", "personal values left out of this copy")
@@ -148,12 +148,12 @@ func NewBackup(to string, c engine.BackupResult) Backup {
 // Text returns one line, and a second one if papers are missing.
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; read back."), c.To, p.Cases(int(c.Cases)),
+	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; verified by reading back."), c.To, p.Cases(int(c.Cases)),
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
-		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
+		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
 	if c.Missing > 0 {
 		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).",
-			"The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
+			"The copy is missing %s: no file in the papers folder (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
 	}
 	return p.String()
 }

@@ -59,7 +59,7 @@ func (b WorkingTime) Text(lang i18n.Lang) string {
 	p.Line("open_minutes: %d\nopen_days: %d", b.OpenMinutes, b.OpenDays)
 	p.Line(p.Say("Lịch: %s", "Calendar: %s"), b.Calendar)
 	if b.Provisional {
-		p.Line("%s", p.Say("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: a year of the calendar is not decided yet"))
+		p.Line("%s", p.Say("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: the days off of a year in the calendar are not yet decided"))
 	}
 	return p.String()
 }
@@ -121,7 +121,7 @@ func (y Year) Text(lang i18n.Lang) string {
 	p.Line("%s", y.Title.In(lang))
 	if y.Provisional {
 		p.Line("%s", p.Say("TẠM TÍNH: Nhà nước chưa quyết định ngày nghỉ của năm này",
-			"PROVISIONAL: the days off of this year are not decided yet"))
+			"PROVISIONAL: this year's days off are not yet decided"))
 	}
 	for quarter := range slices.Chunk(y.days.Months[:], 3) {
 		p.Line("")
@@ -131,10 +131,10 @@ func (y Year) Text(lang i18n.Lang) string {
 			p.Line("%s", strings.TrimRight(line, " "))
 		}
 	}
-	p.Line("\n%s", p.Say("* nghỉ   + làm bù", "* closed   + worked by swap"))
+	p.Line("\n%s", p.Say("* nghỉ   + làm bù", "* closed   + make-up working day"))
 	p.writeClosures(y.Closures)
 	for _, w := range y.Worked {
-		p.Line(p.Say("+ %s  làm bù cho %s%s", "+ %s  worked for %s%s"), p.weekdayDate(w.Date),
+		p.Line(p.Say("+ %s  làm bù cho %s%s", "+ %s  makes up for %s%s"), p.weekdayDate(w.Date),
 			p.weekdayDate(w.For), inParentheses(w.Basis, "; "))
 	}
 	for _, s := range y.Sessions {

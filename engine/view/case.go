@@ -142,7 +142,7 @@ func (p *Printer) dueCell(c *Case) string {
 	case c.Watched != nil:
 		return deref(c.Wait)
 	}
-	return p.Say("không quy định thời hạn", "no due") + late
+	return p.Say("không quy định thời hạn", "no due date") + late
 }
 
 // summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.

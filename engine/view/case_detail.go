@@ -232,7 +232,7 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 		rows = append(rows, []string{n.Event, n.Title + " — " + strings.Join(n.ByTitles, "; ") + needs})
 	}
 	p.Table("  ", 2, rows...)
-	v.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):"))
+	v.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Signs to check (not a verdict):"))
 	v.writeFindings(&p, true, p.Say("Biểu dương:", "Well done:"))
 	for _, x := range v.Cycles {
 		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
@@ -264,7 +264,7 @@ func (v *CaseDetail) writeHolderTimes(p *Printer) {
 	p.Line("%s", p.Say("Thời gian làm việc theo nơi xử lý (giờ:phút):", "Working time by holder (hours:minutes):"))
 	rows := [][]string{{
 		p.Say("ĐƠN VỊ", "UNIT"), p.Say("CÔNG CHỨC", "OFFICER"), p.Say("XỬ LÝ", "WORKED"),
-		p.Say("CHỜ NƠI KHÁC", "WAITED FOR OTHERS"), p.Say("CỘNG", "TOGETHER"),
+		p.Say("CHỜ NƠI KHÁC", "WAITED ON OTHERS"), p.Say("CỘNG", "TOTAL"),
 	}}
 	var sum, shown int64
 	minutes := func(part int64) time.Duration {
@@ -284,7 +284,7 @@ func (v *CaseDetail) writeHolderTimes(p *Printer) {
 		row(h.UnitTitle, officer, worked, waited)
 		allWorked, allWaited = allWorked+worked, allWaited+waited
 	}
-	row(p.Say("Cộng", "Together"), "", allWorked, allWaited)
+	row(p.Say("Cộng", "Total"), "", allWorked, allWaited)
 	p.Table("  ", 2, rows...)
 }
 
@@ -299,7 +299,7 @@ func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 		case k.Running && k.Due != nil:
 			text = p.Say("đến ", "until ") + formatDue(*k.Due, v.Offset)
 		case k.Running:
-			text = p.Say("đang tính, chưa có hạn", "running, no due yet")
+			text = p.Say("đang tính, chưa có hạn", "running, no due date yet")
 		}
 		if k.Target != nil {
 			text += p.Say("; địa phương: ", "; district: ") + formatDue(*k.Target, v.Offset)
@@ -308,7 +308,7 @@ func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 			text += p.Say("; hẹn lại: ", "; promised: ") + formatDue(*k.Promised, v.Offset)
 		}
 		text += textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
-		rows = append(rows, []string{p.Say("Thời hạn:", "Clock:"), cmp.Or(k.Title, k.Name) + ": " + text})
+		rows = append(rows, []string{p.Say("Thời hạn:", "Limit:"), cmp.Or(k.Title, k.Name) + ": " + text})
 	}
 	return rows
 }
@@ -316,7 +316,7 @@ func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 // familyRows returns rows for the parent, the children, the predecessor and the followers.
 func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 	if v.Parent != nil {
-		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
+		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent case:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
 	}
 	for _, ch := range v.Children {
 		end := p.Say("đang giải quyết", "open")
@@ -324,16 +324,16 @@ func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 			end = p.keyword(*ch.Outcome)
 		}
 		if ch.Vacant {
-			end = p.Say("chưa có người nhận được; cần địa phương ấy phân công", "nobody there can take it; that district has to name somebody")
+			end = p.Say("chưa có người nhận được; cần địa phương ấy phân công", "nobody there can take it; that district must assign someone")
 		}
 		rows = append(rows, []string{
-			p.Say("Hồ sơ thành phần:", "Child:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
+			p.Say("Hồ sơ thành phần:", "Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
 		})
 	}
 	if v.Follows != nil {
 		rows = append(rows, []string{
 			p.Say("Tiếp nối:", "Follows:"), v.Numbers[*v.Follows] +
-				textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)")),
+				textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (matched by applicant)")),
 		})
 	}
 	for _, id := range v.Followers {
@@ -369,7 +369,7 @@ func fetchPapers(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distri
 func (v *CaseDetail) paperRows(p *Printer) (rows [][]string) {
 	var names []string
 	for _, d := range v.Documents {
-		state := textIf(d.Type == nil, p.Say(", không có tệp ở đây", ", its file is not here"))
+		state := textIf(d.Type == nil, p.Say(", không có tệp ở đây", ", no file here"))
 		if d.Erased {
 			state = p.Say(", đã xóa", ", erased")
 		}

@@ -192,11 +192,11 @@ func (c Coverage) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if len(c.Districts) == 0 {
 		p.Line("%s", p.Say("Chưa có địa phương nào; nạp bằng motcua district load",
-			"There is no district yet; load one with motcua district load"))
+			"There are no districts yet; load one with motcua district load"))
 		return p.String()
 	}
 	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
-		p.Say("địa phương chưa có", "lacking in"), p.Say("địa phương", "districts"),
+		p.Say("địa phương chưa có", "missing in"), p.Say("địa phương", "districts"),
 		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
@@ -212,7 +212,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 	}
 	p.Table("", 4, rows...)
 	p.Line("")
-	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Every district runs alike"),
+	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Identical in every district"),
 		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
 	for _, x := range c.Procedures {
 		runs := map[int][]string{}
@@ -231,7 +231,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 	for _, x := range c.Procedures {
 		for _, d := range x.Districts {
 			for _, s := range d.tightened {
-				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shorter:"), titleOf(c.Titles, d.District), x.Title, s)
+				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
 			}
 		}
 	}
@@ -338,9 +338,9 @@ func (v *Verification) Compare(lang i18n.Lang) {
 				v.Divergences = append(v.Divergences, Divergence{kind, name, message, differing})
 			}
 		}
-		check("rules", p.Say("cùng một phiên bản mà quy tắc khác nhau", "one version has different rules"),
+		check("rules", p.Say("cùng một phiên bản mà quy tắc khác nhau", "the same version has different rules"),
 			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.Identity != b.Identity })
-		check("version", p.Say("các địa phương đang dùng phiên bản khác nhau", "districts give different versions to new cases"),
+		check("version", p.Say("các địa phương đang dùng phiên bản khác nhau", "districts use different versions for new cases"),
 			func(a, b *VersionCopy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
 	}
 }
@@ -367,10 +367,10 @@ func (v Verification) Text(lang i18n.Lang) string {
 	}
 	for _, name := range v.Reworded {
 		p.Line("%s: %s", name, p.Say("cùng quy tắc, nhưng khác tên gọi, phí, căn cứ hoặc mã trạng thái",
-			"the same rules, but other titles, fees, legal sources or national statuses"))
+			"same rules, but different titles, fees, legal sources or national statuses"))
 	}
 	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
-		p.Line("%s", p.Say("Giống nhau: ", "The same: ")+p.Count(v.Procedures, "thủ tục", "procedure", "procedures"))
+		p.Line("%s", p.Say("Giống nhau: ", "Identical: ")+p.Count(v.Procedures, "thủ tục", "procedure", "procedures"))
 	}
 	return p.String()
 }

@@ -240,7 +240,7 @@ func (v City) Text(lang i18n.Lang) string {
 	v.writeDistricts(&p)
 	v.writeStates(&p)
 	v.writeOverdue(&p)
-	p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most travelled:"))
+	p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most handovers:"))
 	for i, t := range v.Travelled {
 		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
 		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"),
@@ -321,9 +321,9 @@ func (v *City) writeOverdue(p *Printer) {
 		p.Line("\n%s", p.Say("Không có hồ sơ quá hạn.", "No case is overdue."))
 		return
 	}
-	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, the latest first (late in working hours):"),
+	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, most overdue first (delay in working hours):"),
 		p.Cases(len(v.Overdue)))
-	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "which limit"),
+	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "time limit"),
 		p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
 		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
 	for _, l := range firstN(v.Overdue, maxOverdue) {
@@ -375,7 +375,7 @@ func (d Demo) Text(lang i18n.Lang) string {
 		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)
 	p.Line(p.Say("%d hồ sơ (%d hồ sơ thành phần), %d mục nhật ký; %d lệnh được nhận, %d bị từ chối.",
-		"%d cases (%d of them children), %d journal entries; %d commands accepted, %d refused."),
+		"%d cases (%d of them child cases), %d journal entries; %d commands accepted, %d refused."),
 		d.Cases, d.Children, d.Entries, d.Accepted, d.Refused)
 	return p.String() + d.City.Text(lang)
 }

@@ -116,12 +116,12 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 // deviationTexts describes each kind of deviation.
 var deviationTexts = map[replay.DeviationKind]i18n.Text{
 	replay.NoSuchMove:      {VI: "trạng thái không có bước này", EN: "the state has no such move"},
-	replay.Guard:           {VI: "điều kiện không đạt", EN: "a condition was false"},
-	replay.AtMost:          {VI: "quá số lần cho phép", EN: "once too often"},
-	replay.LoopPolicy:      {VI: "trả qua trả lại quá mức", EN: "returned once too often"},
-	replay.Separation:      {VI: "một người làm hai việc phải tách", EN: "one person did two duties"},
-	replay.NotYours:        {VI: "người làm không có vai trò", EN: "made in a role that may not"},
-	replay.Needs:           {VI: "thiếu thứ phải kèm", EN: "lacks what it must carry"},
+	replay.Guard:           {VI: "điều kiện không đạt", EN: "a condition was not met"},
+	replay.AtMost:          {VI: "quá số lần cho phép", EN: "made more often than allowed"},
+	replay.LoopPolicy:      {VI: "trả qua trả lại quá mức", EN: "returned more often than allowed"},
+	replay.Separation:      {VI: "một người làm hai việc phải tách", EN: "one person did two duties that must be separate"},
+	replay.NotYours:        {VI: "người làm không có vai trò", EN: "the actor lacks the role"},
+	replay.Needs:           {VI: "thiếu thứ phải kèm", EN: "a required input is missing"},
 	replay.Closed:          {VI: "hồ sơ đã kết thúc", EN: "the case had ended"},
 	replay.TimedMoveMissed: {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
 }
@@ -132,7 +132,7 @@ func (r Conformance) Text(lang i18n.Lang) string {
 	p.Line(p.Say("%s phiên bản %d, lịch %s, giờ địa phương %s", "%s version %d, calendar %s, local time %s"),
 		r.Procedure, r.Version, r.Calendar, r.Offset)
 	p.Line("%s, %s", p.Cases(r.Cases), p.Count(r.Events, "sự kiện", "event", "events"))
-	p.Line("%s %s (%s)", p.Say("khớp:", "fitting:"), p.Cases(r.Fitting), p.Percent(int64(r.Fitting), int64(r.Cases)))
+	p.Line("%s %s (%s)", p.Say("khớp:", "conforming:"), p.Cases(r.Fitting), p.Percent(int64(r.Fitting), int64(r.Cases)))
 	if r.Unchecked > 0 {
 		p.Line("%s %s", p.Say("không đối chiếu được:", "not checked:"), p.Cases(r.Unchecked))
 	}
@@ -170,9 +170,9 @@ func (r *Conformance) writeSkipped(p *Printer) {
 		}
 	}
 	line("Sự kiện ngoài phạm vi lịch", "Events outside the calendar", r.OutsideCalendar.Count, r.OutsideCalendar.FirstCase)
-	line("Sự kiện không có thời điểm", "Events without an instant", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
-	line("Sự kiện không thuộc hồ sơ nào", "Events in no case", r.WithoutCase, "")
-	line("Sự kiện cố ý bỏ qua", "Events left out as the mapping says", r.Ignored, "")
+	line("Sự kiện không có thời điểm", "Events without a time", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
+	line("Sự kiện không thuộc hồ sơ nào", "Events without a case", r.WithoutCase, "")
+	line("Sự kiện cố ý bỏ qua", "Events ignored by the mapping", r.Ignored, "")
 	line("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
 }
 
@@ -184,8 +184,8 @@ func (r *Conformance) writeStates(p *Printer) {
 		width = max(width, len(s.State))
 	}
 	p.Line("  %-*s %9s %9s %12s %12s %9s %11s", width, p.Say("trạng thái", "state"),
-		p.Say("hồ sơ", "cases"), p.Say("lượt", "visits"), p.Say("giờ làm việc", "open hours"),
-		p.Say("giờ trôi qua", "hours"), p.Say("quá hạn", "overdue"), p.Say("dừng ở đây", "end here"))
+		p.Say("hồ sơ", "cases"), p.Say("lượt", "visits"), p.Say("giờ làm việc", "work hours"),
+		p.Say("giờ trôi qua", "all hours"), p.Say("quá hạn", "overdue"), p.Say("dừng ở đây", "end here"))
 	for _, s := range r.States {
 		if s.Visits == 0 {
 			continue
@@ -197,7 +197,7 @@ func (r *Conformance) writeStates(p *Printer) {
 
 func (r *Conformance) writeLimits(p *Printer) {
 	first := r.OverLimit.FirstCase
-	p.Line("\n%s %d%s", p.Say("Hồ sơ quá thời hạn:", "Cases over a limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
+	p.Line("\n%s %d%s", p.Say("Hồ sơ quá thời hạn:", "Cases over a time limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
 	for _, c := range r.OverLimit.Clocks {
 		p.Line("  %s (%s): %d", c.Clock, c.Title.In(p.Lang), c.Cases)
 	}
@@ -208,7 +208,7 @@ func (r *Conformance) writeHolders(p *Printer) {
 	for _, h := range r.Holders {
 		whole += h.Open
 	}
-	p.Line("\n%s", p.Say("Ai giữ, giờ làm việc:", "Who held the time, open hours:"))
+	p.Line("\n%s", p.Say("Ai giữ, giờ làm việc:", "Working hours by holder:"))
 	for _, h := range r.Holders {
 		title := h.Title.In(p.Lang)
 		if h.WaitsFor != "" {
@@ -219,7 +219,7 @@ func (r *Conformance) writeHolders(p *Printer) {
 	if len(r.Units) == 0 {
 		return
 	}
-	p.Line("%s", p.Say("Đơn vị của sự kiện kết thúc quãng giữ:", "By the unit whose event ended the holding:"))
+	p.Line("%s", p.Say("Đơn vị của sự kiện kết thúc quãng giữ:", "By the unit whose event ended the visit:"))
 	for _, u := range r.Units {
 		name := cmp.Or(u.Unit, p.Say("(nhật ký không ghi)", "(not in the log)"))
 		p.Line("  %10d %7s  %s", u.Open/60, p.Percent(u.Open, whole), name)

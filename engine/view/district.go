@@ -229,7 +229,7 @@ func (l Districts) Text(lang i18n.Lang) string {
 
 func (d *District) write(p *Printer) {
 	p.Line("%s — %s %s, %s %d", d.Title+textIf(d.Title != d.District, " ("+d.District+")"), p.Say("lịch", "calendar"),
-		d.Calendar, p.Say("sổ đăng ký đến mục", "register at record"), d.Position)
+		d.Calendar, p.Say("sổ đăng ký đến mục", "register up to record"), d.Position)
 	if len(d.Continues) > 0 {
 		p.Line("%s %s", p.Say("Tiếp nối:", "Continues:"), joinTitles(d.Elsewhere, d.Continues))
 	}
@@ -253,10 +253,10 @@ func (d *District) write(p *Printer) {
 	for _, l := range d.Leave {
 		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer),
 			formatDate(l.From), formatDate(l.To), formatSpans(l.Hours),
-			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " stands in")))
+			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " substitutes")))
 	}
 	for _, on := range d.Planned {
-		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file waits for"), formatDate(on))
+		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file is scheduled for"), formatDate(on))
 	}
 	p.Line("%s", p.Say("Thủ tục:", "Procedures:"))
 	for _, r := range d.Procedures {
@@ -267,7 +267,7 @@ func (d *District) write(p *Printer) {
 		}
 		p.Table("  ", 2, rows...)
 		for _, s := range r.tightened {
-			p.Line("    %s %s", p.Say("rút ngắn", "tightened"), s)
+			p.Line("    %s %s", p.Say("rút ngắn", "shortened"), s)
 		}
 		for _, u := range r.Unverified {
 			p.Line("    ! %s: %s", p.Say("chưa kiểm chứng", "unverified"), u)
@@ -385,11 +385,11 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range l.Districts {
 		if d.On != nil {
-			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file waits for %s, and is recorded then"),
+			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file is scheduled for %s and will be recorded then"),
 				d.Title, formatDate(*d.On))
 			continue
 		}
-		p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register at record %d, calendar %s"),
+		p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register up to record %d, calendar %s"),
 			d.Title, p.Count(d.Records, "thay đổi", "change", "changes"), d.Position, d.Calendar)
 		for _, c := range d.Continued {
 			p.Line(p.Say("  tiếp nối %s: %s", "  continues %s: %s"), c.Title, p.Count(c.Records, "thay đổi", "change", "changes"))
@@ -399,7 +399,7 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 		}
 		for _, on := range d.Planned {
 			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại với --on",
-				"  the file that waits for %s will stand in place of all this; if it lacks what changed now, load it again with --on"),
+				"  the file scheduled for %s will replace all of this; if it lacks these changes, add them and load it again with --on"),
 				formatDate(on))
 		}
 	}

@@ -109,14 +109,14 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	case d.Until != nil && d.Due != nil:
 		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), formatDue(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
 	case d.Until != nil:
-		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due yet: it is the date in"), *d.Until)
+		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due date yet: it will be the date in"), *d.Until)
 	default:
 		p.Line("  %s", deref(d.Explanation))
 	}
 	for _, k := range d.Changes {
 		what := map[casefile.TimerChangeKind]string{
 			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + deref(k.Added),
-			casefile.TimerMove:      p.Say("đổi ngày", "another date"),
+			casefile.TimerMove:      p.Say("đổi ngày", "date changed"),
 			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
 		}[k.Kind]
 		if k.From != nil && k.To != nil {
@@ -125,7 +125,7 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, formatTime(k.At, at), what)
 	}
 	if d.District != nil {
-		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, tighter limit:"))
+		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, shorter limit:"))
 		p.writeIndented("    ", d.District.Text(p.Lang))
 	}
 }
@@ -154,7 +154,7 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
 	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
-		return q, i18n.NewError("dòng không phải một đối tượng JSON", "the line is not one JSON object")
+		return q, i18n.NewError("dòng không phải một đối tượng JSON", "the line is not a single JSON object")
 	}
 	unread := map[string]any{
 		"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement,
@@ -164,7 +164,7 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 		name := t.(string)
 		switch field, known := unread[name]; {
 		case !known:
-			return q, i18n.NewError("không có trường %q", "no field %q", name)
+			return q, i18n.NewError("không có trường %q", "unknown field %q", name)
 		case field == nil:
 			return q, i18n.NewError("trường %q lặp lại", "field %q is repeated", name)
 		case dec.Decode(field) != nil:
@@ -178,7 +178,7 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 func typeError(field string) error {
 	switch field {
 	case "n":
-		return i18n.NewError("n phải là số nguyên trong khoảng tính được", "n must be a whole number that can be counted")
+		return i18n.NewError("n phải là số nguyên trong khoảng tính được", "n must be a whole number within range")
 	case "pauses":
 		return i18n.NewError("pauses phải là danh sách [từ, đến hoặc null]", "pauses must be a list of [from, to or null]")
 	}
@@ -203,7 +203,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	}
 	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
 		return due, i18n.NewError("on_supplement %q không có; dùng resume hoặc restart",
-			"no on_supplement %q; use resume or restart", *mode)
+			"unknown on_supplement %q; use resume or restart", *mode)
 	}
 	question.Restart = deref(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(question)
@@ -227,7 +227,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	var ok bool
 	if l.CutOff, ok = calendar.ParseCutOff(*q.Cutoff); !ok {
 		return l, i18n.NewError("giờ chốt %q không đọc được; viết như 15:00",
-			"cut-off %q is not understood; write as in 15:00", *q.Cutoff)
+			"cannot read cut-off %q; write it like 15:00", *q.Cutoff)
 	}
 	return l, l.Check()
 }

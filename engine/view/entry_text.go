@@ -30,7 +30,7 @@ func (p *Printer) writeReason(e *Entry, indent string) {
 		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
 	}
 	if e.Erased {
-		p.Line("%s%s", indent, p.Say("(nội dung đã xóa)", "(what was said is erased)"))
+		p.Line("%s%s", indent, p.Say("(nội dung đã xóa)", "(text erased)"))
 	}
 }
 
@@ -51,7 +51,7 @@ func (p *entryDescriber) title(titles map[string]i18n.Text, name string) string 
 func (p *entryDescriber) describe(e *casefile.Entry) string {
 	parts := []string{p.action(e)}
 	if e.Channel == engine.WithToken {
-		parts = append(parts, p.Say("qua một chương trình", "by a program"))
+		parts = append(parts, p.Say("qua một chương trình", "via a program"))
 	}
 	if e.Kind.ChangesState() && e.Outcome == "" {
 		parts = append(parts, p.Say("đơn vị xử lý: ", "held by ")+p.holderTitle(e).In(p.Lang))
@@ -79,7 +79,7 @@ func (p *entryDescriber) describe(e *casefile.Entry) string {
 	}
 	for _, r := range e.ChildRequests {
 		title := cmp.Or(p.Labels.Children[r.Procedure].Title.In(p.Lang), r.Name)
-		parts = append(parts, p.Say("lập hồ sơ thành phần: ", "opens child: ")+title)
+		parts = append(parts, p.Say("lập hồ sơ thành phần: ", "opens child case: ")+title)
 	}
 	return strings.Join(parts, "; ")
 }
@@ -99,7 +99,7 @@ func (p *entryDescriber) erasedTitle(name string) string {
 	case name == engine.Reason:
 		return p.Say("lý do và ghi chú", "reasons and notes")
 	case strings.HasPrefix(name, "@"):
-		return p.Say("người nộp hồ sơ", "who applied")
+		return p.Say("người nộp hồ sơ", "the applicant's identity")
 	case title != name:
 		return title
 	}
@@ -108,7 +108,7 @@ func (p *entryDescriber) erasedTitle(name string) string {
 
 // lacking lists the documents that an entry reports as missing.
 func (p *entryDescriber) lacking(documents []string) string {
-	return p.Say("thiếu: ", "lacking: ") + joinMapped(documents, ", ", func(name string) string { return p.title(p.Labels.Documents, name) })
+	return p.Say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return p.title(p.Labels.Documents, name) })
 }
 
 // value formats a value that is not personal.
@@ -147,21 +147,21 @@ func (p *entryDescriber) action(e *casefile.Entry) string {
 	case casefile.Suspended:
 		return who + event + p.Say(" (tạm đình chỉ)", " (suspended)")
 	case casefile.Supplied:
-		return p.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
+		return p.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "all requested documents received; next: ") + event
 	case casefile.ChildEnded:
-		return p.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + childLabel + ", " +
+		return p.Say("hồ sơ thành phần kết thúc: ", "child case ended: ") + childLabel + ", " +
 			cmp.Or(child.labels.States[e.Child.State].In(p.Lang), p.keyword(string(e.Child.Outcome)))
 	case casefile.Notified:
 		if e.Event == casefile.EventParentEnded {
-			return p.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
+			return p.Say("hồ sơ mẹ đã kết thúc", "parent case ended")
 		}
-		return p.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + childLabel + ", " + p.title(child.labels.Events, e.Child.Event)
+		return p.Say("hồ sơ thành phần đã được báo: ", "child case notified: ") + childLabel + ", " + p.title(child.labels.Events, e.Child.Event)
 	case casefile.NotTaken:
 		return event + p.Say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(p.Lang)
 	case casefile.RefusedByPolicy:
-		return who + event + p.Say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the loop policy")
+		return who + event + p.Say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the limit on returns")
 	case casefile.Recomputed:
-		return p.Say("tính lại hạn theo lịch ", "dues counted again by calendar ") + e.Calendar + p.heldBy(e)
+		return p.Say("tính lại hạn theo lịch ", "due dates recalculated with calendar ") + e.Calendar + p.heldBy(e)
 	case casefile.Reorganised:
 		return p.Say("tổ chức thay đổi", "the organisation changed") + p.heldBy(e)
 	case casefile.Erased:
@@ -171,7 +171,7 @@ func (p *entryDescriber) action(e *casefile.Entry) string {
 	case casefile.TakenBack:
 		return who + event + " (" + p.citations([]int64{e.TakesBack}) + ")" + p.heldBy(e)
 	case casefile.Lifted:
-		return p.Say("bỏ ghi nhận ở mục ", "lifts entry ") + formatSeq(e.Deadline.Lifts)
+		return p.Say("bỏ ghi nhận ở mục ", "cancels entry ") + formatSeq(e.Deadline.Lifts)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return p.deadline(e)
 	}
@@ -182,7 +182,7 @@ func (p *entryDescriber) actor(e *casefile.Entry) string {
 	who := p.People.Officer(e.Actor)
 	switch e.Actor {
 	case casefile.Engine:
-		return p.Say("tự động", "by itself")
+		return p.Say("tự động", "automatic")
 	case casefile.Applicant:
 		who = p.Say("người nộp", "applicant")
 	case casefile.Parent:
@@ -210,13 +210,13 @@ func (p *entryDescriber) deadline(e *casefile.Entry) string {
 	holder := p.holderTitle(e).In(p.Lang)
 	switch {
 	case e.Kind == casefile.TargetMissed:
-		return p.Say("quá hạn của địa phương (", "the district's limit missed (") + what + ", " + due + "): " + holder
+		return p.Say("quá hạn của địa phương (", "district's limit missed (") + what + ", " + due + "): " + holder
 	case e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder:
-		return p.Say("nhắc: vẫn quá hạn ", "reminder: still late, ") + what + ", " + due + ": " + holder
+		return p.Say("nhắc: vẫn quá hạn ", "reminder: still overdue, ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
 		return p.Say("sắp đến hạn ", "due soon: ") + what + ", " + due + ": " + holder
 	case e.Deadline.Class == casefile.WaitOver:
-		return p.Say("hết thời gian chờ, ", "the wait is over, ") + due
+		return p.Say("hết thời gian chờ, ", "waiting period ended, ") + due
 	}
 	return p.Say("QUÁ HẠN ", "OVERDUE ") + what + ", " + due + ": " + holder
 }
@@ -232,7 +232,7 @@ func (p *entryDescriber) limitTitle(timer string) string {
 // worth mentioning.
 func (p *entryDescriber) timerChange(t *casefile.TimerChange) string {
 	what := p.limitTitle(t.Timer)
-	due := p.Say("chưa có hạn", "no due")
+	due := p.Say("chưa có hạn", "no due date")
 	if !t.Due.IsZero() {
 		due = formatDue(t.Due, p.Offset)
 	}
@@ -262,6 +262,6 @@ var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
 	casefile.GuardFalse:  {VI: "chưa đủ điều kiện", EN: "its condition was not met"},
 	casefile.GuardFailed: {VI: "không tính được điều kiện", EN: "its condition could not be evaluated"},
 	casefile.Unbound:     {VI: "không có đơn vị nhận", EN: "no unit could take the case"},
-	casefile.Vacant:      {VI: "khuyết người trả lời", EN: "nobody was there to answer"},
+	casefile.Vacant:      {VI: "khuyết người trả lời", EN: "nobody was available to answer"},
 	casefile.Unobserved:  {VI: "nhật ký không ghi", EN: "the log does not show it"},
 }

@@ -60,7 +60,7 @@ func (p *Printer) writeAnswers(f *Finding, indent string, at calendar.Offset) {
 		p.writeReason(e, indent)
 	}
 	if len(f.Answers) == 0 && len(f.Asked) > 0 {
-		p.Line("%s%s %s (%s)", indent, p.Say("chờ trả lời của", "waits for an answer of"), strings.Join(f.Asked, "; "), f.ID)
+		p.Line("%s%s %s (%s)", indent, p.Say("chờ trả lời của", "awaiting an answer from"), strings.Join(f.Asked, "; "), f.ID)
 	}
 }
 

@@ -90,7 +90,7 @@ func (l Cases) Text(lang i18n.Lang) string {
 	}
 	p.Table("", len(rows[0]), rows...)
 	if l.Next != nil {
-		p.Line("%s: --after %q", p.Say("Còn nữa", "There is more"), *l.Next)
+		p.Line("%s: --after %q", p.Say("Còn nữa", "More results"), *l.Next)
 	}
 	return p.String()
 }
@@ -131,7 +131,7 @@ func (p *Printer) taskRows(list []ListedCase) [][]string {
 }
 
 func (p *Printer) whyCell(c *ListedCase) string {
-	asked := p.Say("có dấu hiệu chờ trả lời", "a finding waits for an answer")
+	asked := p.Say("có dấu hiệu chờ trả lời", "a finding needs an answer")
 	if engine.Why(deref(c.Why)) == engine.WhyAsked {
 		return asked
 	}
@@ -145,13 +145,13 @@ func (p *Printer) whyListed(c *ListedCase) string {
 	case engine.WhyUnclaimed:
 		return p.Say("chưa phân công", "not claimed")
 	case engine.WhyWaiting:
-		return p.Say("chờ nơi khác", "waits for others")
+		return p.Say("chờ nơi khác", "waiting on others")
 	case engine.WhyVacant:
-		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can take it, somebody has to be named")
+		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can take it; assign someone")
 	case engine.WhyAbsent:
 		return c.Holder.officerLabel() + c.absenceNote(p)
 	case engine.WhyListed:
-		return p.Say("theo danh sách của hệ thống chính thức", "on the list of an official system")
+		return p.Say("theo danh sách của hệ thống chính thức", "listed by an official system")
 	}
 	return p.Say("thay ", "for ") + c.ForName
 }

@@ -191,7 +191,7 @@ func Evidence(s watch.Sign) i18n.Text {
 	if len(days) < len(s.Days) {
 		dates = slices.Insert(dates, 0, i18n.Verbatim("…"))
 	}
-	return i18n.Textf("%s, %s theo danh sách %s", "%s, %s by the lists of %s",
+	return i18n.Textf("%s, %s theo danh sách %s", "%s, %s in the lists of %s",
 		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Join(dates, ", "))
 }
 

@@ -158,7 +158,7 @@ func TestEvidence(t *testing.T) {
 		t.Error(got)
 	}
 	s.Days = append(s.Days, day+3, day+4, day+7)
-	if got := view.Evidence(s).EN; got != "A and B pass it to and fro, 6 handovers by the lists of …, 15 Dec, 16 Dec, 17 Dec, 18 Dec, 21 Dec" {
+	if got := view.Evidence(s).EN; got != "A and B pass it to and fro, 6 handovers in the lists of …, 15 Dec, 16 Dec, 17 Dec, 18 Dec, 21 Dec" {
 		t.Error(got)
 	}
 }

@@ -36,7 +36,7 @@ func (m Morning) Text(lang i18n.Lang) string {
 	}
 	p.WriteString("\n" + m.dateline(lang) + " " + m.AsOf.Format("15:04"))
 	if n := len(m.Days); n > 1 {
-		p.printf("; danh sách của %d ngày, từ %s", "; lists of %d days, since %s", n, ShortDate(m.Days[0]).In(lang))
+		p.printf("; danh sách của %d ngày, từ %s", "; %d days of lists, since %s", n, ShortDate(m.Days[0]).In(lang))
 	}
 	p.WriteByte('\n')
 	p.worklists()
@@ -52,8 +52,8 @@ func (m Morning) Text(lang i18n.Lang) string {
 		vi, en string
 	}{
 		{x.LateOpen, "; %d đang trễ mất %s", "; %d late now cost %s"},
-		{x.LateEnded, "; %d xong nhưng trễ mất %s", "; %d ended late cost %s"},
-		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d second requests for papers cost %s"},
+		{x.LateEnded, "; %d xong nhưng trễ mất %s", "; %d finished late cost %s"},
+		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d with a second request for documents cost %s"},
 	} {
 		if n := len(cost.codes); n > 0 {
 			p.printf(cost.vi, cost.en, n, FormatPoints(x.Cost(n), lang))
@@ -112,18 +112,18 @@ func (p *morningPrinter) reminders() {
 	p.WriteByte('\n')
 	if n := len(m.Overdue); n > 0 {
 		p.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n",
-			"Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
+			"Apology letters required: %d. The lists do not show which were sent; please check.\n", n)
 	}
 	if n := len(m.DueToday) + len(m.DueTomorrow); n > 0 {
 		p.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n",
-			"Due next: %d. If one cannot be finished, send its letter today.\n", n)
+			"Due soon: %d. If one cannot be finished on time, send its letter today.\n", n)
 	}
 	if len(m.SecondSupplement) > 0 {
-		p.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n",
+		p.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for documents a second time: %s\n",
 			joinCodes(m.SecondSupplement, maxReminderCodes, p.Lang))
 	}
 	if len(m.NextIsSecond) > 0 {
-		p.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n",
+		p.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Documents requested once already; another request would be the second: %s\n",
 			joinCodes(m.NextIsSecond, maxReminderCodes, p.Lang))
 	}
 	if len(m.Waiting) > 0 {
@@ -149,7 +149,7 @@ func (p *morningPrinter) changes() {
 	m, c := p.m, p.m.Changes()
 	last := m.Days[len(m.Days)-2]
 	p.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n",
-		"\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
+		"\nSince the list of %s %s: %d new, %d ended, %d no longer on the list\n",
 		i18n.Weekday(last.Weekday()).In(p.Lang), ShortDate(last).In(p.Lang), c.New, c.Ended, c.Gone)
 	for _, s := range firstN(c.Signs, maxChangeRows) {
 		p.row(p.Say("cần kiểm tra", "to check"), s.Code, Evidence(s).In(p.Lang))
@@ -165,7 +165,7 @@ func (p *morningPrinter) changes() {
 	}
 	p.more(len(moved) - maxChangeRows)
 	for _, x := range firstN(c.Stalled, maxChangeRows) {
-		p.row(fmt.Sprintf(p.Say("%d ngày chưa đổi", "still %d days"), x.Days), x.Code,
+		p.row(fmt.Sprintf(p.Say("%d ngày chưa đổi", "idle %d days"), x.Days), x.Code,
 			listedHolder(watch.Holder{Unit: x.Unit, Officer: x.Officer}))
 	}
 	p.more(len(c.Stalled) - maxChangeRows)

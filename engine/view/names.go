@@ -92,7 +92,7 @@ func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
 		}
 	}
 	if e.Kind == casefile.Recomputed {
-		return p.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
+		return p.Say("tính lại hạn theo lịch mới", "due dates recalculated with the new calendar"), ""
 	}
 	what = n.Labels.Events[e.Event].In(lang)
 	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {

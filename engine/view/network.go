@@ -146,11 +146,11 @@ func (d DistrictReport) unitTitle(unit string) string {
 }
 
 func (p *reportPrinter) network(d *DistrictReport) {
-	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
+	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HANDOVERS BETWEEN UNITS")
 	units := &d.Network.Units
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "thrown to and fro"),
-		p.Say("họ trả", "returned"), p.Say("bị trả", "got back"),
-		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "handed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
+	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "back and forth"),
+		p.Say("họ trả", "returns sent"), p.Say("bị trả", "returns received"),
+		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "passed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
 	for _, m := range units.Members {
 		rows.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent),
 			FormatCount(m.Returned), FormatCount(m.GotBack),
@@ -158,7 +158,7 @@ func (p *reportPrinter) network(d *DistrictReport) {
 	}
 	p.Table("  ", 1, rows...)
 	p.Line("")
-	rows = Table{{"", "", p.Say("đi", "there"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "only passed on or back")}}
+	rows = Table{{"", "", p.Say("đi", "out"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "passed on without progress")}}
 	shown := firstN(units.Pairs, p.Top)
 	for _, x := range shown {
 		rows.Row(truncate(d.unitTitle(x.A), 40), truncate(d.unitTitle(x.B), 40),
@@ -167,7 +167,7 @@ func (p *reportPrinter) network(d *DistrictReport) {
 	p.Table("  ", 2, rows...)
 	p.more(len(units.Pairs) - len(shown))
 	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"),
+		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go round in circles between"),
 			joinMapped(group, ", ", d.unitTitle))
 	}
 }

@@ -114,10 +114,10 @@ func (f *FormField) row(p *Printer) []string {
 	need := map[casefile.FieldNeed]string{
 		casefile.Required:    p.Say("bắt buộc", "required"),
 		casefile.Optional:    p.Say("không bắt buộc", "optional"),
-		casefile.Conditional: p.Say("tùy nội dung khác", "depends on the others"),
+		casefile.Conditional: p.Say("tùy nội dung khác", "depends on other fields"),
 	}[f.Need]
 	if f.Given {
-		need = p.Say("đã có", "given")
+		need = p.Say("đã có", "provided")
 	}
 	about := f.Title
 	var choices []string

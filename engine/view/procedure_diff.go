@@ -164,7 +164,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	for _, d := range p.Legal.Differs {
 		differs.value += d.Name + ": " + d.Title.In(lang) + " "
 	}
-	loops := property{"loop_policy", w.Say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "returns between two units, at most"), ""}
+	loops := property{"loop_policy", w.Say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "maximum returns between two units"), ""}
 	if l := p.LoopPolicy; l != nil {
 		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
 	}
@@ -184,14 +184,14 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		named("roles.", r, "vai trò", "the role")
 	}
 	for _, f := range p.Documents {
-		named("documents.", f.Named, "giấy tờ", "the paper",
+		named("documents.", f.Named, "giấy tờ", "the document",
 			property{".result_of", w.Say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
 	}
 	for _, f := range p.Data {
 		kind := procedure.Type(f.Type).Title().In(lang) +
 			textIf(len(f.Values) > 0, " "+f.valueList(slices.Sorted(slices.Values(f.Values)), lang)) +
 			textIf(f.Personal, w.Say(", cá nhân", ", personal"))
-		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.Say("loại", "kind"), kind})
+		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.Say("loại", "type"), kind})
 	}
 	for _, k := range p.Clocks {
 		named("clocks.", k.Named, "thời hạn", "the time limit",
@@ -232,8 +232,8 @@ func (w *procedurePrinter) outlineState(s State) section {
 			{".at", w.Say("tại", "at"), w.role(c.At)},
 			{".when", w.Say("nếu", "if"), c.when.In(w.Lang)},
 			{".when", w.Say("nếu", "if"), c.When},
-			{".with", w.Say("mang theo", "given"), formatMapping(c.With)},
-			{".returns", w.Say("trả về", "gives back"), formatMapping(c.Returns)},
+			{".with", w.Say("mang theo", "passes"), formatMapping(c.With)},
+			{".returns", w.Say("trả về", "returns"), formatMapping(c.Returns)},
 		}})
 	}
 	for _, m := range s.Moves {
@@ -247,7 +247,7 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 	who := joinMapped(m.By, ", ", w.role)
 	x := section{path: path, title: title}
 	if m.After != nil {
-		x.phrase = fmt.Sprintf(w.Say("«%s» tự động %s, khi đang «%s»", "«%s», by itself %s, while «%s»"), title, m.After.In(w.Lang), step)
+		x.phrase = fmt.Sprintf(w.Say("«%s» tự động %s, khi đang «%s»", "«%s», automatically %s, while «%s»"), title, m.After.In(w.Lang), step)
 	} else {
 		x.phrase = fmt.Sprintf(w.Say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
 	}
@@ -268,12 +268,12 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(targets, "; ")},
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
 		{".by", w.Say("người làm", "by"), who},
-		{".not_by", w.Say("không phải người đã", "not by who did"), joinMapped(m.NotBy, "; ", w.eventTitle)},
+		{".not_by", w.Say("không phải người đã", "not by the person who did"), joinMapped(m.NotBy, "; ", w.eventTitle)},
 		{".when", w.Say("nếu", "if"), m.when.In(w.Lang)},
 		{".when", w.Say("nếu", "if"), m.When},
 		{".needs", w.Say("cần", "needs"), joinMapped(m.Needs, "; ", w.needTitle)},
 		{".at_most", w.Say("nhiều nhất", "at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
-		{".after", w.Say("tự động", "by itself"), w.text(m.After)},
+		{".after", w.Say("tự động", "automatic"), w.text(m.After)},
 		{".issues", w.Say("phiếu", "issues"), joinMapped(m.Issues, "; ", w.keyword)},
 		{".extends", w.Say("gia hạn", "extends"), strings.Join(w.extends(m), "; ")},
 		{".extends", w.Say("gia hạn", "extends"), formatMapping(m.Extends)},
@@ -313,14 +313,14 @@ func (d ProcedureDiff) Text(lang i18n.Lang) string {
 		case added:
 			p.Line("  %s: %s", p.Say("mới", "new"), x.Is)
 		case gone:
-			p.Line("  %s: %s", p.Say("bỏ", "gone"), x.Was)
+			p.Line("  %s: %s", p.Say("bỏ", "removed"), x.Was)
 		default:
 			p.Line("  %s", x.sentence(&p))
 		}
 	}
-	p.Line("  %s: %s", p.Say("giữ nguyên", "the same"), p.Count(d.SameSteps, "bước", "step", "steps"))
+	p.Line("  %s: %s", p.Say("giữ nguyên", "unchanged"), p.Count(d.SameSteps, "bước", "step", "steps"))
 	if d.SameRules {
-		p.Line("%s", p.Say("Hồ sơ được giải quyết như nhau.", "Cases run alike."))
+		p.Line("%s", p.Say("Hồ sơ được giải quyết như nhau.", "Cases are handled the same way."))
 	}
 	return p.String()
 }
@@ -339,10 +339,10 @@ func (x *Difference) sentence(p *Printer) string {
 	if strings.HasSuffix(x.Path, ".not_by") { // "no longer" alone would hide that one person may now do both
 		var parts []string
 		if was != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("người đã %s nay được làm cả bước này", "who did %s may now do this, too"), was))
+			parts = append(parts, fmt.Sprintf(p.Say("người đã %s nay được làm cả bước này", "the person who did %s may now do this too"), was))
 		}
 		if is != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("người đã %s không còn được làm bước này", "who did %s may no longer do this"), is))
+			parts = append(parts, fmt.Sprintf(p.Say("người đã %s không còn được làm bước này", "the person who did %s may no longer do this"), is))
 		}
 		return x.Of + ": " + strings.Join(parts, "; ")
 	}

@@ -122,7 +122,7 @@ func (w *procedurePrinter) writeHeader(p Procedure) {
 	w.Line("%s: %s", w.Say("Định danh", "Identity"), p.Identity)
 	w.Line("%s: %s", w.Say("Lời", "Wording"), p.Wording)
 	if len(p.Clocks) > 0 {
-		w.Line("\n%s", w.Say("THỜI HẠN", "CLOCKS"))
+		w.Line("\n%s", w.Say("THỜI HẠN", "TIME LIMITS"))
 	}
 }
 
@@ -130,7 +130,7 @@ func (w *procedurePrinter) writeClock(k ProcedureClock) {
 	w.line(1, "%s  %s: %s", k.Name, k.Title.In(w.Lang), k.Allowance.In(w.Lang))
 	w.writeField(3, "Căn cứ", "Basis", k.Basis...)
 	if len(k.Starts) == 0 {
-		w.line(3, "%s", w.Say("Bắt đầu: khi tiếp nhận hồ sơ", "Starts: at the opening"))
+		w.line(3, "%s", w.Say("Bắt đầu: khi tiếp nhận hồ sơ", "Starts: when the case is opened"))
 	}
 	w.writeField(3, "Bắt đầu khi vào", "Starts on entering", k.Starts...)
 	w.writeField(3, "Tạm dừng ở", "Paused in", k.PausedIn...)
@@ -156,7 +156,7 @@ func (w *procedurePrinter) writeState(s State) {
 	for _, c := range s.Opens {
 		at := textIf(c.At != "", w.Say(" tại ", " at ")+w.role(c.At))
 		when := textIf(c.When != "", w.Say(" nếu ", " if ")+c.when.In(w.Lang))
-		w.line(3, "%s: %s (%s)%s%s", w.Say("Lập hồ sơ thành phần", "Opens child"), c.Name, c.Procedure, at, when)
+		w.line(3, "%s: %s (%s)%s%s", w.Say("Lập hồ sơ thành phần", "Opens child case"), c.Name, c.Procedure, at, when)
 	}
 	for _, m := range s.Moves {
 		w.writeMove(m)
@@ -183,11 +183,11 @@ func (w *procedurePrinter) writeMove(m Move) {
 		}
 	}
 	if m.After != nil {
-		note("tự động ", "by itself ", m.After.In(w.Lang))
+		note("tự động ", "automatically ", m.After.In(w.Lang))
 	} else {
 		note("người làm: ", "by: ", joinMapped(m.By, ", ", w.role))
 	}
-	note("không phải người đã: ", "not by who did: ", joinMapped(m.NotBy, ", ", w.eventTitle))
+	note("không phải người đã: ", "not by the person who did: ", joinMapped(m.NotBy, ", ", w.eventTitle))
 	note("nếu ", "if ", m.when.In(w.Lang))
 	note("cần: ", "needs: ", joinMapped(m.Needs, ", ", w.needTitle))
 	if m.AtMost > 0 {

@@ -91,7 +91,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	}
 	first, ok := calendar.ParseDate(month + "-01")
 	if !ok {
-		return v, i18n.NewError("tháng «%s» không đọc được; viết như 2026-12", "month «%s» is not understood; write as in 2026-12", month)
+		return v, i18n.NewError("tháng «%s» không đọc được; viết như 2026-12", "cannot read month «%s»; write it like 2026-12", month)
 	}
 	if err := eng.ResolveOfficer(ctx, &district, &officer); err != nil {
 		return v, err
@@ -148,18 +148,18 @@ func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 func (v Products) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("tháng "+v.Month[5:]+"/"+v.Month[:4], "month "+v.Month),
-		p.Count(v.Count, "sản phẩm công việc", "piece of work", "pieces of work"))
+		p.Count(v.Count, "sản phẩm công việc", "work item", "work items"))
 	if v.Count == 0 {
 		return p.String()
 	}
-	p.Line("%s %d, %s %d, %s %d", p.Say("Đúng hạn", "In time"), v.InTime, p.Say("trễ hạn", "late"),
-		v.Late, p.Say("không quy định thời hạn", "no due"), v.NoDue)
+	p.Line("%s %d, %s %d, %s %d", p.Say("Đúng hạn", "On time"), v.InTime, p.Say("trễ hạn", "late"),
+		v.Late, p.Say("không quy định thời hạn", "no due date"), v.NoDue)
 	if v.LateBefore > 0 {
-		p.Line(p.Say("Đã quá hạn từ trước khi nhận: %d", "Late already when it came: %d"), v.LateBefore)
+		p.Line(p.Say("Đã quá hạn từ trước khi nhận: %d", "Already late when received: %d"), v.LateBefore)
 	}
 	rows := [][]string{{
-		p.Say("THỦ TỤC", "PROCEDURE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("SỐ LƯỢNG", "NUMBER"),
-		p.Say("ĐÚNG HẠN", "IN TIME"), p.Say("TRỄ HẠN", "LATE"),
+		p.Say("THỦ TỤC", "PROCEDURE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("SỐ LƯỢNG", "COUNT"),
+		p.Say("ĐÚNG HẠN", "ON TIME"), p.Say("TRỄ HẠN", "LATE"),
 	}}
 	for _, k := range v.Kinds {
 		rows = append(rows, []string{k.Title, k.Did, FormatCount(k.Count), FormatCount(k.InTime), FormatCount(k.Late)})
@@ -176,7 +176,7 @@ func (v Products) Text(lang i18n.Lang) string {
 		}
 		switch {
 		case x.LateBefore:
-			progress = p.Say("trễ hạn, đã quá hạn khi nhận", "late, and was so when it came")
+			progress = p.Say("trễ hạn, đã quá hạn khi nhận", "late, already when received")
 		case x.Late:
 			progress = p.Say("trễ hạn", "late")
 		}

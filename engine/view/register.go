@@ -89,7 +89,7 @@ func rawJSON(body string) json.RawMessage {
 // Text lists the changes, grouped by time and author.
 func (h RegisterHistory) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "change of the register", "changes of the register"))
+	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "register change", "register changes"))
 	for i, ch := range h.Changes {
 		if i == 0 || !ch.At.Equal(h.Changes[i-1].At) || ch.By != h.Changes[i-1].By {
 			by := h.people.Officer(ch.By)
@@ -170,7 +170,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, r.unit)
 	case organisation.CodeFact:
 		return describeAs(ch, func(_ string, old, now *string) string {
-			return r.nowAndBefore(r.Say("mã cơ quan", "code of the office"), deref(old), deref(now))
+			return r.nowAndBefore(r.Say("mã cơ quan", "office code"), deref(old), deref(now))
 		})
 	case organisation.LeaveFact:
 		return describeAs(ch, r.leave)
@@ -187,7 +187,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	case organisation.ContinuesFact:
 		return r.Say("tiếp nối ", "continues ") + titleOf(r.units, ch.Key), nil
 	case organisation.ContinuedByFact:
-		return r.Say("nay thuộc ", "part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": bỏ", ": taken back")), nil
+		return r.Say("nay thuộc ", "part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": bỏ", ": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
 }
@@ -215,7 +215,7 @@ func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	case old == "":
 		return what + ": " + now + was + r.Say("chưa có", "none")
 	case now == "":
-		return what + r.Say(": bỏ", ": taken back") + was + old
+		return what + r.Say(": bỏ", ": removed") + was + old
 	}
 	return what + ": " + now + was + old
 }
@@ -247,7 +247,7 @@ func (r *changeDescriber) version(n *int) string {
 func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
 	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
-			return r.Say("theo thủ tục", "as the procedure says")
+			return r.Say("theo thủ tục", "as in the procedure")
 		}
 		return describeLimits(*items, r.Lang)
 	}
@@ -259,7 +259,7 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + formatSpans(l.Hours) }
 	substitute := func(l *organisation.Leave) string {
-		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " stands in"))
+		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " substitutes"))
 	}
 	what := r.Say("nghỉ phép của ", "leave of ")
 	switch {
@@ -267,7 +267,7 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) +
 			r.Say("", " added") + substitute(now) + r.Say("; trước đó: chưa có", "; before: none")
 	case now == nil:
-		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("", ": taken back")
+		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("", ": removed")
 	}
 	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
 }
@@ -291,7 +291,7 @@ func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 // unit describes each change to a unit.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
-		return r.Say("đơn vị ", "unit ") + titleOf(r.units, id) + r.Say(": thôi hoạt động", " is no more")
+		return r.Say("đơn vị ", "unit ") + titleOf(r.units, id) + r.Say(": thôi hoạt động", " dissolved")
 	}
 	title := now.Title.In(r.Lang)
 	if old == nil {
@@ -326,7 +326,7 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	what := titleOf(r.units, id)
 	r.units[id] = title
 	if len(parts) == 0 { // only the other language or an ordering changed
-		return what + r.Say(": sửa cách ghi", ": written differently")
+		return what + r.Say(": sửa cách ghi", ": wording changed")
 	}
 	return what + ": " + strings.Join(parts, "; ")
 }

@@ -88,7 +88,7 @@ func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine
 		return engine.Report{}, err
 	}
 	if !q.To.IsZero() && q.To.Before(q.From) {
-		return engine.Report{}, i18n.NewError("kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it begins")
+		return engine.Report{}, i18n.NewError("kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
 	}
 	if r.Progress != nil {
 		q.Progress = r.Progress(d.Name)

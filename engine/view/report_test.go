@@ -50,7 +50,7 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 		if got := strings.Join(missing, " "); got != c.hidden {
 			t.Errorf("%+v leaves out %q, want %q:\n%s", c.query, got, c.hidden, text)
 		}
-		if n := strings.Count(c.hidden, " ") + 1; c.hidden != "" && !strings.Contains(text, fmt.Sprintf("\n  %d more wait for an answer", n)) {
+		if n := strings.Count(c.hidden, " ") + 1; c.hidden != "" && !strings.Contains(text, fmt.Sprintf("\n  %d more await the unit's answer", n)) {
 			t.Errorf("%+v does not say that %d are left out:\n%s", c.query, n, text)
 		}
 	}

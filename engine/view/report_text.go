@@ -50,7 +50,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 		return
 	}
 	if rates := d.selectReadings(true); len(rates) > 0 {
-		p.heading("ĐÚNG HẠN", "IN TIME")
+		p.heading("ĐÚNG HẠN", "ON TIME")
 		p.readings(rates)
 	}
 	for _, x := range d.Vacant {
@@ -60,7 +60,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 	p.findings(d)
 	p.offices(d)
 	if len(d.Cycles) > 0 {
-		p.heading("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS OF THE CATALOGUE, not of the district")
+		p.heading("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS IN THE CATALOGUE, not in the district")
 		for _, x := range d.Cycles {
 			p.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
 		}
@@ -70,11 +70,11 @@ func (p *reportPrinter) district(d *DistrictReport) {
 	p.cases(d)
 	if len(d.Watched) > 0 {
 		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)",
-			"DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
+			"DOSSIERS IN OFFICIAL SYSTEMS (tracked from their lists, not counted above)")
 		p.writeSystems(d.Watched)
 	}
 	if others := d.selectReadings(false); len(others) > 0 {
-		p.heading("SỐ ĐO KHÁC", "OTHER READINGS")
+		p.heading("SỐ ĐO KHÁC", "OTHER MEASURES")
 		p.readings(others)
 	}
 	p.manifestations(d)
@@ -83,7 +83,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 // vacancy describes a vacancy and its remedy.
 func (p *reportPrinter) vacancy(x Vacancy) string {
 	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, cần phân công người",
-		"nobody in %s has the role «%s»; %s waiting, somebody has to be named"),
+		"nobody in %s has the role «%s»; %s waiting; assign someone"),
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
@@ -91,13 +91,13 @@ func (p *reportPrinter) vacancy(x Vacancy) string {
 func (p *reportPrinter) backlogs(d *DistrictReport) {
 	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
-		p.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No late case waits for an office.")
+		p.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No overdue case is waiting on an office.")
 		return
 	}
-	p.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE CASES STAND STILL")
+	p.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE OVERDUE CASES ARE")
 	rows := Table{{
 		p.Say("đơn vị", "unit"), p.Say("thủ tục", "procedure"), p.Say("bước", "step"), p.Say("quá hạn", "late"),
-		p.Say("đang chờ", "waiting"), p.Say("lâu nhất từ", "the first since"),
+		p.Say("đang chờ", "waiting"), p.Say("lâu nhất từ", "oldest since"),
 	}}
 	for _, x := range firstN(late, p.Top) {
 		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
@@ -117,7 +117,7 @@ func (p *reportPrinter) period(d *DistrictReport) string {
 var severityTexts = map[indicator.Severity]i18n.Text{
 	indicator.Serious: {VI: "nghiêm trọng", EN: "serious"},
 	indicator.Warning: {VI: "cần chú ý", EN: "warning"},
-	indicator.Note:    {VI: "để biết", EN: "to note"},
+	indicator.Note:    {VI: "để biết", EN: "note"},
 	indicator.Praise:  {VI: "biểu dương", EN: "praise"},
 }
 
@@ -195,14 +195,14 @@ func (p *reportPrinter) findings(d *DistrictReport) {
 		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
 			"This district has no indicators; load its file again, or use --indicators standard.")
 	case len(all)+hidden == 0:
-		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There is nothing to explain.")
+		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There are no signs to check.")
 	default:
-		p.heading("DẤU HIỆU CẦN KIỂM TRA", "TO BE EXPLAINED")
+		p.heading("DẤU HIỆU CẦN KIỂM TRA", "SIGNS TO CHECK")
 	}
 	p.groups(all, d.Offset)
 	if hidden > 0 {
 		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem",
-			"%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them"), hidden, maxFindingsPerDay)
+			"%d more await the unit's answer or exceed the limit of %d a day per unit; --all shows them"), hidden, maxFindingsPerDay)
 	}
 }
 
@@ -249,7 +249,7 @@ func (f *CaseFinding) seconds() float64 {
 // findingNotes returns the remarks that follow the citations of a finding.
 func (p *reportPrinter) findingNotes(f CaseFinding) string {
 	note := p.timeNote(f.Severity, f.seconds())
-	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; the procedure designs it so"))
+	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; by design of the procedure"))
 }
 
 func (p *reportPrinter) timeNote(s indicator.Severity, seconds float64) string {
@@ -268,7 +268,7 @@ func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds *
 func (p *reportPrinter) offices(d *DistrictReport) {
 	if len(d.Offices) > 0 {
 		p.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)",
-			"HABITS (statistics of an office, never guilt in a case)")
+			"WORK PATTERNS (statistics of a unit, not a fault in any one case)")
 	}
 	for _, f := range d.Offices {
 		p.Line("  %s: %s", f.Title, f.Message)
@@ -281,7 +281,7 @@ func (p *reportPrinter) manifestations(d *DistrictReport) {
 		return
 	}
 	p.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)",
-		"MANIFESTATIONS (* in the authority's own words; the others are a working list)")
+		"TYPES OF CONDUCT (* in the authority's own words; the rest are a working list)")
 	var rows Table
 	for _, m := range d.Manifestations {
 		rows.Row(m.ID+textIf(m.Official, "*"), m.Title, p.foundCell(m))
@@ -298,17 +298,17 @@ func (p *reportPrinter) foundCell(m Manifestation) string {
 	case m.Found == nil:
 		return p.Say("chưa có chỉ số", "no indicator yet")
 	case m.Measured == indicator.Partly:
-		return p.Say("thấy một phần: ", "seen in part: ") + strconv.Itoa(*m.Found)
+		return p.Say("thấy một phần: ", "partly measured: ") + strconv.Itoa(*m.Found)
 	}
 	return strconv.Itoa(*m.Found)
 }
 
 func (p *reportPrinter) accounts(d *DistrictReport) {
 	var sum TimeAccount
-	p.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
+	p.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES HANDLED BY "+d.Owner+" (working time in the period)")
 	rows := Table{{
-		"", "", p.Say("họ làm", "worked on"), p.Say("họ theo dõi, chờ", "watched"),
-		p.Say("người khác xử lý", "not theirs"), p.Say("của họ", "their part"), "",
+		"", "", p.Say("họ làm", "worked"), p.Say("họ theo dõi, chờ", "monitored"),
+		p.Say("người khác xử lý", "with others"), p.Say("của họ", "their share"), "",
 	}}
 	row := func(x TimeAccount, mark string) {
 		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
@@ -330,9 +330,9 @@ func (p *reportPrinter) ranking(list []DistrictRank) {
 		return
 	}
 	p.heading("ĐỊA PHƯƠNG", "DISTRICTS")
-	rows := Table{{"", "", p.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"),
-		p.Say("đang quá hạn", "late and open"),
-		p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise")}}
+	rows := Table{{"", "", p.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "settled by the first promised date"),
+		p.Say("đang quá hạn", "overdue now"),
+		p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to check"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise")}}
 	for _, x := range list {
 		rows.Row(x.rankText(), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
 			FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
@@ -360,10 +360,10 @@ func (p *reportPrinter) units(d *DistrictReport) {
 		return
 	}
 	p.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases),
-		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", p.MinCases))
-	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"),
+		fmt.Sprintf("UNITS (most signs to check per 100 cases first; unranked below %d cases)", p.MinCases))
+	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to check"),
 		p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise"),
-		p.Say("bước sớm", "steps early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"),
+		p.Say("bước sớm", "early steps"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),
 		p.Say("đang làm", "open"), p.Say("giờ làm việc", "hours")}}
 	for _, u := range d.Units {
 		rows.Row(u.rankText(), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
@@ -374,8 +374,8 @@ func (p *reportPrinter) units(d *DistrictReport) {
 
 // caseHeads returns the column headings for [CaseFlow.cells].
 func (p *reportPrinter) caseHeads() []string {
-	return []string{p.Say("kỳ trước chuyển sang", "carried"), p.Say("tiếp nhận mới", "new"),
-		p.Say("sớm", "early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"),
+	return []string{p.Say("kỳ trước chuyển sang", "carried over"), p.Say("tiếp nhận mới", "new"),
+		p.Say("sớm", "early"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),
 		p.Say("không quy định thời hạn", "no limit"), p.Say("rút, dừng", "stopped"), p.Say("đang làm", "open"), p.Say("đã quá hạn", "overdue")}
 }
 
@@ -396,13 +396,13 @@ func (p *reportPrinter) procedureRows(d *DistrictReport) (rows []ProcedureCount)
 	}
 	rows = append(rows, ProcedureCount{Title: p.Say("Cộng", "Total"), Cases: d.Cases})
 	if d.Children.Received > 0 {
-		rows = append(rows, ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "Besides: asked for by other cases"), Cases: d.Children})
+		rows = append(rows, ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "In addition: work for other cases"), Cases: d.Children})
 	}
 	return rows
 }
 
 func (p *reportPrinter) cases(d *DistrictReport) {
-	p.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by the due in force)")
+	p.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by current due date)")
 	rows := Table{append([]string{""}, p.caseHeads()...)}
 	for _, x := range p.procedureRows(d) {
 		rows.Row(append([]string{truncate(x.Title, 44)}, x.Cases.cells()...)...)

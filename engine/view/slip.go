@@ -137,7 +137,7 @@ type SlipHandover struct {
 func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, id string, seq int64) (s Slip, err error) {
 	notFound := &engine.Error{
 		Kind:    engine.ErrNotFound,
-		Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"},
+		Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such slip"},
 	}
 	c, err := eng.Case(ctx, district, id)
 	if err != nil {

@@ -139,7 +139,7 @@ func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
 	t, ok := calendar.ParseInstant(s, at)
 	if !ok {
 		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
-			"instant %q is not understood; write as in 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00", s)
+			"cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00", s)
 	}
 	return t, nil
 }

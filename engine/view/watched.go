@@ -60,14 +60,14 @@ func (v *CaseDetail) writeWatched(p *Printer) {
 	}
 	p.Table("", 2, rows...)
 	p.Line("%s", p.Say("Ở đây chỉ theo dõi: không lệnh nào chuyển được hồ sơ này, hãy xử lý trên hệ thống chính thức.",
-		"It is only watched here: no command moves it. Move it in the official system."))
+		"This dossier is only tracked here: no command can move it. Process it in the official system."))
 	if len(v.Findings) > 0 {
-		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Inferred from lists (to be explained, not a verdict):"))
+		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Signs to check, inferred from lists (not a verdict):"))
 	}
 	for _, f := range v.Findings {
 		p.Line("  %s: %s", f.Title, f.Message)
 	}
-	p.Line("%s", p.Say("Các danh sách đã ghi:", "What the lists said:"))
+	p.Line("%s", p.Say("Các danh sách đã ghi:", "Recorded lists:"))
 	rows = nil
 	for _, s := range v.Lists {
 		due := ""
@@ -140,15 +140,15 @@ func countSystems(ctx context.Context, eng *engine.Engine, district string, at t
 // Text returns one row per system.
 func (w WatchedDistrict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers of official systems that are watched"))
+	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers tracked from official systems"))
 	p.writeSystems(w.Systems)
 	return p.String()
 }
 
 func (p *Printer) writeSystems(systems []SystemCount) {
 	rows := Table{{
-		"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"),
-		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn"),
+		"", p.Say("danh sách ngày", "list date"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"),
+		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "with applicant"),
 	}}
 	for _, s := range systems {
 		rows.Row(s.System, formatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))

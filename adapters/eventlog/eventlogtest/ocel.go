@@ -78,12 +78,12 @@ func typesOf(list []ocelType) (map[string]map[string]string, error) {
 	types := map[string]map[string]string{}
 	for _, t := range list {
 		if t.Name == nil || t.Attributes == nil || types[*t.Name] != nil {
-			return nil, fmt.Errorf("a type without a name or attributes, or twice")
+			return nil, fmt.Errorf("a type is repeated, or has no name or attributes")
 		}
 		types[*t.Name] = map[string]string{}
 		for _, a := range *t.Attributes {
 			if values[a.Type] == nil || types[*t.Name][a.Name] != "" {
-				return nil, fmt.Errorf("attribute %q of type %q, or twice", a.Name, a.Type)
+				return nil, fmt.Errorf("attribute %q is repeated or has the invalid type %q", a.Name, a.Type)
 			}
 			types[*t.Name][a.Name] = a.Type
 		}
@@ -101,7 +101,7 @@ func checkItems(list []ocelItem, types map[string]map[string]string, objects map
 	ids := map[string]bool{}
 	for _, x := range list {
 		if x.ID == "" || ids[x.ID] || types[x.Type] == nil || (x.Time != nil) != timed {
-			return fmt.Errorf("%q of type %s: no id or twice, no such type, or no time", x.ID, strconv.Quote(x.Type))
+			return fmt.Errorf("%q of type %s: missing or repeated id, unknown type, or no time", x.ID, strconv.Quote(x.Type))
 		}
 		ids[x.ID] = true
 		if err := checkInstant(x.Time); err != nil {
@@ -124,7 +124,7 @@ func checkItems(list []ocelItem, types map[string]map[string]string, objects map
 		}
 		for _, r := range x.Relationships {
 			if !objects[r.Object] || r.Qualifier == nil {
-				return fmt.Errorf("%q names %q, which is not there, or without a qualifier", x.ID, r.Object)
+				return fmt.Errorf("%q refers to %q, which is unknown or has no qualifier", x.ID, r.Object)
 			}
 		}
 	}

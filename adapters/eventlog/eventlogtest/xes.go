@@ -54,7 +54,7 @@ func CheckXES(b []byte) error {
 			return fmt.Errorf("a log has no <%s>", e.XMLName.Local)
 		}
 		if place < last {
-			return fmt.Errorf("<%s> stands too late", e.XMLName.Local)
+			return fmt.Errorf("<%s> is out of order", e.XMLName.Local)
 		}
 		last = place
 		if err := j.logChild(e); err != nil {
@@ -85,7 +85,7 @@ func (j *xesChecker) logChild(e *element) error {
 	case "classifier":
 		for key := range strings.FieldsSeq(e.get("keys")) {
 			if !slices.Contains(j.globals["event"], key) {
-				return fmt.Errorf("the classifier uses %q, which is not promised", key)
+				return fmt.Errorf("the classifier uses %q, which is not declared global", key)
 			}
 		}
 		return nil
@@ -108,14 +108,14 @@ func (j *xesChecker) traceOrEvent(e *element) error {
 			continue
 		}
 		if keys[c.get("key")] {
-			return fmt.Errorf("the key %q is there twice", c.get("key"))
+			return fmt.Errorf("the key %q appears twice", c.get("key"))
 		}
 		keys[c.get("key")] = true
 		own = append(own, *c)
 	}
 	for _, key := range j.globals[e.XMLName.Local] {
 		if !keys[key] {
-			return fmt.Errorf("a %s lacks %q, which is promised", e.XMLName.Local, key)
+			return fmt.Errorf("a %s lacks %q, which is declared global", e.XMLName.Local, key)
 		}
 	}
 	return j.attributes(own)
@@ -161,7 +161,7 @@ func (j *xesChecker) attribute(e *element) error {
 	kind, key := e.XMLName.Local, e.get("key")
 	check := kinds[kind]
 	if check == nil || key == "" {
-		return fmt.Errorf("<%s key=%q> is no attribute", kind, key)
+		return fmt.Errorf("<%s key=%q> is not an attribute", kind, key)
 	}
 	if err := check(e.get("value")); err != nil {
 		return fmt.Errorf("%s %q: %w", kind, key, err)

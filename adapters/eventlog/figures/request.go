@@ -126,7 +126,7 @@ func (r *Request) Analyse(in io.Reader) (Page, error) {
 	f.Orphans, f.Dates = log.Orphans(), log.Dates()
 	if f.Times.Unreadable > f.Times.Read {
 		return Page{}, i18n.NewError("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
-			"%v; for CSV, --time-format says how dates are written, as in dd/mm/yyyy", f.Times.First.Text())
+			"%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", f.Times.First.Text())
 	}
 	if r.Only != nil && f.Cases == 0 {
 		return Page{}, i18n.NewError("nhật ký không có hồ sơ %q", "the log has no case %q", *r.Only)

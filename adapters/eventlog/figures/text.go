@@ -36,11 +36,11 @@ func (p Page) Text(lang i18n.Lang) string {
 		t.perspective(t.Say("Đơn vị", "Units"), u)
 	}
 	for _, u := range f.Actors {
-		t.perspective(t.Say("Người làm", "Persons"), u)
+		t.perspective(t.Say("Người làm", "People"), u)
 	}
 	if len(f.Units) == 0 {
 		t.Line("\n%s", t.Say("Nhật ký không có org:group; nêu --unit KHOÁ để xem hồ sơ luân chuyển giữa các đơn vị.",
-			"The log has no org:group; give --unit KEY to see how cases go between units."))
+			"The log has no org:group; use --unit KEY to see how cases move between units."))
 	}
 	for _, c := range f.Details {
 		t.detail(c)
@@ -59,34 +59,34 @@ func (t *printer) log() {
 	note(f.EmptyCases, "hồ sơ không có sự kiện", "cases without events")
 	note(f.Untimed, "sự kiện không có thời điểm", "events without a time")
 	if f.Dates != "" {
-		t.Line("  %s %s; %s", t.Say("ngày đọc theo", "dates are read as"), f.Dates, t.Say("--time-format nói khác", "--time-format says otherwise"))
+		t.Line("  %s %s; %s", t.Say("ngày đọc theo", "dates are read as"), f.Dates, t.Say("--time-format nói khác", "change this with --time-format"))
 	}
 	if f.Times.Local {
 		t.Line("  %s", fmt.Sprintf(t.Say("giờ làm việc: thời điểm không ghi múi giờ tính là %s, giờ cơ quan là %s (offset trong --map nói khác)",
-			"working time: times without an offset count as %s, office hours as %s (offset in --map says otherwise)"), t.Offset, t.Office))
+			"working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)"), t.Offset, t.Office))
 	}
 	note(f.Orphans, "sự kiện ngoài hồ sơ, không tính", "events outside any case, not counted")
 	note(f.LeftOut, "sự kiện thuộc chuyển tiếp khác, không tính", "events of other transitions, not counted")
 	note(f.OutsideCalendar, "sự kiện ngoài những năm của lịch, không rõ giờ làm việc (chọn --calendar khác)",
-		"events outside the years of the calendar, whose working time is not known (choose another --calendar)")
+		"events outside the calendar's years, with unknown working time (choose another --calendar)")
 	if f.Ties > 0 {
-		t.Line("  %s: %d (%s); %s", t.Say("sự kiện cùng thời điểm với sự kiện trước", "events at the same instant as the one before"), f.Ties,
-			t.Cases(f.CasesWithTies), t.Say("thứ tự trong tệp là chứng cứ duy nhất", "the order of the file is the only evidence"))
+		t.Line("  %s: %d (%s); %s", t.Say("sự kiện cùng thời điểm với sự kiện trước", "events with the same time as the previous one"), f.Ties,
+			t.Cases(f.CasesWithTies), t.Say("thứ tự trong tệp là chứng cứ duy nhất", "only the file shows their order"))
 	}
 	if f.OutOfOrder > 0 {
-		order := t.Say("đã xếp theo thời điểm", "put in order of time")
+		order := t.Say("đã xếp theo thời điểm", "sorted by time")
 		if t.FileOrder {
-			order = t.Say("giữ như tệp", "left as in the file")
+			order = t.Say("giữ như tệp", "kept in file order")
 		}
 		t.Line("  %s: %d; %s",
-			t.Say("hồ sơ mà tệp không ghi theo thời gian", "cases that the file has in another order than time"), f.OutOfOrder, order)
+			t.Say("hồ sơ mà tệp không ghi theo thời gian", "cases not in time order in the file"), f.OutOfOrder, order)
 	}
 	t.Line("")
 	t.summary(t.Say("Từ đầu đến cuối, ngày", "First to last event, days"), f.Duration, 1)
 	t.summary(t.Say("Lúc nằm chờ lâu nhất, ngày", "Longest wait in a case, days"), f.Idle, 1)
 	if d := f.Due; d != nil {
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "After the deadline"),
-			d.Attribute, t.Cases(d.Cases), t.Say("có hạn, trễ", "have one, late"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
+		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "Past the deadline"),
+			d.Attribute, t.Cases(d.Cases), t.Say("có hạn, trễ", "with a deadline, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
 	}
 }
 
@@ -113,7 +113,7 @@ func (t *printer) number(f float64) string {
 
 func (t *printer) repetition() {
 	f := t.Figures
-	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "An activity done again"),
+	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "Repeated activities"),
 		t.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
 	for _, x := range f.ImmediateSelfLoop {
@@ -121,7 +121,7 @@ func (t *printer) repetition() {
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
-			textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d at once)"), loops[x.Activity])))
+			textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d back to back)"), loops[x.Activity])))
 	})
 }
 
@@ -153,16 +153,16 @@ func (t *printer) perspective(what string, u *Perspective) {
 	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
 	if u.Missing > 0 {
 		policy := map[MissingPolicy]string{
-			Skip:  t.Say("bỏ qua", "passed over"),
-			Break: t.Say("ngắt chuỗi", "end the sequence"),
-			Own:   t.Say("tính là một đơn vị riêng", "counted as a unit of their own"),
+			Skip:  t.Say("bỏ qua", "skipped"),
+			Break: t.Say("ngắt chuỗi", "treated as a break in the sequence"),
+			Own:   t.Say("tính là một đơn vị riêng", "counted as a separate unit"),
 		}[t.Missing]
-		t.Line("  %s: %d (%s), %s", t.Say("sự kiện không ghi đơn vị", "events that name no unit"), u.Missing,
+		t.Line("  %s: %d (%s), %s", t.Say("sự kiện không ghi đơn vị", "events without a unit"), u.Missing,
 			t.Percent(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
 	}
 	t.Line("  %s: %d, %s %d %s", t.Say("Bàn giao", "Handovers"), u.Handovers, t.Say("nhiều nhất", "at most"), u.MaxHandovers,
 		textIf(u.MaxHandovers > 0, t.Say("(hồ sơ ", "(case ")+u.MaxHandoversCase+")"))
-	t.histogram(t.Say("số bàn giao của một hồ sơ", "handovers of a case"), u.PerCase)
+	t.histogram(t.Say("số bàn giao của một hồ sơ", "handovers per case"), u.PerCase)
 	t.Line("  %s: %s, %s", t.Say("Quay lại đơn vị đã từng giữ", "Returned to a unit that held it before"), of(u.Returning),
 		t.Count(u.Returns, "lần", "time", "times"))
 	t.Line("  %s: %s, %s, %d %s", t.Say("Chuyền qua chuyền lại (A-B-A)", "Ping-pong (A-B-A)"), of(u.PingPongCases),
@@ -170,14 +170,14 @@ func (t *printer) perspective(what string, u *Perspective) {
 	printTop(t, u.PingPongPairs, func(p PingPongPair) {
 		t.Line("  %6d  %s ⇄ %s", p.Count, t.name(p.A), t.name(p.B))
 	})
-	t.histogram(t.Say("chuỗi A,B,A,B dài nhất của một hồ sơ, tính bằng lượt giữ", "longest A,B,A,B of a case, in visits"), u.Longest)
-	t.Line("  %s: %d%s", t.Say("Cặp đơn vị bàn giao cho nhau, theo chiều", "Who hands over to whom, pairs"), len(u.Pairs),
-		textIf(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" có cả chiều ngược lại", " of them the other way, too")))
+	t.histogram(t.Say("chuỗi A,B,A,B dài nhất của một hồ sơ, tính bằng lượt giữ", "longest A,B,A,B run per case, in visits"), u.Longest)
+	t.Line("  %s: %d%s", t.Say("Cặp đơn vị bàn giao cho nhau, theo chiều", "Directed handover pairs"), len(u.Pairs),
+		textIf(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" có cả chiều ngược lại", " of them in both directions")))
 	printTop(t, u.Pairs, func(p HandoverPair) {
 		t.Line("  %6d %7s  %s → %s", p.Count, t.Percent(int64(p.Count), int64(u.Handovers)), t.name(p.From), t.name(p.To))
 	})
 	t.components(u)
-	t.summary("  "+t.Say("Giữ trước khi bàn giao, giờ", "Held before it was handed over, hours"), u.Holding, 3600)
+	t.summary("  "+t.Say("Giữ trước khi bàn giao, giờ", "Time held before handover, hours"), u.Holding, 3600)
 	if u.Working != nil {
 		t.summary("  "+t.Say("… trong giờ làm việc", "… in working time, hours"), *u.Working, 3600)
 	}
@@ -186,7 +186,7 @@ func (t *printer) perspective(what string, u *Perspective) {
 // components prints the groups of units in which work can circulate.
 func (t *printer) components(u *Perspective) {
 	if len(u.SCC.Components) == 0 {
-		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "In no group of units can work go in circles."))
+		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "There is no group of units in which work can go in circles."))
 		return
 	}
 	t.Line("  %s (%s ≥ %d):", t.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can go in circles"),

@@ -198,7 +198,7 @@ func (c *CaseDetail) Thread(perspective string, l i18n.Lang) thread.Thread {
 			t.Segments[i].To = t.Segments[i+1].From
 		}
 	}
-	t.Label = i18n.Textf("Đường đi hồ sơ %s: %d sự kiện, %d lượt, %d đơn vị", "The way of case %s: %d events, %d visits, %d units",
+	t.Label = i18n.Textf("Đường đi hồ sơ %s: %d sự kiện, %d lượt, %d đơn vị", "Timeline of case %s: %d events, %d visits, %d units",
 		c.Case, len(t.Entries), len(t.Segments), len(t.Lanes)).In(l)
 	return t
 }

@@ -27,7 +27,7 @@ func (m Migrations) Count() (int64, error) {
 func (m Migrations) IsComplete(done int64) (bool, error) {
 	known, err := m.Count()
 	if err == nil && done > known {
-		err = fmt.Errorf("%w: %d steps are done on its schema, this one knows %d", store.ErrNewer, done, known)
+		err = fmt.Errorf("%w: its schema has %d migrations, this program knows %d", store.ErrNewer, done, known)
 	}
 	return done == known, err
 }
