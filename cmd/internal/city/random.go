@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"math/rand/v2"
 	"strconv"
@@ -108,10 +109,14 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 		}
 		return pick(c, f.Values)
 	}
-	if f.Personal {
-		return c.randomName()
+	if !f.Personal {
+		return pick(c, d.units).Title.VI
 	}
-	return pick(c, d.units).Title.VI
+	name := c.randomName()
+	if strings.HasSuffix(f.Name, "_number") { // twelve digits; no province has the code 000
+		return fmt.Sprintf("%012d", crc32.ChecksumIEEE([]byte(name))%1e9)
+	}
+	return name
 }
 
 // newPaper uploads a paper with the given content and returns its id.
