@@ -19,7 +19,7 @@ const (
 	wantStates    = "từ 1 đến 64 trạng thái | 1 to 64 states"
 	wantMoves     = "nhiều nhất 32 bước | at most 32 moves"
 	wantWarnings  = "nhiều nhất 64 lần nhắc | at most 64 warnings"
-	wantChildren  = "nhiều nhất 64 hồ sơ con | at most 64 child cases"
+	wantChildren  = "nhiều nhất 64 hồ sơ thành phần | at most 64 child cases"
 	wantSuppliers = "nhiều nhất 64 thủ tục | at most 64 procedures"
 	wantLimit     = "thời hạn như «5 working days» | a limit such as «5 working days»"
 	wantKind      = "cùng loại với thời hạn, không có cut-off | the same kind of unit as the limit, without a cut-off"

@@ -21,7 +21,7 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}
 	for _, c := range s.Opens {
-		line := i18n.Textf("hồ sơ con %s: %s", "child %s: %s", c.Name, c.Procedure).In(lang)
+		line := i18n.Textf("hồ sơ thành phần %s: %s", "child %s: %s", c.Name, c.Procedure).In(lang)
 		if c.When != nil {
 			line += " [" + c.When.Text().In(lang) + "]"
 		}
@@ -33,7 +33,7 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 var waitLabels = map[WaitsFor]i18n.Text{
 	WaitsForApplicant: {VI: "chờ người nộp", EN: "waits for the applicant"},
 	WaitsForAgency:    {VI: "chờ cơ quan khác", EN: "waits for an agency"},
-	WaitsForChild:     {VI: "chờ hồ sơ con", EN: "waits for a child case"},
+	WaitsForChild:     {VI: "chờ hồ sơ thành phần", EN: "waits for a child case"},
 	WaitsForDate:      {VI: "chờ đến ngày", EN: "waits for a date"},
 }
 

@@ -157,7 +157,7 @@ var messages = map[string]i18n.Text{
 	},
 	"C14 open": {
 		EN: "the opening is the first move, so it cannot have after, not_by, at_most, sends_back, extends or suspends; remove the key",
-		VI: "bước mở hồ sơ không thể có after, not_by, at_most, sends_back, extends hay suspends vì trước đó chưa có gì; bỏ đi",
+		VI: "bước tiếp nhận hồ sơ không thể có after, not_by, at_most, sends_back, extends hay suspends vì trước đó chưa có gì; bỏ đi",
 	},
 	"C14": {
 		EN: "nobody makes an automatic move (after), so it cannot have by, not_by, needs, at_most, refuse, sends_back or extends; remove the key",
@@ -386,7 +386,7 @@ var messages = map[string]i18n.Text{
 // tooManyPaths is the message of C35 when the search gave up. Its only argument is the clock.
 var tooManyPaths = i18n.Text{
 	EN: "the designed paths under clock «{0}» have more than 100000 steps, so their length was not computed; simplify the circles",
-	VI: "các đường thiết kế của thời hạn «{0}» quá 100000 bước nên chưa tính được độ dài; đơn giản hoá các vòng",
+	VI: "các đường thiết kế của thời hạn «{0}» quá 100000 bước nên chưa tính được độ dài; đơn giản hóa các vòng",
 }
 
 // bilingualArgs marks, by code and index, the arguments that may be "Vietnamese | English".

@@ -132,9 +132,9 @@ func (t *Trigger) Text() i18n.Text {
 	case TriggerExpiryOf:
 		return i18n.Text{VI: "khi hết hạn " + t.Clock, EN: "on expiry of " + t.Clock}
 	case TriggerAllChildren:
-		return i18n.Text{VI: "khi mọi hồ sơ con đã xong", EN: "when all child cases have ended"}
+		return i18n.Text{VI: "khi mọi hồ sơ thành phần đã xong", EN: "when all child cases have ended"}
 	case TriggerAnyChild:
-		return i18n.Text{VI: "khi một hồ sơ con đã xong", EN: "when any child case has ended"}
+		return i18n.Text{VI: "khi một hồ sơ thành phần đã xong", EN: "when any child case has ended"}
 	case TriggerSupplied:
 		return i18n.Text{VI: "khi đã đủ giấy tờ được yêu cầu", EN: "when all requested papers have been supplied"}
 	}

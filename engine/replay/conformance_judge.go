@@ -44,7 +44,7 @@ func leadsTo(state string) i18n.Text {
 }
 
 // notOpened is the reason given when the first event of a case is not an opening.
-var notOpened = i18n.Text{VI: "hồ sơ chưa được mở", EN: "the case was not opened"}
+var notOpened = i18n.Text{VI: "hồ sơ chưa được tiếp nhận", EN: "the case was not opened"}
 
 // resolveEvent returns the move that the current event stands for: the first candidate that
 // the current state has, or else the first plausible one. It returns "" if the log names only

@@ -33,14 +33,14 @@ clocks:                      # thời hạn của cả hồ sơ
     paused_in: [supplement]  # chỉ trạng thái chờ
     warn_at: [1 working day before]
 
-# Bước mở hồ sơ, vào trạng thái đầu tiên.
+# Bước tiếp nhận hồ sơ, vào trạng thái đầu tiên.
 open: {title: Tiếp nhận | Receive, by: one_stop, needs: [application, applicant_name], issues: receipt, to: check}
 
 everywhere:                  # có ở mọi trạng thái đang mở, trừ except
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
 
 states:
-  check:                     # đang mở: ai giữ (owner), nợ việc gì (duty), hạn nào (within), đi đâu (moves)
+  check:                     # đang mở: ai giữ (owner), việc phải làm (duty), hạn nào (within), đi đâu (moves)
     national_status: 4         # mã trên Cổng Dịch vụ công quốc gia, ở mọi trạng thái hoặc không ở đâu: 1 mới đăng ký,
                                # 2 được tiếp nhận, 3 không được tiếp nhận, 4 đang xử lý, 5 yêu cầu bổ sung, 6 nộp phí,
                                # 7 công dân rút, 8 dừng xử lý, 9 đã xử lý xong, 10 đã trả kết quả

@@ -170,7 +170,7 @@ var sections = []section{
 	{moveKeys(&procedure.MoveDef{}, ""), "một bước chuyển", "a move"},
 	{everywhereKeys(&procedure.MoveDef{}, ""), "một bước của everywhere", "a move under everywhere"},
 	{branchKeys(&procedure.BranchDef{}), "một nhánh của choose", "a branch of choose"},
-	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ con của opens", "a child case under opens"},
+	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ thành phần của opens", "a child case under opens"},
 	{loopPolicyKeys(&procedure.LoopPolicy{}), "loop_policy", "loop_policy"},
 }
 
