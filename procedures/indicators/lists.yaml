@@ -11,13 +11,13 @@ indicators:
     title: Chuyển qua chuyển lại | Passed back and forth
     detector: ping-pong
     with: {level: unit, returns: 1, worked: 7}
-    says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it to and fro"
+    says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it back and forth"
     severity: warning
   ping-pong-officers:
     title: Hai người cùng đơn vị chuyển qua chuyển lại | Passed back and forth inside a unit
     detector: ping-pong
     with: {level: officer, returns: 1, worked: 7}
-    says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it to and fro"
+    says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it back and forth"
     severity: note
   cycle:
     title: Luân chuyển lòng vòng | Going round in circles

@@ -10,7 +10,7 @@ indicators:
     title: Chuyển qua chuyển lại | Passed back and forth
     detector: ping-pong
     with: {level: unit, returns: 7, worked: 1}
-    says: "{returner} trả lại {sender} {count} lần | {returner} and {sender}: {count} times straight back"
+    says: "{returner} trả lại {sender} {count} lần | {returner} returned it to {sender} {count} times"
     severity: note
   cycle:
     title: Luân chuyển lòng vòng | Going round in circles

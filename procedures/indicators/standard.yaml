@@ -5,7 +5,7 @@
 language: 1
 framework: standard
 edition: "2026-12"
-title: Bộ chỉ số luân chuyển hồ sơ và thời hạn | Indicators of how cases circulate and keep their time
+title: Bộ chỉ số luân chuyển hồ sơ và thời hạn | Indicators of case circulation and timeliness
 levels: [commune, district, province, ministry]
 source: ["Chỉ thị 24-CT/TU ngày 07/8/2023 của Thành ủy Hà Nội", "Thông tư 01/2018/TT-VPCP", "Quyết định 766/QĐ-TTg ngày 23/6/2022"]
 # The 25 manifestations of Directive 24-CT/TU. H1 to H5 follow the parts of its annex
@@ -13,30 +13,30 @@ source: ["Chỉ thị 24-CT/TU ngày 07/8/2023 của Thành ủy Hà Nội", "Th
 # replace them if you have the full annex. `measured` says how much of a
 # manifestation a case's history can show: fully, partly or never.
 manifestations:
-  H1: {title: "Vi phạm điều đảng viên không được làm, quy định phòng, chống tham nhũng | Breaks the rules for party members or against corruption", measured: never, official: true}
+  H1: {title: "Vi phạm điều đảng viên không được làm, quy định phòng, chống tham nhũng | Breaks party rules or anti-corruption rules", measured: never, official: true}
   H2: {title: "Suy thoái đạo đức, lối sống, vi phạm quy tắc ứng xử | Moral decline, breach of the code of conduct", measured: never, official: true}
-  H3: {title: Không khắc phục thiếu sót đã được chỉ ra | Does not repair faults that were pointed out, measured: partly, official: true}
-  H4: {title: Không kiểm tra cấp mình và cấp dưới | Does not check their own level and those below, measured: partly, official: true}
-  H5: {title: Phát hiện sai phạm nhưng chậm xử lý | Finds what is wrong but is slow to act, measured: partly, official: true}
-  W6: {title: Không giữ giờ làm việc | Working hours not kept, measured: partly}
-  W7: {title: "Chậm, không làm việc được giao | Tasks late or undone", measured: fully}
-  W8: {title: "Làm sai quy trình, giải quyết ngoài bộ phận một cửa | Leaves the procedure, deals around the one-stop desk", measured: partly}
-  W9: {title: "Đòi giấy tờ ngoài quy định, bắt bổ sung nhiều lần | Asks for papers beyond the law, again and again", measured: fully}
-  W10: {title: "Sách nhiễu, thái độ không đúng mực | Harassment, wrong conduct towards people", measured: never}
-  W11: {title: "Trễ hẹn mà không báo, không xin lỗi | Late and silent", measured: fully}
+  H3: {title: Không khắc phục thiếu sót đã được chỉ ra | Does not correct shortcomings that were pointed out, measured: partly, official: true}
+  H4: {title: Không kiểm tra cấp mình và cấp dưới | Does not inspect their own level or those below, measured: partly, official: true}
+  H5: {title: Phát hiện sai phạm nhưng chậm xử lý | Finds violations but is slow to act, measured: partly, official: true}
+  W6: {title: Không giữ giờ làm việc | Does not keep working hours, measured: partly}
+  W7: {title: "Chậm, không làm việc được giao | Does assigned tasks late or not at all", measured: fully}
+  W8: {title: "Làm sai quy trình, giải quyết ngoài bộ phận một cửa | Departs from the procedure or bypasses the one-stop desk", measured: partly}
+  W9: {title: "Đòi giấy tờ ngoài quy định, bắt bổ sung nhiều lần | Asks for papers the law does not require, or asks repeatedly", measured: fully}
+  W10: {title: "Sách nhiễu, thái độ không đúng mực | Harassment or improper conduct", measured: never}
+  W11: {title: "Trễ hẹn mà không báo, không xin lỗi | Misses deadlines without notice or apology", measured: fully}
   W12: {title: "Báo cáo sai, báo cáo chậm | False or late reporting", measured: partly}
-  W13: {title: "Không tham mưu, ngâm hồ sơ | Does not propose, shelves cases", measured: fully}
-  W14: {title: Không quyết định việc thuộc thẩm quyền | Does not decide what is theirs to decide, measured: fully}
-  W15: {title: Đẩy việc lên cấp trên | Pushes up, measured: fully}
-  W16: {title: Đùn đẩy sang đơn vị khác | Pushes to other units, measured: fully}
+  W13: {title: "Không tham mưu, ngâm hồ sơ | Gives no advice, shelves cases", measured: fully}
+  W14: {title: Không quyết định việc thuộc thẩm quyền | Does not decide matters within their authority, measured: fully}
+  W15: {title: Đẩy việc lên cấp trên | Pushes work up to superiors, measured: fully}
+  W16: {title: Đùn đẩy sang đơn vị khác | Pushes work to other units, measured: fully}
   W17: {title: "Tham mưu lòng vòng, không rõ ý kiến | Unclear, circular advice", measured: fully}
-  W18: {title: Xin ý kiến nhiều lần | Asks for opinions again and again, measured: fully}
-  W19: {title: Chậm trả lời đơn vị phối hợp | Late answers to partners, measured: fully}
-  W20: {title: "Chọn việc dễ, để lại việc khó | Does the easy, leaves the hard", measured: partly}
+  W18: {title: Xin ý kiến nhiều lần | Asks for opinions repeatedly, measured: fully}
+  W19: {title: Chậm trả lời đơn vị phối hợp | Answers cooperating units late, measured: fully}
+  W20: {title: "Chọn việc dễ, để lại việc khó | Picks easy work, leaves hard work", measured: partly}
   W21: {title: Chuyển hồ sơ vào phút chót | Passes a case on at the last minute, measured: fully}
-  W22: {title: "Người đứng đầu không nhắc, không đôn đốc | A head does not remind or steer", measured: partly}
-  W23: {title: Không phân công người làm | Work given to nobody, measured: fully}
-  W24: {title: "Cào bằng, không phân biệt người làm tốt và người làm kém | Good and bad treated alike", measured: never}
+  W22: {title: "Người đứng đầu không nhắc, không đôn đốc | The head does not remind or follow up", measured: partly}
+  W23: {title: Không phân công người làm | Does not assign work to anyone, measured: fully}
+  W24: {title: "Cào bằng, không phân biệt người làm tốt và người làm kém | Treats good and poor performers alike", measured: never}
   W25: {title: Thờ ơ trước khó khăn của người dân | Indifferent to people's difficulties, measured: partly}
 indicators:
   # Circulation: who hands a case to whom.
@@ -44,7 +44,7 @@ indicators:
     title: Chuyển qua chuyển lại | Passed back and forth
     detector: ping-pong
     with: {level: unit, returns: 2, worked: 3}
-    says: "{returner} và {sender} chuyển qua chuyển lại hồ sơ, {count} lần trả lại từ {from}, mất {lost} làm việc | {returner} and {sender} have passed the case back and forth, {count} returns since {from}, {lost} of working time"
+    says: "{returner} và {sender} chuyển qua chuyển lại hồ sơ, {count} lần trả lại từ {from}, mất {lost} làm việc | {returner} and {sender} passed the case back and forth: {count} returns since {from}, taking {lost} of working time"
     severity: serious
     weight: 3
     measures: [W16, W17]
@@ -52,7 +52,7 @@ indicators:
     title: Hai người cùng đơn vị chuyển qua chuyển lại | Passed back and forth inside a unit
     detector: ping-pong
     with: {level: officer, returns: 2, worked: 3}
-    says: "{returner} và {sender} cùng đơn vị chuyển qua chuyển lại hồ sơ, {count} lần trả lại từ {from}, mất {lost} làm việc | {returner} and {sender} of one unit have passed the case back and forth, {count} returns since {from}, {lost} of working time"
+    says: "{returner} và {sender} cùng đơn vị chuyển qua chuyển lại hồ sơ, {count} lần trả lại từ {from}, mất {lost} làm việc | {returner} and {sender}, of the same unit, passed the case back and forth: {count} returns since {from}, taking {lost} of working time"
     severity: warning
     weight: 2
     measures: [W17]
@@ -60,7 +60,7 @@ indicators:
     title: Hai khối chuyển qua chuyển lại | Passed back and forth between divisions
     detector: ping-pong
     with: {level: division, returns: 2, worked: 3}
-    says: "Hồ sơ chuyển qua chuyển lại giữa {returner} và {sender} qua nhiều đơn vị, {count} lần trả lại từ {from}, mất {lost} làm việc | The case was passed back and forth between {returner} and {sender} through several units, {count} returns since {from}, {lost} of working time"
+    says: "Hồ sơ chuyển qua chuyển lại giữa {returner} và {sender} qua nhiều đơn vị, {count} lần trả lại từ {from}, mất {lost} làm việc | The case was passed back and forth between {returner} and {sender} through several units: {count} returns since {from}, taking {lost} of working time"
     severity: serious
     weight: 3
     measures: [W16, W17]
@@ -68,7 +68,7 @@ indicators:
     title: Luân chuyển lòng vòng | Going round in circles
     detector: cycle
     with: {turns: 1}
-    says: "Hồ sơ luân chuyển lòng vòng giữa {sender}[, qua {hub},] rồi về chỗ cũ, chưa nơi nào giải quyết, từ {from} đến {to}, mất {lost} làm việc | The case went round between {sender}[, through {hub},] and came back to where it had been, dealt with by none of them, from {from} to {to}, {lost} of working time"
+    says: "Hồ sơ luân chuyển lòng vòng giữa {sender}[, qua {hub},] rồi về chỗ cũ, chưa nơi nào giải quyết, từ {from} đến {to}, mất {lost} làm việc | The case went round between {sender}[, through {hub},] and came back unresolved, from {from} to {to}, taking {lost} of working time"
     severity: serious
     weight: 3
     measures: [W16, W17]
@@ -76,7 +76,7 @@ indicators:
     title: Trả lại ngay khi vừa nhận | Returned at once
     detector: return-to-sender
     with: {within: 1 working hour, times: 2}
-    says: "{returner} trả hồ sơ lại ngay khi vừa nhận, đã {count} lần từ {from} | {returner} has given the case back as soon as it came, {count} times since {from}"
+    says: "{returner} trả hồ sơ lại ngay khi vừa nhận, đã {count} lần từ {from} | {returner} returned the case as soon as it arrived, {count} times since {from}"
     severity: warning
     weight: 2
     measures: [W16]
@@ -84,7 +84,7 @@ indicators:
     title: "Chuyển lên cấp trên, chưa ghi nội dung xử lý | Passed up, no work recorded"
     detector: push-up
     with: {times: 1}
-    says: "{sender} chuyển hồ sơ lên {receiver}, chưa ghi nội dung xử lý, lần thứ {count} | {sender} passed the case up to {receiver} with no work recorded, {count} in all"
+    says: "{sender} chuyển hồ sơ lên {receiver}, chưa ghi nội dung xử lý, lần thứ {count} | {sender} passed the case up to {receiver} with no work recorded (times so far: {count})"
     severity: warning
     weight: 2
     measures: [W15]
@@ -100,7 +100,7 @@ indicators:
     title: Qua nhiều đơn vị trong thời gian ngắn | Through many units in a short time
     detector: hot-potato
     with: {within: 1 working hour, units: 3}
-    says: "{count} đơn vị liền nhau chỉ giữ hồ sơ chốc lát rồi chuyển đi, từ {from}: {sender} | {count} units in a row had the case for a moment only and passed it on, from {from}: {sender}"
+    says: "{count} đơn vị liền nhau chỉ giữ hồ sơ chốc lát rồi chuyển đi, từ {from}: {sender} | {count} units in a row held the case only briefly and passed it on, starting on {from}: {sender}"
     severity: serious
     weight: 3
     measures: [W16]
@@ -108,12 +108,12 @@ indicators:
     title: "Chuyển tiếp ngay, chưa ghi nội dung xử lý | Passed on at once, no work recorded"
     detector: pass-through
     with: {within: 5 working minutes, of: 8 working hours}
-    says: "{holder} nhận hồ sơ lúc {from} và chuyển ngay cho {receiver}, chưa ghi nội dung xử lý | {holder} got the case on {from} and passed it on to {receiver} at once, with no work recorded"
+    says: "{holder} nhận hồ sơ lúc {from} và chuyển ngay cho {receiver}, chưa ghi nội dung xử lý | {holder} received the case on {from} and passed it on to {receiver} at once, with no work recorded"
     severity: note
     weight: 1
     measures: [W13]
   repeated-supplement:
-    title: Yêu cầu bổ sung nhiều lần | Papers asked for again
+    title: Yêu cầu bổ sung nhiều lần | Papers requested repeatedly
     detector: repeated-supplement
     with: {allowed: 1}
     says: "{holder} yêu cầu người dân bổ sung giấy tờ lần thứ {count}, lần đầu từ {from} | {holder} has asked the applicant for more papers {count} times, first on {from}"
@@ -122,29 +122,29 @@ indicators:
     measures: [W9]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 11, 15, 17"]
   rework:
-    title: Làm đi làm lại một bước | The same step done again and again
+    title: Làm đi làm lại một bước | The same step redone repeatedly
     detector: rework
     with: {times: 3}
-    says: "{returner} trả hồ sơ để làm lại; một bước của {receiver} đã phải làm lại {count} lần từ {from} | {returner} sent the case back; one step of {receiver} has had to be done again {count} times since {from}"
+    says: "{returner} trả hồ sơ để làm lại; một bước của {receiver} đã phải làm lại {count} lần từ {from} | {returner} sent the case back; {receiver} has had to redo one step {count} times since {from}"
     severity: note
     weight: 1
     measures: [W17]
   repeated-consultation:
-    title: Hỏi lại ý kiến đã có | An opinion asked for again
+    title: Hỏi lại ý kiến đã có | An opinion requested again
     detector: repeated-consultation
-    says: "{holder} hỏi ý kiến {receiver} lần thứ {count} dù đã có trả lời từ {from} và hồ sơ không có gì mới | {holder} asks {receiver} for an opinion, {count} times now, though it answered on {from} and nothing new has come"
+    says: "{holder} hỏi ý kiến {receiver} lần thứ {count} dù đã có trả lời từ {from} và hồ sơ không có gì mới | {holder} has asked {receiver} for an opinion {count} times, although it answered on {from} and the case has nothing new"
     severity: warning
     weight: 1
     measures: [W18]
   loop-refused:
-    title: Bị chặn vì trả qua trả lại | Refused one more return
+    title: Bị chặn vì trả qua trả lại | A further return was blocked
     detector: loop-refused
-    says: "{returner} định trả hồ sơ lại cho {sender} thêm lần nữa nhưng bị quy trình chặn sau {count} lần | {returner} wanted to return the case to {sender} once more; the procedure refused it after {count}"
+    says: "{returner} định trả hồ sơ lại cho {sender} thêm lần nữa nhưng bị quy trình chặn sau {count} lần | {returner} tried to return the case to {sender} again, but the procedure blocked it (earlier returns: {count})"
     severity: warning
     weight: 1
     measures: [W16]
   loop-broken:
-    title: Chấm dứt việc chuyển lòng vòng | Ended the passing on
+    title: Chấm dứt việc chuyển lòng vòng | Ended the back and forth
     detector: loop-broken
     with: {returns: 2}
     says: "{breaker} nhận hồ sơ đã bị chuyển đi, trả lại {count} lần và đưa đến kết quả | {breaker} took on a case that had been passed on {count} times, and brought it to a decision"
@@ -156,7 +156,7 @@ indicators:
     title: Chưa có thao tác xử lý | No action recorded
     detector: idle
     with: {after: 5 working days}
-    says: "Hồ sơ ở {holder} chưa có thao tác xử lý từ {from} đến {to} ({lost} làm việc); bước này đã hết hạn | No action of {holder} is recorded from {from} to {to} ({lost} of working time); the step is out of time"
+    says: "Hồ sơ ở {holder} chưa có thao tác xử lý từ {from} đến {to} ({lost} làm việc); bước này đã hết hạn | No action by {holder} is recorded from {from} to {to} ({lost} of working time); the step is overdue"
     severity: warning
     weight: 2
     measures: [W13]
@@ -164,15 +164,15 @@ indicators:
     title: "Đã đủ giấy tờ bổ sung, chưa có thao tác xử lý | Papers complete, no action recorded"
     detector: answered-untouched
     with: {after: 2 working days}
-    says: "Người dân đã bổ sung đủ từ {from}; sau {lost} làm việc {holder} chưa có thao tác xử lý | The applicant had brought all the papers asked for by {from}; {lost} of working time later no action of {holder} was recorded"
+    says: "Người dân đã bổ sung đủ từ {from}; sau {lost} làm việc {holder} chưa có thao tác xử lý | The applicant had supplied all requested papers by {from}; {lost} of working time later, no action by {holder} was recorded"
     severity: warning
     weight: 2
     measures: [W13]
   unclaimed:
-    title: Chưa phân công | Nobody has taken it on
+    title: Chưa phân công | Not assigned to anyone
     detector: unclaimed
     with: {after: 16 working hours}
-    says: "{holder} nhận hồ sơ lúc {from}, sau {lost} làm việc chưa phân công ai | {holder} got the case on {from}, and for {lost} of working time nobody was named"
+    says: "{holder} nhận hồ sơ lúc {from}, sau {lost} làm việc chưa phân công ai | {holder} received the case on {from} and did not assign it for {lost} of working time"
     severity: warning
     weight: 1
     measures: [W23]
@@ -180,15 +180,15 @@ indicators:
     title: Đã đôn đốc, chưa xử lý | Reminded, no action recorded
     detector: warning-ignored
     with: {after: 1 working day}
-    says: "Hồ sơ được nhắc lúc {from}; {lost} làm việc sau đó {holder} chưa có thao tác xử lý và bước này đã hết hạn | A warning was given on {from}; {lost} of working time later no action of {holder} was recorded, and the step was out of time"
+    says: "Hồ sơ được nhắc lúc {from}; {lost} làm việc sau đó {holder} chưa có thao tác xử lý và bước này đã hết hạn | A reminder was sent on {from}; {lost} of working time later, no action by {holder} was recorded and the step was overdue"
     severity: warning
     weight: 1
     measures: [W22]
   late-pass:
-    title: Chuyển muộn, sát hạn | Passed on late, the time nearly out
+    title: "Chuyển muộn, sát hạn | Passed on late, close to the deadline"
     detector: late-pass
     with: {share: 80%, least: 25%}
-    says: "{holder} giữ hồ sơ {lost} làm việc, quá hạn của bước, chưa ghi nội dung xử lý, rồi chuyển cho {receiver} khi «{timer}» sắp hết hoặc đã hết | {holder} kept the case for {lost} of working time, beyond the limit of the step and with no work recorded, then passed it to {receiver} with «{timer}» nearly or quite out"
+    says: "{holder} giữ hồ sơ {lost} làm việc, quá hạn của bước, chưa ghi nội dung xử lý, rồi chuyển cho {receiver} khi «{timer}» sắp hết hoặc đã hết | {holder} kept the case for {lost} of working time, past the step time limit and with no work recorded, then passed it to {receiver} when «{timer}» had run out or nearly so"
     severity: serious
     weight: 3
     measures: [W13, W21]
@@ -204,20 +204,20 @@ indicators:
     title: Quá hạn một bước | A step overdue
     detector: overdue
     with: {of: step}
-    says: "Bước đang ở {holder} đã quá hạn {to} | The step at {holder} ran over its limit of {to}"
+    says: "Bước đang ở {holder} đã quá hạn {to} | The step at {holder} was due on {to} and became overdue"
     severity: note
     weight: 1
     measures: [W7]
   parked-clock:
-    title: Tạm dừng kéo dài hoặc nhiều lần | Stopped for long, or often
+    title: Tạm dừng kéo dài hoặc nhiều lần | Paused for long or repeatedly
     detector: parked-clock
     with: {left: 10%, times: 3, longest: 20 working days}
-    says: "{holder} tạm dừng hồ sơ lúc {from} khi sắp hết hạn, nhiều lần hoặc quá lâu: lần thứ {count}, đến nay {lost} làm việc | {holder} stopped the case on {from}, close to the time limit, too often or for too long: time number {count}, {lost} of working time so far"
+    says: "{holder} tạm dừng hồ sơ lúc {from} khi sắp hết hạn, nhiều lần hoặc quá lâu: lần thứ {count}, đến nay {lost} làm việc | {holder} paused the case on {from}, close to the deadline, too often or for too long: pause number {count}, {lost} of working time so far"
     severity: warning
     weight: 2
     measures: [W13]
   late-withdrawal:
-    title: Rút hồ sơ khi sắp hết hạn | Withdrawn with the time nearly out
+    title: Rút hồ sơ khi sắp hết hạn | Withdrawn close to the deadline
     detector: late-withdrawal
     with: {left: 10%}
     says: "Cán bộ ghi người dân rút hồ sơ lúc {from} khi {holder} đang giữ, «{timer}» chỉ còn {lost} làm việc | An officer recorded on {from} that the applicant withdrew, while {holder} had the case and «{timer}» had {lost} of working time left"
@@ -226,48 +226,48 @@ indicators:
   late-reply:
     title: Trả lời chậm nơi hỏi ý kiến | A late answer to another office
     detector: late-reply
-    says: "{holder} trả lời nơi hỏi ý kiến chậm {lost} làm việc, hạn là {from} | {holder} answered the office that had asked {lost} of working time late; the answer was due on {from}"
+    says: "{holder} trả lời nơi hỏi ý kiến chậm {lost} làm việc, hạn là {from} | {holder} answered the requesting office {lost} of working time late; the answer was due on {from}"
     severity: warning
     weight: 2
     measures: [W19]
   no-reply:
     title: Không trả lời nơi hỏi ý kiến | No answer to another office
     detector: no-reply
-    says: "{holder} được hỏi ý kiến lúc {from} mà chưa có văn bản trả lời khi hết thời hạn, {to} | {holder} was asked on {from} and had given no answer when the time was out, on {to}"
+    says: "{holder} được hỏi ý kiến lúc {from} mà chưa có văn bản trả lời khi hết thời hạn, {to} | {holder} was asked for an opinion on {from} and had not answered by the deadline, {to}"
     severity: warning
     weight: 2
     measures: [W19]
   repeated-return:
-    title: "Trả lại nhiều lần, chưa quyết định | Sent back again, not decided yet"
+    title: "Trả lại nhiều lần, chưa quyết định | Sent back repeatedly, still undecided"
     detector: repeated-return
     with: {returns: 4}
-    says: "{returner} trả lại hồ sơ lần thứ {count}, lần đầu lúc {from}, gần nhất cho {sender} | {returner} sent the case back for time number {count}, the first on {from}, this time to {sender}"
+    says: "{returner} trả lại hồ sơ lần thứ {count}, lần đầu lúc {from}, gần nhất cho {sender} | {returner} has sent the case back {count} times, first on {from} and most recently to {sender}"
     severity: warning
     weight: 2
     measures: [W14]
   # Clock integrity: clocks that were stopped, restarted or moved to make the figures look good.
   late-supplement:
-    title: Yêu cầu bổ sung muộn | Papers asked for too late
+    title: Yêu cầu bổ sung muộn | Papers requested too late
     detector: late-supplement
     with: {within: 3 working days}
-    says: "Hồ sơ nhận từ {from} mà đến {to} {holder} mới yêu cầu bổ sung; luật cho 3 ngày làm việc | The case was received on {from}, and {holder} asked for missing papers only on {to}; the law gives 3 working days"
+    says: "Hồ sơ nhận từ {from} mà đến {to} {holder} mới yêu cầu bổ sung; luật cho 3 ngày làm việc | The case was received on {from}, and {holder} asked for missing papers only on {to}; the law allows 3 working days"
     severity: warning
     weight: 2
     measures: [W9]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 4"]
   supplement-at-deadline:
-    title: Yêu cầu bổ sung khi sắp hết hạn | Papers asked for as the time runs out
+    title: Yêu cầu bổ sung khi sắp hết hạn | Papers requested close to the deadline
     detector: supplement-at-deadline
     with: {left: 10%}
-    says: "{holder} yêu cầu bổ sung khi «{timer}» sắp hết nên thời hạn tính lại; hồ sơ đã nhận từ {from}, qua {lost} làm việc | {holder} asked for papers with «{timer}» nearly out, which stops the time; the case was received on {from}, {lost} of working time ago"
+    says: "{holder} yêu cầu bổ sung khi «{timer}» sắp hết nên thời hạn tính lại; hồ sơ đã nhận từ {from}, qua {lost} làm việc | {holder} asked for papers when «{timer}» had nearly run out, which stops the clock; the case was received on {from}, {lost} of working time earlier"
     severity: serious
     weight: 3
     measures: [W9, W12]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 4"]
   piecemeal-supplement:
-    title: Yêu cầu bổ sung không đầy đủ trong một lần | Papers asked for bit by bit
+    title: Yêu cầu bổ sung không đầy đủ trong một lần | Papers not all requested at once
     detector: piecemeal-supplement
-    says: "Lần yêu cầu bổ sung ngày {from}, {holder} chưa nêu {count} giấy tờ nên người dân phải bổ sung lần nữa | When {holder} asked for papers on {from}, {count} of those missing were not named, so the applicant is asked again"
+    says: "Lần yêu cầu bổ sung ngày {from}, {holder} chưa nêu {count} giấy tờ nên người dân phải bổ sung lần nữa | When {holder} asked for papers on {from}, the request left out {count} of the missing papers, so the applicant had to be asked again"
     severity: warning
     weight: 2
     measures: [W9]
@@ -275,15 +275,15 @@ indicators:
   late-apology:
     title: Gửi phiếu xin lỗi chậm | Apology too late
     detector: late-apology
-    says: "{holder} phải xin lỗi và hẹn lại chậm nhất {from}, nhưng đến {to} mới làm | {holder} owed an apology with a new date by {from}; it came on {to}"
+    says: "{holder} phải xin lỗi và hẹn lại chậm nhất {from}, nhưng đến {to} mới làm | {holder} had to send an apology with a new date by {from}, but sent it on {to}"
     severity: note
     weight: 1
     measures: [W11]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
   second-apology:
-    title: Hẹn lại lần nữa | A second new date
+    title: Hẹn lại lần nữa | A new date promised twice
     detector: second-apology
-    says: "{holder} đã hẹn lại ngày {from}, nay lại hẹn lần nữa; luật chỉ cho hẹn lại một lần | {holder} had promised a new date on {from} and now promises another; the law allows one"
+    says: "{holder} đã hẹn lại ngày {from}, nay lại hẹn lần nữa; luật chỉ cho hẹn lại một lần | {holder} promised a new date on {from} and has now promised another; the law allows only one"
     severity: warning
     weight: 2
     measures: [W11]
@@ -291,23 +291,23 @@ indicators:
   missing-apology:
     title: Quá hạn, chưa có phiếu xin lỗi | Late without an apology
     detector: missing-apology
-    says: "«{timer}» hết lúc {to} mà {holder} không xin lỗi và hẹn lại; chậm nhất phải làm là {from} | «{timer}» ran out on {to} without an apology or a new date, which {holder} owed by {from}"
+    says: "«{timer}» hết lúc {to} mà {holder} không xin lỗi và hẹn lại; chậm nhất phải làm là {from} | «{timer}» ran out on {to} without an apology or a new date, which {holder} had to send by {from}"
     severity: warning
     weight: 1
     measures: [W11]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
   due-moved:
-    title: Dời hạn cần kiểm tra | A due date put off
+    title: Dời hạn cần kiểm tra | Postponed due date to check
     detector: due-moved
     with: {times: 1}
-    says: "{holder} dời hạn «{timer}» từ {from} sang {to} khi đã quá hạn, không nêu lý do, hoặc quá số lần (lần thứ {count}) | {holder} put «{timer}» off from {from} to {to}: after it had passed, without a ground, or too often (time no. {count})"
+    says: "{holder} dời hạn «{timer}» từ {from} sang {to} khi đã quá hạn, không nêu lý do, hoặc quá số lần (lần thứ {count}) | {holder} postponed «{timer}» from {from} to {to} after it had run out, without a reason, or too often (postponement number {count})"
     severity: warning
     weight: 2
     measures: [W12]
   lifted-overdue:
-    title: Quá hạn được xóa do sửa lịch | Lateness undone by a later calendar
+    title: Quá hạn được xóa do sửa lịch | No longer overdue after a calendar correction
     detector: lifted-overdue
-    says: "«{timer}» đã quá hạn lúc {from}; lịch làm việc được sửa ngày {to} nên không còn tính là quá hạn | «{timer}» had run out on {from}; a calendar corrected on {to} no longer counts it as late"
+    says: "«{timer}» đã quá hạn lúc {from}; lịch làm việc được sửa ngày {to} nên không còn tính là quá hạn | «{timer}» had run out on {from}; the calendar was corrected on {to}, so it no longer counts as overdue"
     severity: note
     weight: 1
     measures: [W12]
@@ -315,31 +315,31 @@ indicators:
     title: "Qua bước ngay, chưa ghi nội dung xử lý | A step passed at once, no work recorded"
     detector: empty-step
     with: {under: 30 working minutes}
-    says: "{holder} nhận xử lý lúc {from} và qua bước ngay, không kèm kết quả nào; sau đó hồ sơ quá hạn ở chính đơn vị này lúc {to} | {holder} got the case on {from} and passed the step at once without adding anything; later it ran over its limit at the same unit, on {to}"
+    says: "{holder} nhận xử lý lúc {from} và qua bước ngay, không kèm kết quả nào; sau đó hồ sơ quá hạn ở chính đơn vị này lúc {to} | {holder} received the case on {from} and completed the step at once without adding anything; the case later became overdue at the same unit, on {to}"
     severity: warning
     weight: 2
     measures: [W12]
   refiled:
-    title: Rút hoặc trả rồi nộp lại | Given back and filed again
+    title: "Rút hoặc trả rồi nộp lại | Withdrawn or refused, then filed again"
     detector: refiled
     with: {within: 10 working days, left: 10%}
-    says: "Hồ sơ nhận lần đầu từ {from} đã rút hoặc bị từ chối khi sắp hết hạn rồi nộp lại ngày {to}, nên thời hạn tính lại từ đầu; khi đó {holder} đang giữ; đã qua {lost} làm việc | The case was first received on {from}, withdrawn or refused with its time nearly out while {holder} had it, and filed again on {to}, so that the clock began anew; {lost} of working time has passed"
+    says: "Hồ sơ nhận lần đầu từ {from} đã rút hoặc bị từ chối khi sắp hết hạn rồi nộp lại ngày {to}, nên thời hạn tính lại từ đầu; khi đó {holder} đang giữ; đã qua {lost} làm việc | The case was first received on {from}, withdrawn or refused close to the deadline while {holder} had it, and filed again on {to}, which restarted the clock; {lost} of working time has passed"
     severity: serious
     weight: 3
     measures: [W12]
   mutual-refusal:
-    title: "Các đơn vị cùng từ chối thẩm quyền | Each says it is the other's"
+    title: "Các đơn vị cùng từ chối thẩm quyền | Every unit denies jurisdiction"
     detector: mutual-refusal
     with: {within: 4 working days}
-    says: "{units} lần lượt từ chối cùng một việc từ {from} đến {to}, nên không nơi nào giải quyết | {units} refused the same matter one after the other between {from} and {to}, so nobody deals with it"
+    says: "{units} lần lượt từ chối cùng một việc từ {from} đến {to}, nên không nơi nào giải quyết | {units} refused the same matter one after the other between {from} and {to}, so nobody is handling it"
     severity: serious
     weight: 3
     measures: [W16]
   reopened:
-    title: Xong rồi lại mở | Closed and opened again
+    title: Xong rồi lại mở | Closed and reopened
     detector: reopened
     with: {within: 10 working days}
-    says: "Hồ sơ báo xong lúc {from}, do {holder} giải quyết, phải mở lại ngày {to} | The case was closed on {from}, after {holder} had dealt with it, and had to be opened again on {to}"
+    says: "Hồ sơ báo xong lúc {from}, do {holder} giải quyết, phải mở lại ngày {to} | The case was closed on {from}, after {holder} had dealt with it, and had to be reopened on {to}"
     severity: warning
     weight: 2
     measures: [W12]
@@ -348,7 +348,7 @@ indicators:
     detector: backdated-receipt
     # The field in which the desk records the date of receipt. It never affects a clock, and a procedure without it is not measured.
     with: {field: received_on, apart: 1 working day}
-    says: "Hồ sơ vào sổ lúc {to}, nhưng {holder} ghi ngày nhận sớm hơn {lost} làm việc; khoảng thời gian đó không được tính vào thời hạn | The case was entered on {to}, but {holder} wrote a date of receipt {lost} of working time earlier, which no time limit has counted"
+    says: "Hồ sơ vào sổ lúc {to}, nhưng {holder} ghi ngày nhận sớm hơn {lost} làm việc; khoảng thời gian đó không được tính vào thời hạn | The case was entered on {to}, but {holder} recorded a date of receipt {lost} of working time earlier; no time limit counts that period"
     severity: warning
     weight: 2
     measures: [W12]
@@ -357,7 +357,7 @@ indicators:
     title: Ghi ngày nhận muộn hơn ngày vào sổ | Postdated receipt
     detector: postdated-receipt
     with: {field: received_on, apart: 1 working day}
-    says: "Hồ sơ vào sổ lúc {from}, nhưng {holder} ghi ngày nhận muộn hơn {lost} làm việc, nên ngày hẹn trả kết quả muộn hơn luật định | The case was entered on {from}, but {holder} wrote a date of receipt {lost} of working time later, so that the result was promised later than the law gives"
+    says: "Hồ sơ vào sổ lúc {from}, nhưng {holder} ghi ngày nhận muộn hơn {lost} làm việc, nên ngày hẹn trả kết quả muộn hơn luật định | The case was entered on {from}, but {holder} recorded a date of receipt {lost} of working time later, so the result was promised later than the law allows"
     severity: warning
     weight: 2
     measures: [W12]
@@ -374,16 +374,16 @@ indicators:
     title: Để qua giờ chốt mới tiếp nhận | Received only after the cut-off
     detector: after-cut-off
     with: {span: 30 minutes, cases: 50, share: 40%}
-    says: "{holder} tiếp nhận {count} hồ sơ ngay sau giờ chốt từ {from} đến {to}, nên tính sang ngày sau; hồ sơ không có giờ chốt thì không dồn vào lúc đó | {holder} received {count} cases just after the cut-off from {from} to {to}, which count from the next day; cases without a cut-off do not crowd there"
+    says: "{holder} tiếp nhận {count} hồ sơ ngay sau giờ chốt từ {from} đến {to}, nên tính sang ngày sau; hồ sơ không có giờ chốt thì không dồn vào lúc đó | {holder} received {count} cases just after the cut-off between {from} and {to}, so they count from the next day; cases without a cut-off show no such peak"
     severity: note
     weight: 2
     measures: [W12]
     source: ["Luật Hộ tịch 2014, Điều 5 khoản 3", "Nghị định 23/2015/NĐ-CP, Điều 7"]
   closing-batch:
-    title: Kết thúc hàng loạt khi sắp hết hạn | Many closed just before their limit
+    title: Kết thúc hàng loạt khi sắp hết hạn | Many cases closed just before their deadline
     detector: closing-batch
     with: {cases: 10, apart: 10 minutes, left: 1 working hour}
-    says: "{holder} kết thúc {count} hồ sơ từ {from} đến {to}, hồ sơ nào cũng sắp hết hạn | {holder} closed {count} cases from {from} to {to}, each just before its limit"
+    says: "{holder} kết thúc {count} hồ sơ từ {from} đến {to}, hồ sơ nào cũng sắp hết hạn | {holder} closed {count} cases from {from} to {to}, each just before its deadline"
     severity: note
     weight: 2
     measures: [W12]
@@ -396,10 +396,10 @@ indicators:
     weight: 2
     measures: [W20]
   too-good:
-    title: Số liệu đúng hạn cần kiểm tra | Figures on time, to be checked
+    title: Số liệu đúng hạn cần kiểm tra | On-time figures to check
     detector: too-good
     with: {cases: 100, crowd: 60%, last: 10%}
-    says: "Không hồ sơ nào trễ từ {from} đến {to}, nhưng {count} hồ sơ xong đúng lúc sắp hết hạn | No case was late from {from} to {to}, but {count} were finished just before their limit"
+    says: "Không hồ sơ nào trễ từ {from} đến {to}, nhưng {count} hồ sơ xong đúng lúc sắp hết hạn | No case was late from {from} to {to}, but {count} were finished just before their deadline"
     severity: note
     weight: 1
     measures: [W12]
@@ -407,35 +407,35 @@ indicators:
     title: Hủy nhiều hồ sơ đã để lâu | Many cases voided late
     detector: void-rate
     with: {cases: 5, of: 50, left: 50%}
-    says: "{holder} hủy {count} hồ sơ từ {from} đến {to} khi thời hạn đã trôi qua nhiều; nhập nhầm thật thì thường biết ngay | {holder} voided {count} cases from {from} to {to} with much of their time gone; a real mistake is usually noticed at once"
+    says: "{holder} hủy {count} hồ sơ từ {from} đến {to} khi thời hạn đã trôi qua nhiều; nhập nhầm thật thì thường biết ngay | {holder} voided {count} cases from {from} to {to} after much of their time limit had passed; a real mistake is usually noticed at once"
     severity: note
     weight: 2
     measures: [W12]
   # Readings: figures as of an instant, which neither praise nor blame anyone.
   flow:
-    title: Tình hình giải quyết hồ sơ | What became of the cases
+    title: Tình hình giải quyết hồ sơ | Status of cases
     reading: flow
-    says: Kỳ trước chuyển sang cộng mới nhận bằng tất cả các dòng còn lại cộng lại | Carried over and new are as many as all the other rows together
+    says: Kỳ trước chuyển sang cộng mới nhận bằng tất cả các dòng còn lại cộng lại | Carried over plus new equals the sum of all the other rows
   on-time:
     title: "Đúng hạn, trên số đã giải quyết | On time, of those settled"
     reading: on-time
     with: {among: settled}
-    says: "Cách tính phổ biến nhất; không kể hồ sơ quá hạn còn để đó | The usual rate; it leaves out what is late and still open"
+    says: "Cách tính phổ biến nhất; không kể hồ sơ quá hạn còn để đó | The usual rate; it excludes overdue cases that are still open"
   on-time-due:
     title: "Đúng hạn, trên số đến hạn | On time, of those due"
     reading: on-time
     with: {among: due}
-    says: Kể cả hồ sơ quá hạn chưa giải quyết xong | Counts what is late and still open as well
+    says: Kể cả hồ sơ quá hạn chưa giải quyết xong | Includes overdue cases that are still open
   on-time-received:
     title: "Đúng hạn, trên số phải giải quyết | On time, of those to settle"
     reading: on-time
     with: {among: received}
-    says: "Kể cả hồ sơ chưa đến hạn | Counts what is not due yet as well"
+    says: "Kể cả hồ sơ chưa đến hạn | Includes cases that are not due yet"
     source: ["Nghị định 61/2018/NĐ-CP, Điều 30 khoản 2"]
   handling-time:
     title: Thời gian giải quyết bình quân | Mean time to settle
     reading: handling-time
-    says: "Giờ làm việc, cả lúc chờ người nộp và cơ quan khác | Working hours, waiting for the applicant and for others included"
+    says: "Giờ làm việc, cả lúc chờ người nộp và cơ quan khác | Working hours, including time spent waiting for the applicant and other agencies"
     source: ["Quyết định 766/QĐ-TTg ngày 23/6/2022"]
   ageing:
     title: Hồ sơ đang giải quyết theo tuổi | Open cases by age
@@ -446,15 +446,15 @@ indicators:
     title: Nhiệm vụ được giao | Assigned tasks
     reading: tasks
     with: {procedure: assigned-task}
-    says: Bốn trạng thái theo hạn của văn bản giao việc | Four statuses, by the date that the assignment gives
+    says: Bốn trạng thái theo hạn của văn bản giao việc | Four statuses, based on the due date in the assignment
   progress-766:
     title: "Tiến độ, Bộ chỉ số 766 (ước tính) | Progress, Decision 766 (an estimate)"
     reading: progress
     with: {points: 20}
-    says: "20 điểm nhân với tỷ lệ hồ sơ xong đúng hạn hoặc còn trong hạn, trên tất cả hồ sơ phải giải quyết; yêu cầu bổ sung lần hai tính là quá hạn | 20 points times the share of all cases to settle that ended in time or are still in time; a second request for papers counts as late"
+    says: "20 điểm nhân với tỷ lệ hồ sơ xong đúng hạn hoặc còn trong hạn, trên tất cả hồ sơ phải giải quyết; yêu cầu bổ sung lần hai tính là quá hạn | 20 points times the share of all cases to settle that ended on time or are still within the limit; a second request for papers counts as late"
     source: ["Quyết định 766/QĐ-TTg ngày 23/6/2022"]
   one-door-9:
-    title: "Chín chỉ số một cửa, điểm bình quân 0 đến 2 | The nine one-door indices, mean of 0 to 2 points"
+    title: "Chín chỉ số một cửa, điểm bình quân 0 đến 2 | The nine one-stop indices, mean of 0 to 2 points"
     reading: one-door
-    says: Nhật ký chỉ cho thấy ba chỉ số đầu | Journals show the first three only
+    says: Nhật ký chỉ cho thấy ba chỉ số đầu | Journals show only the first three
     source: ["Thông tư 01/2018/TT-VPCP, Điều 13"]
