@@ -16,8 +16,9 @@
 //     sessions and invitations, and argon2id keys of passwords. The secrets of second
 //     factors are the exception, because codes are computed from them.
 //   - Revocation, sign-out, a new password and the end of a post take effect with the next
-//     request, on every node. Gaining a post that requires a second factor likewise ends the
-//     sessions that were started with a password alone.
+//     request, on every node. Someone who returns to a post needs a new password and new
+//     tokens. A session started with a password alone is refused while its officer has a post
+//     that requires a second factor.
 //   - Access by token ends with the token: a token cannot create another token or an
 //     invitation. A page left open does not keep a session alive.
 //   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong

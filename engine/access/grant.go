@@ -316,7 +316,7 @@ func (a *Access) NewToken(ctx context.Context, district, officer string, life ti
 	return secret, g.token(), nil
 }
 
-// Tokens returns the unexpired tokens of a district's ward, or of all districts for "", the
+// Tokens returns the valid tokens of a district's ward, or of all districts for "", the
 // oldest first.
 func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
 	now, err := a.engine.Now(ctx)
@@ -328,9 +328,13 @@ func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
 		return nil, err
 	}
 	var all []Token
-	for i := range grants {
-		if now.Before(grants[i].Expires) {
-			all = append(all, grants[i].token())
+	for _, g := range grants {
+		serving, err := a.engine.HasServedSince(ctx, g.district, g.Officer, g.Created)
+		if err != nil {
+			return nil, err
+		}
+		if serving && now.Before(g.Expires) {
+			all = append(all, g.token())
 		}
 	}
 	slices.SortFunc(all, func(x, y Token) int { return cmp.Or(x.Created.Compare(y.Created), cmp.Compare(x.ID, y.ID)) })

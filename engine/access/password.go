@@ -43,9 +43,20 @@ type PasswordInfo struct {
 // PasswordInfo describes the officer's password, or returns ErrUnauthenticated if they have
 // none.
 func (a *Access) PasswordInfo(ctx context.Context, who Identity) (PasswordInfo, error) {
-	var acc account
-	err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc)
+	acc, err := a.loadAccount(ctx, who)
 	return acc.PasswordInfo, err
+}
+
+// loadAccount returns an officer's account. It returns ErrUnauthenticated if they have none, or
+// have been without a post since they set the password: their id may now be someone else's.
+func (a *Access) loadAccount(ctx context.Context, who Identity) (acc account, err error) {
+	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil {
+		return account{}, err
+	}
+	if serving, err := a.engine.HasServedSince(ctx, who.District, who.Officer, acc.Since); !serving {
+		return account{}, cmp.Or(err, errUnauthenticated())
+	}
+	return acc, nil
 }
 
 // cost is OWASP's recommendation for argon2id, in the variant with 19 MiB of memory.
@@ -93,8 +104,8 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 // their password. Without a second factor, the session ends as soon as their post requires
 // one.
 func (a *Access) StartPasswordSession(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
-	var acc account
-	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil {
+	acc, err := a.loadAccount(ctx, who)
+	if err != nil {
 		return "", Identity{}, err
 	}
 	return a.startSession(ctx, who.District, who.Officer, acc.Factor == nil)
@@ -129,14 +140,13 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 	if errors.Is(err, ErrUnauthenticated) {
 		who, err = a.findOfficer(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
 	}
-	if err != nil && !errors.Is(err, ErrUnauthenticated) {
-		return who, acc, err
-	}
-	acc = cost
 	if err == nil {
-		if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil && !errors.Is(err, ErrUnauthenticated) {
-			return who, acc, err
-		}
+		acc, err = a.loadAccount(ctx, who)
+	}
+	if errors.Is(err, ErrUnauthenticated) {
+		acc = cost
+	} else if err != nil {
+		return who, acc, err
 	}
 	key, err := a.deriveKey(ctx, &acc, in.Password)
 	if err != nil || !hmac.Equal(key, acc.Key) {
@@ -209,7 +219,8 @@ type Invitation struct {
 	by Identity
 }
 
-// Invitation returns the invitation with this secret, or ErrUnauthenticated.
+// Invitation returns the invitation with this secret, or ErrUnauthenticated. An invitation is
+// void while its issuer lacks the right to invite, because they know the secret.
 func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, error) {
 	g, err := a.authenticate(ctx, invitationKind, secret)
 	if err != nil {
@@ -218,15 +229,25 @@ func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, err
 	if ward, _, err := a.resolveWard(ctx, g.district); err != nil || ward != g.district {
 		return Invitation{}, cmp.Or(err, errUnauthenticated()) // its password would not sign in
 	}
+	if g.By.Officer != "" {
+		err := a.Authorise(ctx, g.By, PasswordReset, Target{District: g.district, Officer: g.Officer})
+		if errors.Is(err, ErrDenied) {
+			err = errUnauthenticated()
+		}
+		if err != nil {
+			return Invitation{}, err
+		}
+	}
 	who := Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
 	return Invitation{Identity: who, FactorURL: factorURL(deriveFactor(secret), who), NeedsFactor: needed, by: g.By}, err
 }
 
 // SetPassword redeems an invitation. A code also sets up the second factor, and is mandatory
-// if the post requires one. The officer's sessions end. If they had a password before, their
-// tokens end too, because whoever knew it may have created them. A weak password or a wrong
-// code returns ErrInvalid and leaves the invitation valid.
+// if the post requires one. The officer's sessions end, and so do their tokens from before a
+// merger. If they had a password before, all their tokens end, because whoever knew it may have
+// created them. A weak password or a wrong code returns ErrInvalid and leaves the invitation
+// valid.
 func (a *Access) SetPassword(ctx context.Context, secret, password, code string) (Identity, error) {
 	in, err := a.Invitation(ctx, secret)
 	if err != nil {
@@ -252,8 +273,10 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 		}
 	}
 	had, err := a.hadPassword(ctx, in.Identity)
-	if had {
-		err = a.deleteGrants(ctx, tokenKind, in.District, func(g *grant) bool { return g.Officer == in.Officer })
+	if err == nil {
+		err = a.deleteGrants(ctx, tokenKind, in.District, func(g *grant) bool {
+			return g.Officer == in.Officer && (had || g.district != in.District)
+		})
 	}
 	if err != nil {
 		return Identity{}, err
@@ -284,6 +307,17 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
 			Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
+		}
+	}
+	var err error
+	if who.District, _, err = a.resolveWard(ctx, who.District); err != nil {
+		return err
+	}
+	if _, err := a.loadAccount(ctx, who); errors.Is(err, ErrUnauthenticated) {
+		return &engine.Error{
+			Kind:    engine.ErrInvalid,
+			Message: text("chưa đặt mật khẩu ở địa phương này", "you have no password in this district yet"),
+			Hint:    text("xin quản trị viên liên kết đặt mật khẩu", "ask an administrator for a link to set one"),
 		}
 	}
 	names, err := a.engine.Names(ctx, who.District)

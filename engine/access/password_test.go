@@ -335,3 +335,50 @@ func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
 		t.Errorf("%+v, %v", who, err)
 	}
 }
+
+// The id of someone who has left may be given to someone else.
+func TestAPasswordEndsWithThePost(t *testing.T) {
+	o := newOffice(t)
+	o.accept("binh", "")
+	_, _, err := o.NewToken(t.Context(), "ward", "binh", 24*time.Hour)
+	must(t, err)
+	must(t, o.engine.Advance(t.Context(), monday.Add(time.Hour)))
+	o.load(replaced(ward, ", binh: [clerk]", ""))
+	must(t, o.engine.Advance(t.Context(), monday.Add(2*time.Hour)))
+	o.load(ward)
+	in := access.Credentials{Login: "binh", Password: password}
+	o.refused(access.ErrUnauthenticated, in)
+	if tokens, err := o.Tokens(t.Context(), "ward"); err != nil || len(tokens) > 0 {
+		t.Errorf("still listed: %v, %v", tokens, err)
+	}
+	o.accept("binh", "")
+	_, _, err = o.SignIn(t.Context(), in)
+	must(t, err)
+}
+
+func TestAnInvitationEndsWithItsIssuersRight(t *testing.T) {
+	o := newOffice(t)
+	invitation, _, err := o.Invite(t.Context(), "ward", "binh", gam)
+	must(t, err)
+	o.load(replaced(ward, "gam: [administrator]", "gam: [auditor]"))
+	if _, err := o.SetPassword(t.Context(), invitation, password, ""); !errors.Is(err, access.ErrUnauthenticated) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
+	o := newOffice(t)
+	_, _, err := o.NewToken(t.Context(), "ward", "binh", time.Hour)
+	must(t, err)
+	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
+	_, kept, err := o.NewToken(t.Context(), "merged", "binh", time.Hour)
+	must(t, err)
+	err = o.ChangePassword(t.Context(), access.Identity{District: "ward", Officer: "binh"}, access.Credentials{}, password)
+	if err == nil || !strings.Contains(err.Error(), "no password") {
+		t.Errorf("changing a password that was never set: %v", err)
+	}
+	o.accept("binh", "")
+	if tokens, err := o.Tokens(t.Context(), "merged"); err != nil || len(tokens) != 1 || tokens[0].ID != kept.ID {
+		t.Errorf("%v, %v; want only %v", tokens, err, kept)
+	}
+}

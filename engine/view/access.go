@@ -42,7 +42,7 @@ func ShowToken(ctx context.Context, eng *engine.Engine, lang i18n.Lang, t access
 	}, nil
 }
 
-// ShowTokens returns the unexpired tokens of a district, or of all districts for "".
+// ShowTokens returns the valid tokens of a district, or of all districts for "".
 func ShowTokens(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *access.Access, district string) (Tokens, error) {
 	v := Tokens{Tokens: []Token{}}
 	all, err := a.Tokens(ctx, district)
