@@ -19,7 +19,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
   motcua case options --open birth-registration --as diep`,
 		Args: func(c *cobra.Command, args []string) error {
 			if procedure != "" {
-				return cobra.NoArgs(c, args)
+				return cobra.ExactArgs(0)(c, args)
 			}
 			return cobra.RangeArgs(1, 2)(c, args)
 		},

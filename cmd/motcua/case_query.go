@@ -72,7 +72,7 @@ func casePaperCmd(a *app) *cobra.Command {
 	var q caseQuery
 	var out string
 	c := &cobra.Command{
-		Use:     "paper CASE DOCUMENT --out FILE",
+		Use:     "paper CASE DOCUMENT [--out FILE]",
 		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Save the uploaded file of a document"),
 		Example: "  motcua case paper 0001 declaration --out declaration.pdf",
 		Args:    cobra.ExactArgs(2),

@@ -86,6 +86,9 @@ const Unlimited = math.MaxInt
 // Range declares a flag that takes a number from least to most.
 func (f Flags) Range(value *int, least, most int, flag, vi, en string) {
 	added := f.Add(value, flag, vi, en)
+	if *value < least {
+		added.DefValue = "" // the value means "not given", which the help must not offer
+	}
 	added.Value = checkedValue{added.Value, func() error {
 		switch {
 		case least <= *value && *value <= most:

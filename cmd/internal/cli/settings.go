@@ -52,7 +52,7 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		switch fromEnv := a.Getenv(variable); {
 		case f.Changed:
 			source = i18n.Text{VI: "dòng lệnh", EN: "command line"}
-		case fromEnv != "":
+		case fromEnv != "" && f.Name != "lang": // that variable has been read, and may name a locale
 			value, source = fromEnv, i18n.Text{VI: "biến môi trường " + variable, EN: "environment, " + variable}
 		case found:
 			value, source = fromFile, i18n.Text{VI: "tệp " + file, EN: "file " + file}

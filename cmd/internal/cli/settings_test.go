@@ -31,6 +31,7 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 	c.Flags().String("db", "motcua.db", "")
 	c.Flags().Bool("demo", false, "")
 	MarkSecret(a.Flags(c).Add(new(""), "--oidc-secret SECRET", "", ""))
+	a.Flags(c).Choice(new(""), "--lang vi|en", "", "")
 	c.SetArgs(args)
 	c.SetOut(io.Discard)
 	err := c.Execute()
@@ -64,5 +65,11 @@ func TestSettingsTellAllFaults(t *testing.T) {
 		if _, err := configured(t, file, nil); err == nil || !strings.Contains(err.Error(), "not a list of settings") {
 			t.Errorf("%q: got %v", file, err)
 		}
+	}
+}
+
+func TestTheLanguageVariableMayNameALocale(t *testing.T) {
+	if _, err := configured(t, "", map[string]string{"MOTCUA_LANG": "en_US.UTF-8"}); err != nil {
+		t.Error(err)
 	}
 }
