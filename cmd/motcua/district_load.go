@@ -107,7 +107,10 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 		if err != nil {
 			return err
 		}
-		result.Warnings = slices.DeleteFunc(result.Warnings, func(w source.Fault) bool { return l.isLoading[w.MissingDistrict()] })
+		result.Warnings = slices.DeleteFunc(result.Warnings, func(w source.Fault) bool {
+			missing := w.MissingDistrict() // a shipped sample names other samples, and is meant to be tried alone
+			return l.isLoading[missing] || missing != "" && !isPath(d.Name)
+		})
 		s.warnOfFaults(result.Warnings)
 		if err := doc.Add(ctx, s.Engine, s.app.Lang, &result); err != nil {
 			return err
