@@ -42,6 +42,7 @@
 //     Their sessions and tokens stay valid until they use it.
 //   - Each node counts failed attempts separately.
 //   - A stolen session is valid until it ends; devices are not recognised.
-//   - A token gains the rights that its officer gains later.
+//   - A token gains the rights that its officer gains later. A file that keeps a serving
+//     officer's id, also in a merger, declares that this is the same person.
 //   - Lists from official systems are trusted as officers upload them.
 package access
