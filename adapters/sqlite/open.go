@@ -159,7 +159,7 @@ func (s *Store) prepare(ctx context.Context, c Config, upToDate bool) (err error
 	return err
 }
 
-// probe inspects the file without changing it, and reports whether its schema is up to date.
+// probe inspects the file without changing its content, and reports whether its schema is up to date.
 func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	info, err := os.Stat(c.Path)
 	switch {
@@ -173,6 +173,11 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 		return false, fmt.Errorf("%w: %w", store.ErrUnavailable, syscall.EISDIR)
 	case info.Size() == 0: // interrupted before the first page was written
 		return false, nil
+	}
+	// A kill while a new file is switched to WAL mode leaves a rollback journal. SQLite must be
+	// allowed to roll it back before anything can be read.
+	if _, err := os.Stat(c.Path + "-journal"); err == nil && c.Mode != ReadOnly {
+		c.readMode = "rw"
 	}
 	db, err := connect(ctx, c, true)
 	if err != nil {

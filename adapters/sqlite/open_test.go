@@ -431,3 +431,29 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 		t.Errorf("due: %+v, %v", due, err)
 	}
 }
+
+// SQLite switches a new file to WAL mode with a rollback journal. A kill at that moment leaves a
+// hot journal, which only a connection that may write can roll back.
+func TestOpenAfterAnInterruptedFirstWrite(t *testing.T) {
+	writing, left := filepath.Join(t.TempDir(), "a.db"), filepath.Join(t.TempDir(), "a.db")
+	db, err := sql.Open("sqlite", writing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	db.SetMaxOpenConns(1)
+	// The small cache makes SQLite write to the file before the commit.
+	if _, err := db.Exec("pragma cache_size = 1; begin; create table t as select zeroblob(1000000) as b"); err != nil {
+		t.Fatal(err)
+	}
+	for _, suffix := range []string{"", "-journal"} {
+		if err := copyFile(left+suffix, writing+suffix); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, err := Open(ctx, Config{Path: left, Mode: Create})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Close()
+}
