@@ -262,6 +262,7 @@ func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
 		q.Add("_pragma", "secure_delete(ON)") // overwrite erased values
 		// 32 MB each. Commits rewrite the same index pages again and again; with SQLite's defaults (2 and
 		// 4 MB) the writer spends a quarter of its time reading them back and checkpointing them.
+		// The price is a longer checkpoint: with 16 busy callers the 99th percentile is 30 ms, not 15.
 		q.Add("_pragma", "cache_size(-32768)")
 		q.Add("_pragma", "wal_autocheckpoint(8000)")
 	}
