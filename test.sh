@@ -141,7 +141,7 @@ everything() {
     return
   fi
   say "go test -race"
-  CGO_ENABLED=1 go test -race -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" ./engine ./adapters/memory
+  CGO_ENABLED=1 go test -race -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" ./engine ./engine/procedure ./adapters/memory
 }
 alone='Crash|Kill|Nodes'
 

@@ -45,14 +45,15 @@ func leanWorld(tb testing.TB) (w *world, pass *Command, now time.Time) {
 	return w, w.cmd("dao pass"), at("2026-03-02 09:30")
 }
 
-func TestDecideAllocatesAtMostTwice(t *testing.T) {
+// Five of the seven allocations are those of looplab/fsm.
+func TestDecideAllocatesAtMostSevenTimes(t *testing.T) {
 	w, pass, now := leanWorld(t)
 	got := testing.AllocsPerRun(100, func() {
 		if err := Decide(w.m, w.cal, w.org, w.c, pass, now, &w.buf); err != nil {
 			t.Fatal(err)
 		}
 	})
-	if got > 2 {
+	if got > 7 {
 		t.Errorf("Decide allocates %v times for a move with nothing due, no guard, no child", got)
 	}
 }

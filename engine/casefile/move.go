@@ -151,20 +151,24 @@ func (d *decider) decideMove(e *Entry, mv *procedure.Move) error {
 }
 
 // chooseBranch evaluates the move's guard and plans the first branch whose guard is
-// true. Each guard sees its branch's destination as already entered.
+// true. The FSM says where each branch leads, and each guard sees its branch's
+// destination as already entered.
 func (d *decider) chooseBranch(mv *procedure.Move, e *Entry, instant time.Time) error {
 	d.plan = plan{move: mv, isAutomatic: mv.Automatic()}
-	to := ""
+	to, allowed := d.m.Next(d.c.State, mv.Event, 0)
+	d.setFacts(e, "", instant)
 	if len(mv.Branches) == 1 {
-		to = mv.Branches[0].To
+		d.facts.to = to
 	}
-	d.setFacts(e, to, instant)
 	if ok, err := d.evalGuard(mv.When); err != nil || !ok {
 		return d.refuseGuard(mv, err)
 	}
 	for i := range mv.Branches {
 		b := &mv.Branches[i]
-		d.facts.to = b.To
+		if i > 0 {
+			to, allowed = d.m.Next(d.c.State, mv.Event, i)
+		}
+		d.facts.to = to
 		ok, err := d.evalGuard(b.When)
 		if err != nil {
 			return d.refuseGuard(mv, err)
@@ -175,12 +179,12 @@ func (d *decider) chooseBranch(mv *procedure.Move, e *Entry, instant time.Time) 
 		if !b.Refuse.IsZero() {
 			return d.refuse(CodeGuard, b.Refuse)
 		}
-		d.plan.branch = b
+		if !allowed {
+			return d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, d.c, mv.Event))
+		}
+		d.plan.branch, d.plan.to = b, d.m.State(to)
 		if len(mv.Branches) > 1 {
 			d.plan.branchNumber = i + 1
-		}
-		if b.To != "" {
-			d.plan.to = d.m.State(b.To)
 		}
 		return nil
 	}

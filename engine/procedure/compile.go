@@ -53,14 +53,12 @@ func Compile(d *Definition, lookup func(name string) *Definition, readFaults ...
 	if !slices.ContainsFunc(slices.Concat(c.faults, readFaults), Fault.breaksGraph) {
 		c.checkGraph()
 	}
-	if !hasErrors(c.faults) && !hasErrors(readFaults) {
-		c.checkAgainstFSM()
-	}
 	faults := sortFaults(c.faults)
 	if hasErrors(faults) || hasErrors(readFaults) {
 		return nil, faults
 	}
 	c.m.computeHashes()
+	c.m.fsms = newFSMPool(c.m)
 	return c.m, faults
 }
 

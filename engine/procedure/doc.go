@@ -8,7 +8,7 @@
 //
 //	m, faults := procedure.Compile(definition, lookup)
 //	if m == nil { … report the faults; each has a path and a message in both languages … }
-//	m.State("sign").Move("send_back").Branches[0].To // "compare"
+//	m.Next("sign", "send_back", 0) // "compare", true
 //
 // # Compiling
 //
@@ -18,8 +18,8 @@
 // CEL (guard_env.go). The files check*.go hold the checks, and fault.go has the message
 // for each code (C01, C02, …).
 //
-// Finally Compile builds a looplab/fsm machine from the result and confirms that both
-// agree on every pair of state and event (fsm.go). The FSM is not used when cases run.
+// Finally Compile hands the transitions to looplab/fsm (fsm.go). When a case runs, guards
+// choose the branch of a move, and the FSM says where that branch leads: see [Machine.Next].
 //
 // # Identity
 //

@@ -335,10 +335,6 @@ var messages = map[string]i18n.Text{
 		EN: "a file may contain only one YAML document",
 		VI: "mỗi tệp chỉ một tài liệu",
 	},
-	"C39": {
-		EN: "looplab/fsm refuses the pair («{0}», «{1}»), or gives another destination than the file; report it, this is a fault of the compiler",
-		VI: "looplab/fsm từ chối cặp («{0}», «{1}») hoặc cho đích khác với tệp; báo lỗi trình biên dịch",
-	},
 	"C40": {
 		EN: "procedure and version are already locked with another identity; raise version",
 		VI: "thủ tục và phiên bản này đã khóa với mã khác; tăng version",

@@ -27,7 +27,7 @@ func TestMessages(t *testing.T) {
 // Every code has both languages, and takes the same arguments in both.
 func TestEveryCodeHasItsWords(t *testing.T) {
 	for n := range 45 {
-		if _, there := messages[fmt.Sprintf("C%02d", n)]; !there {
+		if _, there := messages[fmt.Sprintf("C%02d", n)]; !there && n != 39 { // no check has that number
 			t.Errorf("C%02d says nothing", n)
 		}
 	}

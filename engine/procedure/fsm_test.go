@@ -1,11 +1,10 @@
 package procedure
 
 import (
-	"errors"
 	"fmt"
+	"sync"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/looplab/fsm"
 	"pgregory.net/rapid"
 )
@@ -23,8 +22,10 @@ func machines(t *rapid.T) *Machine {
 			b := Branch{To: to.Draw(t, "to")}
 			if b.To == "!" {
 				b.To, b.Refuse = "", t2("no")
-			} else if b.To == own || b.To == "" && own == "" {
+			} else if b.To == "" && own == "" { // an opening cannot stay
 				b.To = states[0]
+			} else if b.To == own {
+				b.To = ""
 			}
 			x.Branches = append(x.Branches, b)
 		}
@@ -45,104 +46,91 @@ func machines(t *rapid.T) *Machine {
 		}
 		m.States, m.states[s] = append(m.States, state), state
 	}
+	m.fsms = newFSMPool(m)
 	return m
 }
 
-// Given the same events, the FSM and the machine reach the same states and refuse the same
-// events.
-func TestTheTableWalksAsTheFSMDoes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		m := machines(t)
-		f := newFSM(m)
-		at := initialState
-		for range 40 {
-			event := OpenEvent
-			if len(m.Events) > 0 && rapid.IntRange(0, 9).Draw(t, "other") > 0 {
-				event = m.Events[rapid.IntRange(0, len(m.Events)-1).Draw(t, "event")].Name
-			}
-			branch := rapid.IntRange(0, 3).Draw(t, "branch")
-			to, ok := fire(f, eventName(event, branch))
-			want, allowed := m.destination(at, event, branch)
-			if ok != allowed || ok && to != want {
-				t.Fatalf("(%s, %s): FSM %q %v, table %q %v", at, eventName(event, branch), to, ok, want, allowed)
-			}
-			if ok {
-				at = to
-			}
-			if f.Current() != at {
-				t.Fatalf("the FSM stands in %q, the table in %q", f.Current(), at)
+// written returns where the file says that a branch leads, as Next would.
+func written(m *Machine, state, event string, branch int) (to string, ok bool) {
+	var move *Move
+	if state != "" {
+		move = m.State(state).Move(event)
+	} else if event == OpenEvent {
+		move = m.Open
+	}
+	if move == nil || branch >= len(move.Branches) || !move.Branches[branch].Refuse.IsZero() {
+		return "", false
+	}
+	return move.Branches[branch].To, true
+}
+
+// askEverything calls Next for every state and event, also for the pairs and branches that
+// the file does not have, and returns the first answer that differs from the file's.
+func askEverything(m *Machine) error {
+	states := []string{""}
+	for _, s := range m.States {
+		states = append(states, s.Name)
+	}
+	for _, state := range states {
+		for _, e := range append([]Named{{Name: OpenEvent}, {Name: "unknown"}}, m.Events...) {
+			for branch := range 4 {
+				to, ok := m.Next(state, e.Name, branch)
+				if want, allowed := written(m, state, e.Name, branch); to != want || ok != allowed {
+					return fmt.Errorf("Next(%q, %q, %d) = %q, %v; want %q, %v", state, e.Name, branch, to, ok, want, allowed)
+				}
 			}
 		}
-		if found := disagreements(newFSM(m), m); len(found) > 0 {
-			t.Fatalf("disagreements: %v", found)
+	}
+	return nil
+}
+
+func TestNextLeadsWhereTheFileSays(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		if err := askEverything(machines(t)); err != nil {
+			t.Fatal(err)
 		}
 	})
 }
 
-// Every pair on which the FSM and the machine differ is found.
-func TestPlantedDisagreementsAreFound(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		plant func(m *Machine)
-		want  [][2]string
-	}{
-		{"another destination", func(m *Machine) { m.State("sign").Move("send_back").Branches[0].To = "check" }, [][2]string{{"sign", "send_back"}}},
-		{"a branch to another state", func(m *Machine) { m.State("check").Move("plan").Branches[1].To = "draft" }, [][2]string{{"check", "plan/2"}}},
-		{"a stay for a move", func(m *Machine) { m.State("collect").Move("give_result").Branches[0].To = "" }, [][2]string{{"collect", "give_result"}}},
-		{"a move too many", func(m *Machine) {
-			s := m.State("collect")
-			s.Moves = append(s.Moves, &Move{Event: "sign", Branches: []Branch{{To: "granted"}}})
-		}, [][2]string{{"collect", "sign"}}},
-		{"a move too few", func(m *Machine) { m.State("sign").Moves = m.State("sign").Moves[1:] }, [][2]string{{"sign", "send_back"}}},
-		{"another first state", func(m *Machine) { m.Open.Branches[0].To = "draft" }, [][2]string{{initialState, "open"}}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			m, _ := Compile(permit(), children)
-			f := newFSM(m)
-			c.plant(m)
-			got := disagreements(f, m)
-			if diff := cmp.Diff(c.want, got); diff != "" {
-				t.Errorf("(-want +got):\n%s", diff)
+func TestNextAsksTheFSM(t *testing.T) {
+	m, _ := Compile(permit(), children)
+	m.fsms = &fsmPool{events: fsm.Events{{Name: "send_back", Src: []string{"sign"}, Dst: "collect"}}}
+	if to, ok := m.Next("sign", "send_back", 0); to != "collect" || !ok {
+		t.Errorf("a transition that was redirected gives %q, %v", to, ok)
+	}
+	if to, ok := m.Next("", OpenEvent, 0); ok {
+		t.Errorf("a transition that was removed leads to %q", to)
+	}
+}
+
+func TestManyCallersAskOneMachineAtOnce(t *testing.T) {
+	m, _ := Compile(permit(), children)
+	var callers sync.WaitGroup
+	for range 8 {
+		callers.Go(func() {
+			for range 50 {
+				if err := askEverything(m); err != nil {
+					t.Error(err)
+					return
+				}
 			}
 		})
 	}
+	callers.Wait()
 }
 
-// The compiler reports a difference as C39.
-func TestADisagreementIsC39(t *testing.T) {
-	c := &compiler{}
+func TestEachFSMIsANewCopy(t *testing.T) {
 	m, _ := Compile(permit(), children)
-	c.m = m
-	c.checkAgainstFSM()
-	if len(c.faults) > 0 {
-		t.Fatalf("faults: %v", c.faults)
+	first, _ := m.Next("", OpenEvent, 0)
+	f := m.FSM()
+	if err := f.Event(t.Context(), OpenEvent); err != nil || f.Current() != first {
+		t.Fatalf("the opening leads to %q, not to %q: %v", f.Current(), first, err)
 	}
-	// looplab/fsm keeps the last of two events with one name and source.
-	s := m.State("sign")
-	twin := *s.Move("send_back")
-	twin.Branches = []Branch{{To: "check"}}
-	s.Moves = append(s.Moves, &twin)
-	c.checkAgainstFSM()
-	if got := brief(c.faults); got != "C39 states.sign.moves [sign] [send_back]" {
-		t.Errorf("faults: %s", got)
+	if err := askEverything(m); err != nil {
+		t.Error(err)
 	}
-}
-
-// fsm.go relies on these behaviours of looplab/fsm.
-func TestMannersOfTheFSM(t *testing.T) {
-	f := fsm.NewFSM("a", fsm.Events{{Name: "stay", Src: []string{"a"}, Dst: "a"}, {Name: "go", Src: []string{"a"}, Dst: "b"}}, nil)
-	err := f.Event(t.Context(), "stay")
-	if !errors.As(err, &fsm.NoTransitionError{}) {
-		t.Errorf("a stay gives %T, not NoTransitionError", err)
-	}
-	if err := f.Event(t.Context(), "fly"); !errors.As(err, &fsm.UnknownEventError{}) {
-		t.Errorf("an unknown event gives %T", err)
-	}
-	if to, ok := fireFrom(f, "b", "go"); ok {
-		t.Errorf("b allows go, to %q", to)
-	}
-	if to, ok := fireFrom(f, "a", "go"); !ok || to != "b" {
-		t.Errorf("a: %q, %v", to, ok)
+	if other := m.FSM(); f.Current() != first || other.Current() != initialState {
+		t.Errorf("the first copy is in %q, the second in %q", f.Current(), other.Current())
 	}
 }
 

@@ -32,6 +32,7 @@ type Machine struct {
 	Wording string
 
 	states map[string]*State
+	fsms   *fsmPool
 }
 
 // Clock is a time limit of the whole case. If Starts is empty, it starts at the opening. A

@@ -284,9 +284,9 @@ func (k *Checker) destination(event string) (string, error) {
 func (k *Checker) targets(event string, from []string) []string {
 	var targets []string
 	add := func(mv *procedure.Move, source string) {
-		for _, b := range mv.Branches {
-			if b.Refuse.IsZero() {
-				targets = append(targets, cmp.Or(b.To, source))
+		for i := range mv.Branches {
+			if to, ok := k.m.Next(source, event, i); ok {
+				targets = append(targets, cmp.Or(to, source))
 			}
 		}
 	}

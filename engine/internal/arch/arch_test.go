@@ -123,7 +123,7 @@ func mayImport(file, imported string) bool {
 			return false
 		}
 	}
-	return !isPure(file) || !in(imported, impure) || imported == "context" && file == "engine/procedure/fsm.go" // which looplab/fsm asks for
+	return !isPure(file) || !in(imported, impure) || file == "engine/procedure/fsm.go" && (imported == "context" || imported == "sync") // to call and to pool looplab/fsm
 }
 
 func isPure(file string) bool { return in(file, pure) && !within(file, "engine/calendar/lunar") }

@@ -90,7 +90,7 @@ func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
 		all = append(all, fmt.Sprintf("C%02d", i))
 	}
 	for _, code := range all {
-		// C39 is a fault of the compiler, C40 is asked when a procedure is locked.
+		// No check has the number 39, and C40 is asked when a procedure is locked.
 		if !codes[code] && code != "C39" && code != "C40" {
 			t.Errorf("no broken definition for %s", code)
 		}
