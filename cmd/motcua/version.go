@@ -1,8 +1,12 @@
 package main
 
 import (
+	"os"
+	"os/exec"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -13,32 +17,89 @@ func versionCmd(a *app) *cobra.Command {
 		Short: a.Say("Phiên bản chương trình", "Print the version of motcua"),
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			v := readBuildInfo()
-			return a.PrintEither(v, "motcua "+v.Version+" "+v.Go+"\n")
+			info, _ := debug.ReadBuildInfo()
+			b := describeBuild(info, sourceFolder())
+			return a.PrintEither(b, b.line(a.Say))
 		},
 	}
 }
 
 // buildInfo describes the binary, for bug reports.
 type buildInfo struct {
-	Version  string `json:"version"`
-	Revision string `json:"revision,omitempty"`
+	Version  string `json:"version"`            // of the module; "unknown" if Go recorded none
+	Revision string `json:"revision,omitempty"` // the commit
+	Modified bool   `json:"modified,omitempty"` // the checkout differs from that commit
+	// Checkout is set if the binary records no commit. Revision and Modified then describe
+	// this folder, from which it was built, as it is now.
+	Checkout string `json:"checkout,omitempty"`
 	Go       string `json:"go"`
 }
 
-func readBuildInfo() buildInfo {
-	b := buildInfo{Version: "(devel)", Go: runtime.Version()}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return b
+const unknownVersion = "unknown"
+
+// describeBuild reports what Go recorded in info, which may be nil. `go run` and
+// -buildvcs=false record neither version nor commit, so git is then asked about source.
+func describeBuild(info *debug.BuildInfo, source string) buildInfo {
+	b := buildInfo{Version: unknownVersion, Go: runtime.Version()}
+	if info != nil {
+		if v := info.Main.Version; v != "" && v != "(devel)" {
+			b.Version = v
+		}
+		for _, s := range info.Settings {
+			switch s.Key {
+			case "vcs.revision":
+				b.Revision = s.Value
+			case "vcs.modified":
+				b.Modified = s.Value == "true"
+			}
+		}
 	}
-	if info.Main.Version != "" {
-		b.Version = info.Main.Version
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			b.Revision = s.Value
+	if b.Version == unknownVersion && b.Revision == "" {
+		if revision, modified, ok := readCheckout(source); ok {
+			b.Revision, b.Modified, b.Checkout = revision, modified, source
 		}
 	}
 	return b
+}
+
+// sourceFolder returns the module's folder on the machine that built the binary. The path is
+// not absolute after -trimpath.
+func sourceFolder() string {
+	_, file, _, _ := runtime.Caller(0)
+	return filepath.Join(file, "..", "..", "..")
+}
+
+// readCheckout asks git about a folder. ok is false unless it is the top of a checkout.
+func readCheckout(folder string) (revision string, modified, ok bool) {
+	if _, err := os.Stat(filepath.Join(folder, ".git")); err != nil || !filepath.IsAbs(folder) {
+		return "", false, false
+	}
+	head, err := exec.Command("git", "-C", folder, "rev-parse", "HEAD").Output()
+	if err != nil {
+		return "", false, false
+	}
+	changes, err := exec.Command("git", "-C", folder, "--no-optional-locks", "status", "--porcelain").Output()
+	return strings.TrimSpace(string(head)), len(changes) > 0, err == nil
+}
+
+// line returns b as one line, in the language that say chooses.
+func (b buildInfo) line(say func(vi, en string) string) string {
+	commit := "commit " + b.Revision[:min(12, len(b.Revision))]
+	if b.Modified {
+		commit += say(", có sửa đổi", ", modified")
+	}
+	var what string
+	switch {
+	case b.Checkout != "":
+		what = say("dựng từ ", "built from ") + b.Checkout + say(" (hiện ở ", " (now at ") + commit + ")"
+	case b.Version == unknownVersion && b.Revision == "":
+		what = say("(không rõ phiên bản)", "(unknown version)")
+	case b.Version == unknownVersion:
+		what = "(" + commit + ")"
+	case b.Revision == "":
+		what = b.Version
+	default:
+		what = b.Version + " (" + commit + ")"
+	}
+	return "motcua " + what + " " + b.Go + "\n"
 }
