@@ -6,6 +6,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME)
+#   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
 #
@@ -177,6 +178,12 @@ nodes() {
   go test -count=1 -timeout 100m -v -run Nodes "${packages[@]}"
 }
 
+go_install() {
+  say "go install"
+  go mod download
+  MOTCUA_TEST_INSTALL=1 go test -count=1 -timeout 18m -v -run GoInstall ./cmd/motcua
+}
+
 fuzz() {
   local file dir target
   git ls-files '*_test.go' | xargs grep -nHoE '^func Fuzz[A-Za-z0-9_]+' | while IFS=: read -r file _ target; do
@@ -195,7 +202,8 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   race) race_all ;;
+  install) go_install ;;
   crash | cities | nodes | fuzz | bench) "$1" ;;
-  *) sed -n '2,13p' "$0"; exit 2 ;;
+  *) sed -n '2,14p' "$0"; exit 2 ;;
 esac
 say "done$skipped"
