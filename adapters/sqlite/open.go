@@ -118,6 +118,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
 	})
 	if c.Mode != ReadOnly {
+		makePrivate(c.Path)
 		if s.writer, err = connect(ctx, c, false); err != nil {
 			return nil, err
 		}
@@ -232,25 +233,23 @@ func onlyBookkeeping(tables []string) bool {
 }
 
 // connect opens a pool. The pragmas are part of the DSN, so that every new connection gets them.
-// Only Create lets SQLite create the file.
+// Only Create creates the file, and does not leave that to SQLite.
 func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
+	if c.Mode == Create && !reading {
+		createPrivate(c.Path)
+	}
 	q := url.Values{}
 	q.Add("_pragma", fmt.Sprintf("busy_timeout(%d)", c.Busy.Milliseconds()))
 	q.Add("_pragma", "foreign_keys(1)")
-	switch {
-	case reading:
+	if reading {
 		q.Set("mode", c.readMode)
 		if c.readMode == immutable {
 			q.Set("mode", "ro")
 			q.Set("immutable", "1")
 		}
 		q.Add("_pragma", "query_only(1)")
-	case c.Mode == Create:
-		q.Set("mode", "rwc")
-	default:
+	} else {
 		q.Set("mode", "rw")
-	}
-	if !reading {
 		q.Set("_txlock", "immediate")
 		if c.draft {
 			q.Add("_pragma", "journal_mode(MEMORY)")
@@ -386,7 +385,7 @@ func copyFile(to, from string) error {
 		return err
 	}
 	defer in.Close()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, privateMode)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,11 @@
 // (_txlock=immediate), because upgrading a read transaction fails regardless of the busy timeout.
 // Never back up the file without its WAL: let the engine make a copy, with [WriteAtomically].
 //
+// A database holds personal values and secrets, so it is created with mode 0600, as are its -wal,
+// its -shm and its copies. One that is open to all users gets that mode when its owner opens it for
+// writing. One that is open only to a group, such as 0660, keeps its mode. On Windows a file has the
+// permissions of its folder.
+//
 //	s, err := sqlite.Open(ctx, sqlite.Config{Path: "motcua.db", Mode: sqlite.Create})
 //	if err != nil { … }
 //	defer s.Close()

@@ -14,7 +14,8 @@
 //
 //   - The database holds no secret that signs anyone in. It stores hashes of tokens,
 //     sessions and invitations, and argon2id keys of passwords. The secrets of second
-//     factors are the exception, because codes are computed from them.
+//     factors are the exception, because codes are computed from them. A SQLite database and
+//     its backups are created so that only their owner can read them.
 //   - Revocation, sign-out, a new password and the end of a post take effect with the next
 //     request, on every node. Someone who returns to a post needs a new password and new
 //     tokens. A session started with a password alone is refused while its officer has a post

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
 
@@ -126,8 +125,9 @@ func WriteError(name string, err error) error {
 }
 
 // WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
-// synced and renamed if write succeeds. An existing file keeps its permissions, and a symbolic link stays a link.
-// A pipe or device is written directly. A name that ends in .gz is compressed.
+// synced and renamed if write succeeds. Only its owner can read it (0600), also if it replaces another file,
+// because it may hold personal values. A symbolic link stays a link. A pipe or device is written directly. A name that
+// ends in .gz is compressed.
 //
 // The error of write is returned as it is.
 func WriteFile(name string, write func(io.Writer) error) error {
@@ -135,14 +135,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	if resolved, err := filepath.EvalSymlinks(name); err == nil {
 		target = resolved
 	}
-	mode, path := os.FileMode(0o666), target+"."+strconv.Itoa(os.Getpid())+".part"
-	if info, err := os.Stat(target); err == nil {
-		mode = info.Mode().Perm()
-		if !info.Mode().IsRegular() {
-			path = target
-		}
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
+	file, err := openDraft(target)
 	if err != nil {
 		if e, ok := errors.AsType[*os.PathError](err); ok {
 			err = e.Err // hides the temporary name
@@ -150,6 +143,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 		message := i18n.Textf("không ghi được tệp %q", "cannot write file %q", name)
 		return &ExitError{Status: StatusBadInput, Message: withCause(message, err), Cause: err}
 	}
+	path := file.Name()
 	if path != target {
 		defer os.Remove(path) // finds nothing after the rename
 	}
@@ -165,6 +159,14 @@ func WriteFile(name string, write func(io.Writer) error) error {
 		return WriteError(name, err)
 	}
 	return WriteError(name, os.Rename(path, target))
+}
+
+// openDraft creates a private file next to target, or opens target itself if it is not a regular file.
+func openDraft(target string) (*os.File, error) {
+	if info, err := os.Stat(target); err == nil && !info.Mode().IsRegular() {
+		return os.OpenFile(target, os.O_WRONLY, 0)
+	}
+	return os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".*.part")
 }
 
 // writeBuffered calls write with a buffer over file, and with compression if name ends in .gz.

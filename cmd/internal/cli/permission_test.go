@@ -1,0 +1,39 @@
+//go:build unix
+
+package cli
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+)
+
+// The file is private while it is written too, and when it replaces one that was not.
+func TestOnlyItsOwnerCanReadAWrittenFile(t *testing.T) {
+	defer syscall.Umask(syscall.Umask(0))
+	dir := t.TempDir()
+	name := filepath.Join(dir, "cases.xes")
+	expectPrivate := func(pattern string) {
+		t.Helper()
+		found, _ := filepath.Glob(pattern)
+		if len(found) != 1 {
+			t.Fatalf("%s: %v", pattern, found)
+		}
+		if info, err := os.Stat(found[0]); err != nil || info.Mode() != 0o600 {
+			t.Errorf("%s: %v, %v", found[0], info.Mode(), err)
+		}
+	}
+	for range 2 {
+		err := WriteFile(name, func(io.Writer) error {
+			expectPrivate(name + ".*.part")
+			return nil
+		})
+		expectPrivate(name)
+		if err := errors.Join(err, os.Chmod(name, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
