@@ -82,7 +82,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	var made view.Token
 	invitation, _, err := w.people.Invite(t.Context(), "xa-a", "binh", access.Identity{})
 	check(t, err)
-	_, err = w.people.SetPassword(t.Context(), invitation, "ngựa đúng pin ghim", "")
+	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
 		path := strings.Replace(s.path, "{token}", made.ID, 1)

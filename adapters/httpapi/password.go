@@ -52,9 +52,26 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
 }
 
+// The seed of the second factor that an invitation offers is kept in a cookie, so that a reload
+// or a wrong code shows the same QR code on any node. It lasts seedLife seconds after the page was
+// last shown, because the next person at that browser would be offered the same factor.
+const (
+	seedCookieSuffix = "-factor"
+	seedLife         = 15 * 60
+)
+
+// factorSeed returns the seed that the browser holds, or "".
+func (s *server) factorSeed(r *http.Request) string {
+	c, err := r.Cookie(s.cookieName(r) + seedCookieSuffix)
+	if err != nil {
+		return ""
+	}
+	return c.Value
+}
+
 // showInvitation shows the form of an invitation, with formErr if an attempt has failed.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
-	invitation, err := s.Access.Invitation(r.Context(), secret)
+	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
 	if errors.Is(err, access.ErrUnauthenticated) {
 		err = &engine.Error{
 			Kind: access.ErrUnauthenticated,
@@ -87,6 +104,9 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
 	}
 	page.Name, page.District = displayNames(names, invitation.Identity, Language(r))
+	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
+	seed.MaxAge = seedLife
+	http.SetCookie(w, seed)
 	s.renderSignIn(w, r, http.StatusOK, page, formErr)
 }
 
@@ -111,7 +131,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
 		return
 	}
-	who, err := s.Access.SetPassword(r.Context(), invitation, r.PostForm.Get("password"), stripSpaces(r.PostForm.Get("code")))
+	who, err := s.Access.SetPassword(r.Context(), invitation, s.factorSeed(r), r.PostForm.Get("password"), stripSpaces(r.PostForm.Get("code")))
 	var secret string
 	if err == nil {
 		secret, who, err = s.Access.StartPasswordSession(r.Context(), who)
@@ -123,6 +143,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		s.showInvitation(w, r, invitation, err)
 		return
 	}
+	s.clearCookie(w, r, s.cookieName(r)+seedCookieSuffix)
 	http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
 }
 

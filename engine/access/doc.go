@@ -22,6 +22,8 @@
 //     that requires a second factor.
 //   - Access by token ends with the token: a token cannot create another token or an
 //     invitation. A page left open does not keep a session alive.
+//   - An invitation does not reveal the second factor. Each browser that opens the link is
+//     offered a random secret of its own.
 //   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong
 //     codes get the same answer after the same time, and are rate-limited alike.
 //   - An officer's id means nothing in another district, so nobody moves a case there. Only
@@ -36,6 +38,8 @@
 //   - A signed-in administrator can take over an account with an invitation. The officer is
 //     then signed out and loses their password and tokens. The server's log names both
 //     people, and the page for changing a password shows whose invitation set it.
+//   - Whoever has an unused invitation can redeem it. Someone who opens it in the officer's
+//     own browser, up to 15 minutes before the officer does, sees the same second factor.
 //   - An administrator can give anyone a post, themselves included. The register records
 //     who did, and everyone in the district can read it.
 //   - Passwords do not follow a merger, because an old district's administrator could have

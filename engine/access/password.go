@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/url"
@@ -215,13 +216,20 @@ type Invitation struct {
 	// the officer's post requires one.
 	FactorURL   string
 	NeedsFactor bool
+	// Seed is the random value that the secret in FactorURL comes from. It is stored nowhere:
+	// the visitor keeps it until they call [Access.SetPassword]. It must never be part of a link.
+	Seed string
 
-	by Identity
+	factor []byte
+	by     Identity
 }
 
 // Invitation returns the invitation with this secret, or ErrUnauthenticated. An invitation is
 // void while its issuer lacks the right to invite, because they know the secret.
-func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, error) {
+//
+// Each visitor is offered a second factor of their own. seed is the Seed that this visitor got
+// before, or "" for a new one.
+func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitation, error) {
 	g, err := a.authenticate(ctx, invitationKind, secret)
 	if err != nil {
 		return Invitation{}, err
@@ -240,16 +248,20 @@ func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, err
 	}
 	who := Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
-	return Invitation{Identity: who, FactorURL: factorURL(deriveFactor(secret), who), NeedsFactor: needed, by: g.By}, err
+	if len(seed) != hex.EncodedLen(factorLength) {
+		seed = newSeed()
+	}
+	factor := deriveFactor(seed, secret)
+	return Invitation{Identity: who, FactorURL: factorURL(factor, who), NeedsFactor: needed, Seed: seed, factor: factor, by: g.By}, err
 }
 
-// SetPassword redeems an invitation. A code also sets up the second factor, and is mandatory
-// if the post requires one. The officer's sessions end, and so do their tokens from before a
-// merger. If they had a password before, all their tokens end, because whoever knew it may have
-// created them. A weak password or a wrong code returns ErrInvalid and leaves the invitation
-// valid.
-func (a *Access) SetPassword(ctx context.Context, secret, password, code string) (Identity, error) {
-	in, err := a.Invitation(ctx, secret)
+// SetPassword redeems an invitation. A code also sets up the second factor that
+// [Access.Invitation] offered with seed, and is mandatory if the post requires one. The officer's
+// sessions end, and so do their tokens from before a merger. If they had a password before, all
+// their tokens end, because whoever knew it may have created them. A weak password or a wrong
+// code returns ErrInvalid and leaves the invitation valid.
+func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (Identity, error) {
+	in, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
 		return Identity{}, err
 	}
@@ -262,7 +274,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 	}
 	var factor []byte
 	if code != "" || in.NeedsFactor {
-		factor = deriveFactor(secret)
+		factor = in.factor
 		if matchStep(factor, code, now) == 0 {
 			return Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
@@ -422,11 +434,19 @@ func factorURL(secret []byte, who Identity) string {
 	return u.String()
 }
 
-// deriveFactor returns the TOTP secret that an invitation offers. It is derived from the
-// invitation's secret, so nothing needs storing until the officer accepts.
-func deriveFactor(secret string) []byte {
-	mac := hmac.New(sha256.New, []byte(secret))
-	mac.Write([]byte("second factor"))
+// newSeed returns a random seed for deriveFactor.
+func newSeed() string {
+	var random [factorLength]byte
+	rand.Read(random[:]) // never fails
+	return hex.EncodeToString(random[:])
+}
+
+// deriveFactor returns the TOTP secret that an invitation offers to the visitor with a seed. The
+// seed makes it random. The invitation's secret keeps officers who share a browser from getting
+// the same one.
+func deriveFactor(seed, invitation string) []byte {
+	mac := hmac.New(sha256.New, []byte(seed))
+	mac.Write([]byte(invitation))
 	return mac.Sum(nil)[:factorLength]
 }
 

@@ -22,7 +22,7 @@ func (o *office) accept(officer, code string) []byte {
 	o.Helper()
 	secret, _, err := o.Invite(o.Context(), "ward", officer, gam)
 	must(o, err)
-	in, err := o.Invitation(o.Context(), secret)
+	in, err := o.Invitation(o.Context(), secret, "")
 	must(o, err)
 	u, err := url.Parse(in.FactorURL)
 	must(o, err)
@@ -31,9 +31,9 @@ func (o *office) accept(officer, code string) []byte {
 	if code != "" {
 		code = access.Code(factor, o.now())
 	}
-	_, err = o.SetPassword(o.Context(), secret, password, code)
+	_, err = o.SetPassword(o.Context(), secret, in.Seed, password, code)
 	must(o, err)
-	if _, err := o.SetPassword(o.Context(), secret, password, code); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.SetPassword(o.Context(), secret, in.Seed, password, code); !errors.Is(err, access.ErrUnauthenticated) {
 		o.Error("an invitation was good twice:", err)
 	}
 	return factor
@@ -120,7 +120,7 @@ func TestHeadsNeedASecondFactor(t *testing.T) {
 	secret, _, err := o.Invite(t.Context(), "ward", "an", gam)
 	must(t, err)
 	for _, code := range []string{"", "000000"} {
-		if _, err := o.SetPassword(t.Context(), secret, password, code); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := o.SetPassword(t.Context(), secret, "", password, code); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("code %q was taken: %v", code, err)
 		}
 	}
@@ -231,7 +231,7 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 	secret, _, err := o.Invite(t.Context(), "ward", "binh", gam)
 	must(t, err)
 	for _, weak := range []string{"", "short", "aaaaaaaaaaaaaaaa", "121212121212"} {
-		if _, err := o.SetPassword(t.Context(), secret, weak, ""); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := o.SetPassword(t.Context(), secret, "", weak, ""); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%q is taken: %v", weak, err)
 		}
 	}
@@ -255,7 +255,7 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 
 	invitation, _, err := o.Invite(t.Context(), "merged", "binh", access.Identity{})
 	must(t, err)
-	_, err = o.SetPassword(t.Context(), invitation, password, "")
+	_, err = o.SetPassword(t.Context(), invitation, "", password, "")
 	must(t, err)
 	_, _, err = o.SignIn(t.Context(), in)
 	must(t, err)
@@ -268,7 +268,7 @@ func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
 	setPassword := func(o *office, district string) {
 		invitation, _, err := o.Invite(o.Context(), district, "binh", access.Identity{})
 		must(o, err)
-		_, err = o.SetPassword(o.Context(), invitation, password, "")
+		_, err = o.SetPassword(o.Context(), invitation, "", password, "")
 		must(o, err)
 		_, _, err = o.SignIn(o.Context(), access.Credentials{Login: "binh", Password: password})
 		must(o, err)
@@ -315,7 +315,7 @@ func TestAnInvitationEndsWithAMerger(t *testing.T) {
 	invitation, _, err := o.Invite(t.Context(), "ward", "binh", gam)
 	must(t, err)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
-	if _, err := o.SetPassword(t.Context(), invitation, password, ""); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -361,7 +361,7 @@ func TestAnInvitationEndsWithItsIssuersRight(t *testing.T) {
 	invitation, _, err := o.Invite(t.Context(), "ward", "binh", gam)
 	must(t, err)
 	o.load(replaced(ward, "gam: [administrator]", "gam: [auditor]"))
-	if _, err := o.SetPassword(t.Context(), invitation, password, ""); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
 	}
 }
