@@ -21,6 +21,8 @@ var (
 	// ErrRefused means that the procedure does not allow the command. A *RefusedError says
 	// why, and what would be allowed.
 	ErrRefused = errors.New("refused")
+	// ErrDenied means that the officer is known but lacks the right.
+	ErrDenied = errors.New("denied")
 	// ErrInvalid means that the command, file or configuration itself is faulty.
 	ErrInvalid = errors.New("invalid")
 	// ErrCorrupt means that the stored data is inconsistent or unreadable.

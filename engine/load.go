@@ -61,7 +61,8 @@ func (e *Engine) Load(ctx context.Context, name string, file []byte, local Looku
 // LoadAs is [Engine.Load] with the officer by as the author. That is someone who serves in
 // the ward before the change, or "district:officer" of another district. The first file of a
 // ward may name any of its officers. Anyone else gives an ErrInvalid. Package access decides
-// whether they have the right.
+// whether they have the right in the ward. A file that changes who audits or administers another
+// district gives an ErrDenied unless they administer that one.
 func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, local Lookup) (LoadResult, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -123,6 +124,9 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 			title := e.districtTitle(ctx, f.District)
 			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
 		}
+	}
+	if err := orgs.checkDelegation(f, opts.by); err != nil {
+		return LoadResult{}, err
 	}
 	cal, err := e.loadCalendar(f, local)
 	if err != nil {

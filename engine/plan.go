@@ -233,7 +233,7 @@ func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) 
 	p := &plans[0]
 	checkOnly := func(string, string, *calendar.Calendar) error { return nil }
 	_, err = e.load(ctx, loadOptions{by: p.By, planned: true, instead: checkOnly}, p.Name, p.File, p.lookup)
-	if !errors.Is(err, ErrInvalid) {
+	if !errors.Is(err, ErrInvalid) && !errors.Is(err, ErrDenied) {
 		return err
 	}
 	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",

@@ -94,6 +94,9 @@ func (c *call) eraseOfficer(in *struct {
 	DistrictParam
 	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
+	if err := c.authorise(in.District, in.Officer); err != nil {
+		return doc, err
+	}
 	if err := c.ForgetOfficer(c.ctx(), in.District, in.Officer); err != nil {
 		return doc, err
 	}

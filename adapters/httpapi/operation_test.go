@@ -18,7 +18,7 @@ import (
 var notExposed = map[string][]string{
 	"whoever runs the server does it":                                                  {"Run", "Settle", "Lags", "Backup", "BackupInfo"},
 	"only simulations have a clock that can be set":                                    {"Advance", "ApplyPlans", "IsVirtual"},
-	"it is part of other answers":                                                      {"Now", "NewID", "Notes", "Logs", "Status", "ProjectionErr", "Units", "Labels", "MayRead", "HasServedSince", "ReceiptCode", "ApplicantName", "History"},
+	"it is part of other answers":                                                      {"Now", "NewID", "Notes", "Logs", "Status", "ProjectionErr", "Units", "Labels", "MayRead", "HasServedSince", "DelegatingDistricts", "ReceiptCode", "ApplicantName", "History"},
 	"what is published over HTTP is for all districts: PublishCatalogue asks for more": {"Publish"},
 	"it guesses what people mean, and a program says it":                               {"Resolve", "ResolveDistrict", "ResolveOfficer", "ResolveCommand"},
 	"whoever drafts a procedure does so on pages, which keep the draft":                {"ProcedureFile", "Trial"},

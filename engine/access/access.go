@@ -19,7 +19,7 @@ var (
 	// expired, was revoked, or belongs to someone who left.
 	ErrUnauthenticated = errors.New("unknown identity")
 	// ErrDenied means that the officer is known but lacks the right.
-	ErrDenied = errors.New("denied")
+	ErrDenied = engine.ErrDenied
 	// ErrTooManyAttempts means that too many attempts failed recently. Retry after a minute.
 	ErrTooManyAttempts = errors.New("too many attempts")
 )

@@ -28,13 +28,20 @@
 //     codes get the same answer after the same time, and are rate-limited alike.
 //   - An officer's id means nothing in another district, so nobody moves a case there. Only
 //     an administrator of both districts can make one continue the other.
+//   - A ward's administrator gains no right in another district through their own file. A
+//     district delegates by binding the role of auditor or administrator to another ward's
+//     unit. Only its administrators can change who has the role there, by members, successors
+//     or a merger; change or erase their logins; or invite them to set a password. A planned
+//     file is checked for this again on its date.
 //
 // Tests, here and over HTTP, try each operation in each role, on the officer's own data,
 // a colleague's and another district's, and with missing, expired and revoked tokens.
 //
 // # Not covered
 //
-//   - Anyone who can open the database is trusted. The command line checks no rights.
+//   - Anyone who can open the database is trusted. The command line checks no rights, except
+//     that it does not record an officer as the author of a change of delegates that they
+//     could not have made.
 //   - A signed-in administrator can take over an account with an invitation. The officer is
 //     then signed out and loses their password and tokens. The server's log names both
 //     people, and the page for changing a password shows whose invitation set it.
@@ -42,6 +49,14 @@
 //     own browser, up to 15 minutes before the officer does, sees the same second factor.
 //   - An administrator can give anyone a post, themselves included. The register records
 //     who did, and everyone in the district can read it.
+//   - A new delegate keeps the password and tokens that they had, which their ward's
+//     administrator may have obtained by invitation. Invite them again, which ends both.
+//   - The administrator of a ward that has delegates can revoke their tokens and replace a
+//     planned change of them. A file loaded at the same moment as such a change can undo it;
+//     the register records both. So keep delegates in a district of their own, as the samples do.
+//   - A district that delegates to a unit without making anyone an administrator of both
+//     districts leaves that unit's delegates to the command line.
+//   - A token can load a district file, without a second factor.
 //   - Passwords do not follow a merger, because an old district's administrator could have
 //     set one for any id. Officers need an invitation to the ward that continues theirs.
 //     Their sessions and tokens stay valid until they use it.

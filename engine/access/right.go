@@ -143,6 +143,13 @@ func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, targ
 		}
 		districts = all
 	}
+	if (op == PasswordReset || op == DistrictErase) && target.Officer != "" { // their sign-in is good in these too
+		others, err := a.engine.DelegatingDistricts(ctx, target.District, target.Officer)
+		if err != nil {
+			return err
+		}
+		districts = append(districts, others...)
+	}
 	allowed, err := a.filterDistricts(ctx, who, r, target.Officer, districts)
 	if err == nil && len(allowed) < len(districts) {
 		err = errDenied(r.Title)

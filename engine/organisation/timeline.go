@@ -137,6 +137,13 @@ func (t *Timeline) Facts() []Fact {
 	return t.facts
 }
 
+// Preview returns the units, bindings and other facts that would be in force after a file was
+// recorded. The file must have passed Check.
+func (t *Timeline) Preview(f *File) (*View, error) {
+	v := t.Latest()
+	return v.with(v.position, v.offset, Diff(t.Facts(), f.Facts()))
+}
+
 // With returns a new timeline with changes recorded at an instant. position is the
 // register position of the last change, and offset that of the calendar in force. It
 // returns ErrOrder if the instant is before the last record's or the position does not

@@ -90,7 +90,7 @@ func classify(err error) (status int, message i18n.Text) {
 	}
 	message = translated.Text()
 	switch {
-	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict):
+	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict), errors.Is(err, engine.ErrDenied):
 		if r, ok := errors.AsType[*engine.RefusedError](err); ok {
 			message = view.WithAlternatives(message, r.Refusal)
 		}

@@ -1,0 +1,32 @@
+package httpapi_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// Ward xa-b keeps the inspectors of xa-a in its file. Its administrator has no right in xa-a,
+// whose administrator has it in both.
+func TestAWardDoesNotAppointTheAuditorOfAnother(t *testing.T) {
+	w := newFixture(t)
+	inspected := strings.Replace(ward("xa-a", "Nguyễn Văn An"), "roles: {", `roles: {auditor: ["xa-b:lanh-dao"], `, 1)
+	_, err := w.Load(t.Context(), "xa-a", []byte(inspected), nil)
+	check(t, err)
+	file := strings.Replace(ward("xa-b", "Trần An"), "[signer, administrator]", "[signer, administrator, auditor]", 1)
+
+	w.send(t, "xa-b/chi", http.MethodPut, "/api/v1/districts/xa-b", file).expect(http.StatusForbidden)
+	w.send(t, "xa-b/chi", http.MethodPut, "/api/v1/districts/xa-b?on=2027-01-15", file).expect(http.StatusForbidden)
+	w.send(t, "xa-b/chi", http.MethodGet, "/api/v1/cases?district=xa-a", "").expect(http.StatusForbidden)
+	w.send(t, "xa-b/chi", http.MethodDelete, "/api/v1/districts/xa-b/names/dung", "").expect(http.StatusForbidden)
+	invite := func(district, officer string) response {
+		return w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"district": "xa-b", "officer": "`+officer+`"}`, w.sessionHeader(t, district, "chi"))
+	}
+	invite("xa-b", "dung").expect(http.StatusForbidden)
+
+	invite("xa-b", "binh").expect(http.StatusOK)
+	invite("xa-a", "dung").expect(http.StatusOK)
+	w.send(t, "xa-b/chi", http.MethodPut, "/api/v1/districts/xa-b", ward("xa-b", "Trần Văn An")).expect(http.StatusOK)
+	w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file).expect(http.StatusOK)
+	w.send(t, "xa-b/chi", http.MethodGet, "/api/v1/cases?district=xa-a", "").expect(http.StatusOK)
+}

@@ -1,0 +1,175 @@
+package engine
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/register"
+)
+
+// A district delegates when it binds the role of auditor or administrator to a unit of another
+// ward. That ward's file then decides who has the role, so only someone who administers the
+// delegating district may change who its delegates are, or how they sign in.
+
+// delegate is an officer of one ward with a role in another.
+type delegate struct{ officer, role string }
+
+// delegatedUnits returns, by role, the units of the given districts to which org delegates.
+func delegatedUnits(org *organisation.View, districts []string) map[string][]string {
+	units := map[string][]string{}
+	for _, role := range []string{organisation.Auditor, organisation.Administrator} {
+		for _, bound := range org.BoundUnits("", role) {
+			if district, unit, _ := strings.Cut(bound, ":"); slices.Contains(districts, district) {
+				units[role] = append(units[role], unit)
+			}
+		}
+	}
+	return units
+}
+
+// delegates returns the officers of org who have the delegated roles in the units or their
+// successors, each with their login among people.
+func delegates(units map[string][]string, org *organisation.View, people map[string]organisation.Person) map[delegate]string {
+	all := map[delegate]string{}
+	for role, ids := range units {
+		for _, unit := range ids {
+			for _, officer := range org.OfficersInRole(org.CurrentUnit(unit), role) {
+				all[delegate{officer, role}] = people[officer].Login
+			}
+		}
+	}
+	return all
+}
+
+// DelegatingDistricts returns the other wards in which an officer of a district is auditor or
+// administrator, sorted. Whoever resets the officer's password or erases their login needs
+// that right in these wards too.
+func (e *Engine) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
+	orgs := &organisations{engine: e, ctx: ctx}
+	ward, org := orgs.findWard(district)
+	if org == nil {
+		return nil, wrap(orgs.err)
+	}
+	return orgs.delegating(append(org.Continues(), ward), func(units map[string][]string) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Keys(delegates(units, org, nil))), func(d delegate) bool { return d.officer == officer })
+	})
+}
+
+// findWard returns the district that continues a district, or else the district itself, with
+// its organisation, which is nil if it does not exist.
+func (o *organisations) findWard(district string) (string, *organisation.View) {
+	org := o.find(district)
+	if org == nil || org.ContinuedBy() == "" {
+		return district, org
+	}
+	return org.ContinuedBy(), o.find(org.ContinuedBy())
+}
+
+// delegating returns the other wards that delegate to the districts of one ward, and whose
+// delegated units match.
+func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
+	all, err := o.engine.Districts(o.ctx)
+	if err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(name string) bool {
+		org := o.find(name)
+		if org == nil || slices.Contains(districts, name) {
+			return true
+		}
+		units := delegatedUnits(org, districts)
+		return len(units) == 0 || !match(units)
+	})
+	return all, wrap(o.err)
+}
+
+// checkDelegation returns ErrDenied if a valid file changes the delegates of a district that its
+// author does not administer. by is as for [Engine.LoadAs].
+func (o *organisations) checkDelegation(file *organisation.File, by string) error {
+	if by == register.CommandLine {
+		return nil
+	}
+	concerned, err := o.concernedBy(file)
+	if err != nil {
+		return err
+	}
+	home, officer := o.author(file, by)
+	for _, district := range concerned {
+		if o.administers(home, officer, district) {
+			continue
+		}
+		if o.err != nil {
+			break
+		}
+		return &Error{
+			Kind: ErrDenied,
+			Message: i18n.Textf("tệp này thay đổi người kiểm tra hoặc quản trị của %v, nên cần quyền nạp tệp ở cả nơi đó",
+				"this file changes who audits or administers %v, so it needs the right to load files there too", o.engine.districtTitle(o.ctx, district)),
+			Hint: bilingual("giữ nguyên đơn vị được nơi đó giao quyền, hoặc nhờ người quản trị cả hai nơi nạp tệp",
+				"leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
+		}
+	}
+	return wrap(o.err)
+}
+
+// concernedBy returns the other wards whose delegates a file changes. It compares who holds the
+// roles before and after, so it does not matter how the file brings the change about. A merger
+// concerns every ward that delegates to one of its districts, because it joins the officers who
+// have the same id in them, with their tokens.
+func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
+	var timeline *organisation.Timeline // nil for a new district
+	if o.find(file.District) != nil {
+		state, err := o.engine.node.Districts.Get(o.ctx, file.District)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		timeline = state.Timeline
+	}
+	before := timeline.Latest()
+	after, err := timeline.Preview(file)
+	if err != nil {
+		return nil, invalid(err)
+	}
+	o.engine.names.Delete(file.District) // another engine may have changed a login
+	_, people := o.withNames(file.District)
+	continued := o.allContinued(file)
+	isMerger := !slices.Equal(continued, before.Continues())
+	return o.delegating(append(continued, file.District), func(units map[string][]string) bool {
+		return isMerger || !maps.Equal(delegates(units, before, people), delegates(units, after, file.People()))
+	})
+}
+
+// author returns the district and id of a file's author. The author of a new ward's first file
+// belongs to a district that it continues.
+func (o *organisations) author(file *organisation.File, by string) (district, officer string) {
+	if district, officer, foreign := strings.Cut(by, ":"); foreign {
+		return district, officer
+	}
+	if o.find(file.District) == nil {
+		for _, district := range o.allContinued(file) {
+			if o.serves(district, by) {
+				return district, by
+			}
+		}
+	}
+	return file.District, by
+}
+
+// administers reports whether an officer of home is an administrator of a ward, there or as its
+// delegate.
+func (o *organisations) administers(home, officer, ward string) bool {
+	home, org := o.findWard(home)
+	wardOrg := o.find(ward)
+	if org == nil || wardOrg == nil {
+		return false
+	}
+	if home == ward {
+		return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool { return org.HasRole(officer, u.ID, organisation.Administrator) })
+	}
+	_, is := delegates(delegatedUnits(wardOrg, append(org.Continues(), home)), org, nil)[delegate{officer, organisation.Administrator}]
+	return is
+}
