@@ -90,6 +90,15 @@ func Mapping(name string) ([]byte, error) { return mappings.load(name) }
 // Districts returns the names of the sample districts, sorted.
 func Districts() []string { return districts.names() }
 
+// CityOffices is the sample district of the offices that audit and administer all the others.
+// It runs no procedures.
+const CityOffices = "thanh-pho"
+
+// Wards returns the names of the sample districts other than [CityOffices], sorted.
+func Wards() []string {
+	return slices.DeleteFunc(Districts(), func(name string) bool { return name == CityOffices })
+}
+
 // District returns the file of a sample district. The error is an
 // *UnknownError.
 func District(name string) ([]byte, error) { return districts.load(name) }

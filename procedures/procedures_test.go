@@ -21,7 +21,7 @@ func TestWhatShipsIsFoundByName(t *testing.T) {
 		}
 	}
 	districts := procedures.Districts()
-	if len(districts) != 3 {
+	if len(districts) != 4 || len(procedures.Wards()) != 3 {
 		t.Errorf("districts %v", districts)
 	}
 	for _, name := range districts {

@@ -76,9 +76,9 @@ func (req *request) showAudit() error {
 	return req.render(http.StatusOK, "audit.html", p)
 }
 
-// auditedDistrict returns the district in the URL, or else the user's own.
+// auditedDistrict returns the district in the URL, or else the user's ward.
 func (req *request) auditedDistrict() string {
-	return cmp.Or(req.r.URL.Query().Get("district"), req.user.District)
+	return cmp.Or(req.r.URL.Query().Get("district"), req.ward.Name)
 }
 
 func (req *request) newAuditResult(verdict *replay.Verdict) *auditResult {

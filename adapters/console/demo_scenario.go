@@ -89,7 +89,7 @@ var scenarios = []scenario{
 		}},
 	{"clerk", text("Một công chức soạn thủ tục đầu tiên", "A clerk's first procedure"),
 		text("sửa một thời hạn, chạy thử, chưa ràng buộc ai", "change a time limit and try it before it binds anyone"),
-		officerWithRole(organisation.Administrator),
+		cityAdministrator,
 		[]scenarioStep{
 			{"/procedures/*", (*request).procedureURL, text(
 				"Vạch đậm đi thẳng đến kết quả, bên cạnh là thời hạn của từng bước. Bấm “Sửa trên một bản sao”.",
@@ -164,6 +164,15 @@ func officerWithRole(role string) func(context.Context, *engine.Engine, *engine.
 	}
 }
 
+// cityAdministrator returns an administrator of the city's offices, which run no procedures.
+// A ward's administrator could not publish one.
+func cityAdministrator(ctx context.Context, eng *engine.Engine, d *engine.District) (string, error) {
+	if len(d.Runs) > 0 {
+		return "", nil
+	}
+	return officerWithRole(organisation.Administrator)(ctx, eng, d)
+}
+
 // firstCase returns the first case of a query that fits, or the zero Case. It skips
 // watched dossiers. A nil fits accepts every case.
 func firstCase(ctx context.Context, eng *engine.Engine, q engine.Query, fits func(*engine.Case) (bool, error)) (engine.Case, error) {
@@ -225,10 +234,10 @@ func (req *request) flaggedEntry(c *engine.Case) (int64, error) {
 	return 0, err
 }
 
-// firstCaseURL returns the URL of the first case in the user's district that fits, or
+// firstCaseURL returns the URL of the first case in the user's ward that fits, or
 // "".
 func (req *request) firstCaseURL(q engine.Query, fits func(*engine.Case) (bool, error)) (string, error) {
-	q.District = req.home.Name
+	q.District = req.ward.Name
 	c, err := firstCase(req.ctx(), req.Engine, q, fits)
 	if err != nil || c.ID == "" {
 		return "", err
@@ -247,7 +256,7 @@ func (req *request) trialURL() (string, error) { return req.simplestProcedureURL
 // states, ignoring procedures that a parent case opens.
 func (req *request) simplestProcedureURL(prefix string) (string, error) {
 	name, fewest := "", 0
-	for _, r := range req.home.Runs {
+	for _, r := range req.ward.Runs {
 		m, _, err := req.Procedure(req.ctx(), r.Procedure, r.Version)
 		if err != nil {
 			return "", err

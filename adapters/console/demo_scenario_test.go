@@ -27,7 +27,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 
 	p.check(p.Advance(t.Context(), time.Date(2026, 12, 11, 2, 0, 0, 0, time.UTC))) // much is late by now
 	p.check(p.Settle(t.Context()))
-	for _, name := range []string{"phuong-xuan-huong", "xa-dong-anh"} { // they give the city's officers the same roles
+	for _, name := range []string{"phuong-xuan-huong", "xa-dong-anh", procedures.CityOffices} {
 		file, err := procedures.District(name)
 		p.check(err)
 		_, err = p.Load(t.Context(), name+".yaml", file, nil)

@@ -17,7 +17,7 @@ import (
 )
 
 // request is one request for a page. The handlers are its methods. On the public look-up
-// page, user, home and openable are not set.
+// page, user, home, ward and openable are not set.
 type request struct {
 	*server
 	// Engine is the server's, except in a replay or a trial run.
@@ -28,6 +28,8 @@ type request struct {
 	lang i18n.Lang
 	now  time.Time
 	home engine.District // the user's district
+	// ward is home, or for someone of a city's offices the first district in their care.
+	ward engine.District
 	// openable lists the procedures for which the user may open a case.
 	openable []engine.DistrictProcedure
 	// isTrial is set in a trial run, whose cases have no pages, papers or access rights.
@@ -46,8 +48,26 @@ func (req *request) load() (err error) {
 	if req.home, err = req.District(req.ctx(), req.user.District); err != nil {
 		return err
 	}
+	if req.ward, err = req.findWard(); err != nil {
+		return err
+	}
 	req.openable, err = req.openableProcedures()
 	return err
+}
+
+// findWard returns the first district that runs procedures among those in which the user has a
+// post, their own first. If none does, it returns their own.
+func (req *request) findWard() (engine.District, error) {
+	if len(req.home.Runs) > 0 {
+		return req.home, nil
+	}
+	names, err := req.Access.AllowedDistricts(req.ctx(), req.user, access.DistrictShow)
+	for _, name := range names {
+		if d, err := req.District(req.ctx(), name); err != nil || len(d.Runs) > 0 {
+			return d, err
+		}
+	}
+	return req.home, err
 }
 
 func (req *request) ctx() context.Context { return req.r.Context() }

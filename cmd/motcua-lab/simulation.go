@@ -36,7 +36,7 @@ const minControlRate = 20
 
 // runCity simulates one city with every kind of district.
 func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one outcome, err error) {
-	files, err := city.SampleDistricts(len(procedures.Districts()))
+	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {
 		return one, err
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 // demo is `motcua demo`.
@@ -84,6 +86,7 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	summary.Districts = slices.DeleteFunc(summary.Districts, func(c view.DistrictCount) bool { return c.District == procedures.CityOffices })
 	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
 	doc.SetRefusals(stats.Refused)
 	if d.keep {

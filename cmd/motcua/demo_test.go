@@ -147,7 +147,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 			t.Errorf("%s is called otherwise inside", f.Name)
 		}
 	}
-	if got := strings.Join(names, " "); got != "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml" {
+	if got := strings.Join(names, " "); got != "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml thanh-pho.yaml" {
 		t.Errorf("districts: %s", got)
 	}
 	_, out, _ := run("", "demo", "--districts", "4", "--weeks", "1")

@@ -19,7 +19,7 @@ var (
 	sampleMachines map[string]*procedure.Machine
 )
 
-// samples returns the sample districts and the shipped procedures, by name. It checks the
+// samples returns the sample wards and the shipped procedures, by name. It checks the
 // districts against the procedures, as loading one does.
 func samples(t *testing.T) (map[string]*organisation.File, map[string]*procedure.Machine) {
 	t.Helper()
@@ -59,7 +59,9 @@ func samples(t *testing.T) (map[string]*organisation.File, map[string]*procedure
 		if err := f.Check(lookup, nil).Err(); err != nil {
 			t.Fatal(err)
 		}
-		files[f.District] = f.File
+		if f.District != procedures.CityOffices {
+			files[f.District] = f.File
+		}
 	}
 	sampleFiles, sampleMachines = files, machines
 	return files, machines
@@ -112,6 +114,19 @@ func TestEveryDistrictRunsEverything(t *testing.T) {
 						t.Errorf("%s: nobody in %s is %s", name, unit, s.Owner)
 					}
 				}
+			}
+		}
+	}
+}
+
+// No ward has in its own file the offices that audit or administer another.
+func TestWardsDelegateOnlyToTheCity(t *testing.T) {
+	files, _ := samples(t)
+	for name, f := range files {
+		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
+			foreign := slices.DeleteFunc(slices.Clone(bound(f, role)), func(unit string) bool { return !strings.Contains(unit, ":") })
+			if len(foreign) != 1 || !strings.HasPrefix(foreign[0], procedures.CityOffices+":") {
+				t.Errorf("%s delegates the role %s to %v", name, role, foreign)
 			}
 		}
 	}

@@ -8,17 +8,6 @@ sessions:
 closures:
   - {date: "2026-10-10", title: Kỷ niệm Ngày Giải phóng Thủ đô | Liberation Day of the capital, basis: [Thông báo 45/TB-UBND]}
 units:
-  # Two of the city's own offices, to which the other sample districts give the same roles: they publish for all, and audit all.
-  kiem-soat-thu-tuc:
-    title: Phòng Kiểm soát thủ tục hành chính thành phố | City office for administrative procedures
-    level: province
-    head: linh
-    officers: {linh: {name: Trần Khánh Linh, login: linh, roles: [administrator]}}
-  thanh-tra-thanh-pho:
-    title: Thanh tra thành phố | City inspectorate
-    level: province
-    head: khue
-    officers: {khue: {name: Lý Minh Khuê, login: khue, roles: [auditor]}}
   ubnd: {title: Ủy ban nhân dân phường | People's Committee of the ward, level: commune, head: anh}
   lanh-dao:
     title: Lãnh đạo Ủy ban nhân dân | Leaders of the Committee
@@ -143,8 +132,8 @@ units:
 leave:
   - {officer: bach, from: "2026-11-30", to: "2026-12-11", substitute: cuong}
 roles:
-  administrator: [kiem-soat-thu-tuc, van-phong]
-  auditor: [thanh-tra-thanh-pho]
+  administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
+  auditor: ["thanh-pho:thanh-tra-thanh-pho"]
   one_stop: [trung-tam]
   civil_status: [ho-tich]
   verifier: [ho-tich]

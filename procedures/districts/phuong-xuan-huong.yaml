@@ -101,8 +101,8 @@ units:
 leave:
   - {officer: binh, from: "2026-12-01", to: "2026-12-05", substitute: an}
 roles:
-  administrator: [van-phong, "phuong-hoan-kiem:kiem-soat-thu-tuc"]
-  auditor: ["phuong-hoan-kiem:thanh-tra-thanh-pho"]
+  administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
+  auditor: ["thanh-pho:thanh-tra-thanh-pho"]
   one_stop: [mot-cua]
   civil_status: [tu-phap]
   verifier: [tu-phap]

@@ -89,8 +89,8 @@ units:
 leave:
   - {officer: phat, from: "2026-12-07", to: "2026-12-09", substitute: nhung}
 roles:
-  administrator: [van-phong, "phuong-hoan-kiem:kiem-soat-thu-tuc"]
-  auditor: ["phuong-hoan-kiem:thanh-tra-thanh-pho"]
+  administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
+  auditor: ["thanh-pho:thanh-tra-thanh-pho"]
   one_stop: [mot-cua]
   civil_status: [tu-phap]
   verifier: [tu-phap]

@@ -127,6 +127,9 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		if _, err := c.Engine.Load(ctx, f.Name, f.Text, nil); err != nil {
 			return nil, err
 		}
+		if len(parsed[i].Procedures) == 0 {
+			continue // it has no work to simulate
+		}
 		d := &district{city: c, name: parsed[i].District, quiet: f.Quiet, role: f.role, setUp: f.setUp, text: string(f.Text), file: parsed[i]}
 		if err := d.refresh(ctx); err != nil {
 			return nil, err

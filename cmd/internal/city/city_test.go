@@ -50,7 +50,7 @@ func simulate(t *testing.T, seed uint64, weeks int, files []city.File, load func
 // samples returns the shipped districts.
 func samples(t *testing.T) []city.File {
 	t.Helper()
-	files, err := city.SampleDistricts(len(procedures.Districts()))
+	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {
 		t.Fatal(err)
 	}

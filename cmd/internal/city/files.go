@@ -21,10 +21,10 @@ type File struct {
 	setUp func(*district)
 }
 
-// SampleDistricts returns n districts: the shipped ones, then numbered copies of them. The shipped ones consult each
-// other, so all of them are always included; those beyond n are Quiet.
+// SampleDistricts returns n wards: the shipped ones, then numbered copies of them. The shipped ones consult each
+// other, so all of them are always included; those beyond n are Quiet. The city's offices come last.
 func SampleDistricts(n int) ([]File, error) {
-	samples := procedures.Districts()
+	samples := procedures.Wards()
 	var files []File
 	for i := range max(n, len(samples)) {
 		name := samples[i%len(samples)]
@@ -37,7 +37,8 @@ func SampleDistricts(n int) ([]File, error) {
 		}
 		files = append(files, File{Name: name + ".yaml", Text: text, Quiet: i >= n})
 	}
-	return files, nil
+	text, err := procedures.District(procedures.CityOffices)
+	return append(files, File{Name: procedures.CityOffices + ".yaml", Text: text, Quiet: true}), err
 }
 
 //go:embed world/*.yaml

@@ -76,7 +76,7 @@ func TestTheSampleDistrictsAreClean(t *testing.T) {
 					t.Error(x)
 				}
 			}
-			if f.District+".yaml" != name || len(f.Units) == 0 || len(f.Procedures) == 0 || len(f.Sessions) == 0 {
+			if f.District+".yaml" != name || len(f.Units) == 0 || (len(f.Procedures) == 0) != (f.District == "thanh-pho") || len(f.Sessions) == 0 {
 				t.Errorf("read %+v", f)
 			}
 			if err := validate(t, schema, name, b); err != nil {

@@ -1,0 +1,23 @@
+# A sample district without cases: the city's own offices, which publish for all sample wards and audit them. They have a file of
+# their own, so that no ward appoints its own inspector. Names and people are invented.
+language: 1
+district: thanh-pho
+title: Các cơ quan thành phố | City offices
+calendar: vietnam
+sessions:
+  - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}
+units:
+  kiem-soat-thu-tuc:
+    title: Phòng Kiểm soát thủ tục hành chính thành phố | City office for administrative procedures
+    level: province
+    head: linh
+    officers: {linh: {name: Trần Khánh Linh, login: linh, roles: [administrator]}}
+  thanh-tra-thanh-pho:
+    title: Thanh tra thành phố | City inspectorate
+    level: province
+    head: khue
+    officers: {khue: {name: Lý Minh Khuê, login: khue, roles: [auditor]}}
+roles:
+  administrator: [kiem-soat-thu-tuc]
+  auditor: [thanh-tra-thanh-pho]
+procedures: {}
