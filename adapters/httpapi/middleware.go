@@ -167,7 +167,7 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
 	}
 	if state.caller.Officer != "" {
-		attrs = append(attrs, slog.String("who", state.caller.District+"/"+state.caller.Officer), slog.String("door", string(state.caller.Channel)))
+		attrs = append(attrs, slog.String("who", state.caller.District+"/"+state.caller.Officer), slog.String("channel", string(state.caller.Channel)))
 	}
 	if state.invited != "" {
 		attrs = append(attrs, slog.String("invited", state.invited))

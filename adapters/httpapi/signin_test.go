@@ -132,7 +132,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	}})
 	check(t, err)
 	expectPage(t, b.send(t, "/api/v1/cases/"+opened.Number+"/values", nil), 200, "Đỗ Minh")
-	if !strings.Contains(log.String(), "door=sign-in case="+opened.Case+" personal=true") {
+	if !strings.Contains(log.String(), "channel=sign-in case="+opened.Case+" personal=true") {
 		t.Errorf("the log does not tell who saw personal values: %s", &log)
 	}
 	if !strings.Contains(log.String(), `route="POST /password" status=303 ms=`) || strings.Count(log.String(), "who=xa-a/binh") < 4 {
@@ -143,7 +143,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 			t.Errorf("the log has %q", never)
 		}
 	}
-	if !strings.Contains(log.String(), `route="GET /api/v1/mine" status=200 ms=`) || !strings.Contains(log.String(), `who=xa-a/binh door=sign-in`) || routes["POST /sign-out"] != 303 {
+	if !strings.Contains(log.String(), `route="GET /api/v1/mine" status=200 ms=`) || !strings.Contains(log.String(), `who=xa-a/binh channel=sign-in`) || routes["POST /sign-out"] != 303 {
 		t.Errorf("the log does not tell who asked what: %s, %v", &log, routes)
 	}
 }

@@ -89,7 +89,7 @@ type Discrepancy struct {
 	// Seq is the entry's seq, the last seq for a case row, or the position for a register record.
 	Seq int64 `json:"seq"`
 	// Message describes the difference. English repeats Message.EN.
-	Message i18n.Text `json:"says"`
+	Message i18n.Text `json:"message"`
 	English string    `json:"why"`
 }
 

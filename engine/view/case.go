@@ -25,10 +25,11 @@ type Case struct {
 	Ended         *time.Time      `json:"ended"`
 	Holder        *Holder         `json:"holder"`
 	Duty          *string         `json:"duty"`
-	Due           *time.Time      `json:"due"`
-	Target        *time.Time      `json:"target"`
-	Earliest      *time.Time      `json:"earliest"`    // the first date of any running limit
-	EarliestOf    *string         `json:"earliest_of"` // "visit", or the name of a clock
+	Due           *time.Time      `json:"due"`           // the first date of any running limit: the one to work to
+	DueOf         *string         `json:"due_of"`        // "visit", or the name of a clock
+	DueIsTarget   bool            `json:"due_is_target"` // Due is the district's own target, which makes nobody overdue
+	StepDue       *time.Time      `json:"step_due"`      // of this step alone
+	StepTarget    *time.Time      `json:"step_target"`   // the district's own tighter date for this step
 	Wait          *string         `json:"wait"`
 	WaitsFor      *string         `json:"waits_for"`
 	Overdue       bool            `json:"overdue"`
@@ -67,8 +68,9 @@ func newCase(c *engine.Case, lang i18n.Lang) Case {
 		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang),
 		District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
 		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: timeOrNull(c.Ended), Duty: orNull(c.Duty.In(lang)),
-		Due: timeOrNull(c.Due), Target: timeOrNull(c.Target), Earliest: timeOrNull(c.Earliest),
-		EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(string(c.WaitsFor)),
+		Due: timeOrNull(c.Earliest), DueOf: orNull(c.EarliestOf), DueIsTarget: c.EarliestOwn,
+		StepDue: timeOrNull(c.Due), StepTarget: timeOrNull(c.Target),
+		Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(string(c.WaitsFor)),
 		Overdue: c.Overdue, Suspended: c.Suspended, Seq: c.Seq, At: c.At, Opened: c.Opened, Received: timeOrNull(c.Received), AgeDays: c.Age,
 		Offset: c.Offset, Follows: orNull(c.Follows), Parent: orNull(c.Parent.Case), Watched: newWatched(c), deadline: describeDeadline(c, lang),
 	}

@@ -27,7 +27,7 @@ type CaseDetail struct {
 	Numbers  map[string]string `json:"numbers"`
 	Next     []Option          `json:"next"`
 	Findings []Finding         `json:"findings"`
-	Cycles   []DependencyCycle `json:"circles"` // missing documents that the applicant cannot obtain
+	Cycles   []DependencyCycle `json:"cycles"` // missing documents that the applicant cannot obtain
 	Journal  []Entry           `json:"journal"`
 	Lists    []ListRow         `json:"lists"` // the daily rows of a watched dossier, which its findings cite
 	AsOf     AsOf              `json:"as_of"`

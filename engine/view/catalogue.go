@@ -261,7 +261,7 @@ type Verification struct {
 type Divergence struct {
 	Kind      string        `json:"kind"`
 	Procedure string        `json:"procedure"`
-	Message   string        `json:"says"`
+	Message   string        `json:"message"`
 	Copies    []VersionCopy `json:"copies"`
 }
 

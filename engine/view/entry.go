@@ -22,7 +22,7 @@ type Entry struct {
 	Actor      string                     `json:"actor,omitempty"`
 	By         string                     `json:"by,omitempty"` // display names of the actor and whom they acted for
 	For        string                     `json:"for,omitempty"`
-	Channel    engine.Channel             `json:"door,omitempty"`
+	Channel    engine.Channel             `json:"channel,omitempty"`
 	Command    string                     `json:"command,omitempty"`
 	Rules      int                        `json:"rules"`
 	Register   int64                      `json:"register"`
@@ -33,21 +33,21 @@ type Entry struct {
 	Branch     int                        `json:"branch,omitempty"`
 	Effective  *time.Time                 `json:"effective,omitempty"`
 	Data       map[string]any             `json:"data,omitempty"` // a personal value appears as its commitment
-	HasReason  bool                       `json:"reason,omitempty"`
-	ReasonText string                     `json:"said,omitempty"`   // the reason or note, if the person may read it
-	Erased     bool                       `json:"erased,omitempty"` // the reason was erased
+	HasReason  bool                       `json:"has_reason,omitempty"`
+	ReasonText string                     `json:"reason_text,omitempty"` // the reason or note, if the person may read it
+	Erased     bool                       `json:"erased,omitempty"`      // the reason was erased
 	Documents  []string                   `json:"documents,omitempty"`
 	Lacks      []string                   `json:"lacks,omitempty"`
 	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`
 	Clocks     []TimerChange              `json:"clocks,omitempty"`
 	Handover   *Handover                  `json:"handover,omitempty"`
-	Deadline   *DeadlineEvent             `json:"mark,omitempty"`
+	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`
 	Children   []Child                    `json:"children,omitempty"`
 	Child      *ChildUpdate               `json:"child,omitempty"`
 	Cites      []int64                    `json:"cites,omitempty"`
 	TakesBack  int64                      `json:"takes_back,omitempty"` // sequence number of the move that is undone
 	Finding    string                     `json:"finding,omitempty"`    // indicator of the finding answered; Cites are its evidence
-	Message    string                     `json:"says"`
+	Message    string                     `json:"message"`
 }
 
 // TimerChange is the effect of an entry on a time limit. The name "visit" is the limit of the

@@ -22,7 +22,7 @@ type Finding struct {
 	Framework      string             `json:"framework"`
 	Title          string             `json:"title"`
 	Severity       indicator.Severity `json:"severity"`
-	Message        string             `json:"says"`
+	Message        string             `json:"message"`
 	At             time.Time          `json:"at"`
 	Since          time.Time          `json:"since"` // when an ongoing finding first applied
 	From           time.Time          `json:"from"`
@@ -90,8 +90,8 @@ type DependencyCycle struct {
 	ProcedureTitle string `json:"procedure_title"`
 	Document       string `json:"document"`
 	DocumentTitle  string `json:"document_title"`
-	Path           string `json:"circle"`
-	Message        string `json:"says"`
+	Path           string `json:"path"`
+	Message        string `json:"message"`
 }
 
 func newDependencyCycles(name string, title i18n.Text, cycles []procedure.DependencyCycle, lang i18n.Lang) []DependencyCycle {

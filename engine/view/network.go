@@ -22,7 +22,7 @@ type NetworkLevel struct {
 	Pairs   []NetworkPair   `json:"pairs"` // the highest Passed first; officers by id
 	// Cycles holds groups in which a case can go round, along pairs that passed cases on at
 	// least twice.
-	Cycles [][]string `json:"circles"`
+	Cycles [][]string `json:"cycles"`
 }
 
 // NetworkMember describes what a unit, division or officer does with the cases it gets.

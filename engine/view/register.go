@@ -39,7 +39,7 @@ type RegisterChange struct {
 	Key      string          `json:"key"`
 	Before   json.RawMessage `json:"before"`
 	After    json.RawMessage `json:"after"`
-	Message  string          `json:"says"`
+	Message  string          `json:"message"`
 }
 
 // ShowRegisterHistory returns the history of a district's register.

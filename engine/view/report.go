@@ -80,15 +80,15 @@ type DistrictReport struct {
 	Indicators *string    `json:"indicators"` // null: the district has no framework
 	Calendar   string     `json:"calendar"`
 
-	Backlogs []Backlog         `json:"standing"` // those with the most late cases first
+	Backlogs []Backlog         `json:"backlogs"` // those with the most late cases first
 	Vacant   []Vacancy         `json:"vacant"`   // current vacancies; empty for a past period
 	Findings []CaseFinding     `json:"findings"`
 	Offices  []OfficeFinding   `json:"offices"`
-	Cycles   []DependencyCycle `json:"circles"` // defects of the catalogue, not of the district
+	Cycles   []DependencyCycle `json:"cycles"` // defects of the catalogue, not of the district
 	Units    []UnitReport      `json:"units"`
 
-	Cases      CaseFlow         `json:"cases"`   // filed by people
-	Children   CaseFlow         `json:"ordered"` // opened by other cases
+	Cases      CaseFlow         `json:"cases"`       // filed by people
+	Children   CaseFlow         `json:"child_cases"` // opened by other cases
 	Procedures []ProcedureCount `json:"procedures"`
 	Readings   []Reading        `json:"readings"`
 	Watched    []SystemCount    `json:"watched"` // dossiers of official systems, counted only here
@@ -148,7 +148,7 @@ type OfficeFinding struct {
 	Indicator  string             `json:"indicator"`
 	Title      string             `json:"title"`
 	Severity   indicator.Severity `json:"severity"`
-	Message    string             `json:"says"`
+	Message    string             `json:"message"`
 	Unit       string             `json:"unit,omitempty"`
 	Officer    string             `json:"officer,omitempty"`
 	From       time.Time          `json:"from"`
@@ -177,7 +177,7 @@ type ProcedureCount struct {
 	Procedure string   `json:"procedure"`
 	Title     string   `json:"title"`
 	Cases     CaseFlow `json:"cases"`
-	Children  CaseFlow `json:"ordered"`
+	Children  CaseFlow `json:"child_cases"`
 }
 
 // CaseFlow counts the cases of a period, and their outcomes against each kind of due date.
@@ -195,7 +195,7 @@ type Reading struct {
 	Indicator   string         `json:"indicator"`
 	Reading     string         `json:"reading"`
 	Title       string         `json:"title"`
-	Description string         `json:"says"`
+	Description string         `json:"description"`
 	Values      []ReadingValue `json:"values"`
 }
 

@@ -35,7 +35,7 @@ type Procedure struct {
 	Title i18n.Text `json:"title"`
 	Filed Tally     `json:"filed"`
 	// Children counts the cases that other cases opened.
-	Children Tally `json:"ordered"`
+	Children Tally `json:"child_cases"`
 }
 
 // Add counts a case, given its history until To. Each case must be added only once. Add
