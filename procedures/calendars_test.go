@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/calendar/lunar"
 	"github.com/motcua/motcua/procedures"
+	"github.com/motcua/motcua/procedures/internal/lunar"
 )
 
 func load(t *testing.T, name string) *calendar.Calendar {

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/calendar/lunar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures/internal/lunar"
 )
 
 // skeleton fills in the template of a kind of file. replacements are pairs of placeholder and

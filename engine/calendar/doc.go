@@ -7,7 +7,7 @@
 // never reads a clock or a file: package source parses calendar files, and
 // procedures/calendars holds the data. Instants are time.Time values in UTC, truncated to
 // microseconds, and the zero time means none. All arithmetic is on integers, except in
-// package lunar, which only proposes data.
+// package procedures, which only proposes data.
 //
 //	due, provisional, err := c.Due(calendar.Limit{N: 3, Unit: calendar.WorkingDay}, start, nil)
 //

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/journal"
 )
 
 // codec writes fields as canonical bytes or reads them back. The methods in encode.go

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/journal"
 )
 
 // journalOf plays a case that is claimed and released n times and returns its

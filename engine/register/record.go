@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/organisation"
 )
 

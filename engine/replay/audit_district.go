@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"

@@ -23,7 +23,7 @@ const module = "github.com/motcua/motcua/"
 // and those of lower layers. It belongs to the longest entry that contains it.
 var layers = [][]string{
 	{"engine/i18n"},
-	{"engine/calendar", "engine/journal"},
+	{"engine/calendar", "engine/internal/journal"},
 	{"engine/organisation", "engine/finding/indicator"},
 	{"engine/procedure"},
 	{"engine/casefile"},
@@ -46,10 +46,9 @@ var layers = [][]string{
 // entryPoints are the only adapters that may import package engine.
 var entryPoints = []string{"adapters/httpapi", "adapters/console"}
 
-// pure lists the packages and files whose results depend only on their arguments. Package
-// lunar is exempt: it needs floats, and only proposes data that people review.
+// pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
-	"engine/i18n", "engine/calendar", "engine/journal", "engine/organisation", "engine/procedure",
+	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/history", "engine/register", "engine/finding", "engine/replay", "engine/watch",
 	"engine/view/thread", "engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 }
@@ -126,7 +125,7 @@ func mayImport(file, imported string) bool {
 	return !isPure(file) || !in(imported, impure) || file == "engine/procedure/fsm.go" && (imported == "context" || imported == "sync") // to call and to pool looplab/fsm
 }
 
-func isPure(file string) bool { return in(file, pure) && !within(file, "engine/calendar/lunar") }
+func isPure(file string) bool { return in(file, pure) }
 
 // check returns a package's violations of the rules, each with file and line.
 func check(p *packages.Package) (faults []string) {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )

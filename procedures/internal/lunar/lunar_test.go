@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/calendar/lunar"
+	"github.com/motcua/motcua/procedures/internal/lunar"
 )
 
 func date(t *testing.T, s string) calendar.Date {
