@@ -7,7 +7,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
@@ -48,7 +47,7 @@ type Report struct {
 	Findings []CaseFinding
 	Offices  []OfficeFinding
 	// Sum holds the counts, and Readings the indicators computed from them.
-	Sum      measure.Sum
+	Sum      finding.Sum
 	Readings []finding.Reading
 	// Traffic, if requested, is how the cases opened in the period moved between officers,
 	// units and divisions.

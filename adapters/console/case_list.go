@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/finding/measure"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -178,7 +178,7 @@ func (b *listBuilder) selectSettled(procedure string) {
 	b.filter = func(c *engine.Case) (bool, error) {
 		h, err := b.History(b.ctx(), c.District, c.ID)
 		if err == nil {
-			b.settled[c.ID], _ = measure.SettledAt(h)
+			b.settled[c.ID], _ = finding.SettledAt(h)
 		}
 		return !b.settled[c.ID].IsZero(), err
 	}

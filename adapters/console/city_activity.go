@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding/measure"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -172,7 +172,7 @@ func (req *request) isCirculating(district, id string) (bool, error) {
 // noteResult records the share of its time limit that a settled case had left. "Settled"
 // and "late" mean the same as in a report.
 func (cb *cityBuilder) noteResult(act *districtActivity, h *history.History) error {
-	at, late := measure.SettledAt(h)
+	at, late := finding.SettledAt(h)
 	if at.IsZero() {
 		return nil
 	}

@@ -24,8 +24,14 @@
 // # Many cases
 //
 // A [Survey] reads a district's log once and collects, for a period, the findings of all
-// cases, the habits of offices ([OfficeFinding]) and the counts of package measure.
+// cases, the habits of offices ([OfficeFinding]) and a [Sum] of the cases.
 // [Traffic], [Walk] and [Network] analyse the handover of work between units.
+//
+// A Sum counts how many cases came in, were settled in time, or are open and late, and what
+// each unit did. It depends only on the histories and the period (law 5). All counts are
+// integers; a rate is a [Value] that names its denominator. Three dues are kept apart
+// throughout, because each alone can be made to look good: the first due, the due in force
+// after lawful pauses, restarts and extensions, and the date promised in an apology.
 //
 // The package does not enforce a procedure: casefile refuses what it forbids.
 package finding

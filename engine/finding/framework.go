@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -20,9 +19,9 @@ type Framework struct {
 	json    string
 	version string
 
-	cases    []configured[caseDetector]    // by id, praise last
-	offices  []configured[officeDetector]  // by id
-	readings []configured[measure.Reading] // in the order of readingKinds
+	cases    []configured[caseDetector]   // by id, praise last
+	offices  []configured[officeDetector] // by id
+	readings []configured[statistic]      // in the order of readingKinds
 }
 
 // configured is an indicator with the detector, or reading, that was built from its
@@ -51,12 +50,12 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 			}
 		case officeDetector:
 			f.offices = append(f.offices, configured[officeDetector]{x, built})
-		case measure.Reading:
-			f.readings = append(f.readings, configured[measure.Reading]{x, built})
+		case statistic:
+			f.readings = append(f.readings, configured[statistic]{x, built})
 		}
 	}
 	f.cases = append(f.cases, praise...) // praise depends on what else was found
-	slices.SortStableFunc(f.readings, func(a, b configured[measure.Reading]) int {
+	slices.SortStableFunc(f.readings, func(a, b configured[statistic]) int {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
 	})
 	c.checkManifestations()
@@ -110,11 +109,11 @@ func sortedIDs[D any](list []configured[D]) (ids []string) {
 // Reading is an indicator that counts, with its values.
 type Reading struct {
 	Indicator *indicator.Indicator
-	Values    []measure.Value
+	Values    []Value
 }
 
 // Readings evaluates the indicators that count, in the order in which reports show them.
-func (f *Framework) Readings(sum *measure.Sum) (readings []Reading) {
+func (f *Framework) Readings(sum *Sum) (readings []Reading) {
 	for _, r := range f.readings {
 		readings = append(readings, Reading{r.indicator, r.detector.Values(sum)})
 	}

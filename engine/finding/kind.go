@@ -7,13 +7,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // kind is a detector or a reading that a framework can name. build reads the
-// parameters and returns a caseDetector, an officeDetector or a measure.Reading.
+// parameters and returns a caseDetector, an officeDetector or a statistic.
 type kind struct {
 	name  string
 	build func(*params) any
@@ -88,15 +87,15 @@ var detectorKinds = []kind{
 // readingKinds lists all readings in the order in which reports show them. Package
 // measure describes them.
 var readingKinds = []kind{
-	{"flow", func(*params) any { return measure.Flow{} }},
+	{"flow", func(*params) any { return flowReading{} }},
 	{"on-time", func(p *params) any {
-		return measure.OnTime{Among: measure.Denominator(p.choice("among", measure.Denominators...))}
+		return onTimeReading{Among: denominator(p.choice("among", denominatorNames...))}
 	}},
-	{"handling-time", func(*params) any { return measure.HandlingTime{} }},
-	{"ageing", func(p *params) any { return measure.Ageing{Days: p.counts("days")} }},
-	{"tasks", func(p *params) any { return measure.Tasks{Procedure: p.procedure("procedure")} }},
-	{"progress", func(p *params) any { return measure.Progress{Points: p.count("points")} }},
-	{"one-door", func(*params) any { return measure.OneStop{} }},
+	{"handling-time", func(*params) any { return handlingTimeReading{} }},
+	{"ageing", func(p *params) any { return ageingReading{Days: p.counts("days")} }},
+	{"tasks", func(p *params) any { return tasksReading{Procedure: p.procedure("procedure")} }},
+	{"progress", func(p *params) any { return progressReading{Points: p.count("points")} }},
+	{"one-door", func(*params) any { return oneStopReading{} }},
 }
 
 // DetectorNames returns the names of all detectors, sorted.

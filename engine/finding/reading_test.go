@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/measure"
 )
 
 // values reads an indicator of the standard framework off a survey, as
@@ -92,10 +91,10 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w.do("c", at("24/03/2026 09:00"), "expert", "apologise", "reason=x", "new_date=2026-04-03")
 	w.do("c", at("30/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("31/03/2026 09:00"), "leader", "sign")
-	course := func(s *finding.Survey) [3]measure.Outcomes {
-		return [3]measure.Outcomes{s.Sum.Filed.First, s.Sum.Filed.Due, s.Sum.Filed.Promised}
+	course := func(s *finding.Survey) [3]finding.Outcomes {
+		return [3]finding.Outcomes{s.Sum.Filed.First, s.Sum.Filed.Due, s.Sum.Filed.Promised}
 	}
-	for to, want := range map[string][3]measure.Outcomes{
+	for to, want := range map[string][3]finding.Outcomes{
 		"13/03/2026 17:00": {{Within: 1}, {Within: 1}, {Within: 1}},
 		"17/03/2026 17:00": {{Overdue: 1}, {Within: 1}, {Within: 1}},
 		"26/03/2026 17:00": {{Overdue: 1}, {Overdue: 1}, {Within: 1}},

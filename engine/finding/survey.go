@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -48,7 +47,7 @@ type Survey struct {
 	// Offices are the findings about offices, in the order in which they were proven.
 	Offices []OfficeFinding
 	// Sum holds the counts.
-	Sum measure.Sum
+	Sum Sum
 	// Accounts are Owner's accounts, sorted by case.
 	Accounts []Account
 
@@ -161,7 +160,7 @@ func (s *Survey) finishCase(h *history.History) error {
 	for i, f := range found {
 		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
 			s.Cases = append(s.Cases, CaseFinding{
-				Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: measure.DistrictAt(h, f.At),
+				Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: DistrictAt(h, f.At),
 				Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine,
 			})
 			s.pending = append(s.pending, pendingFinding{found, i})

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -38,22 +37,22 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	w.open("new", "letter", at("10/03/2026 09:00"))
 	w.open("later", "letter", at("20/03/2026 09:00"))
 	s := w.survey(finding.Survey{From: at("05/03/2026 00:00"), To: at("17/03/2026 17:00")})
-	want := measure.Sum{
-		Filed: measure.Tally{
+	want := finding.Sum{
+		Filed: finding.Tally{
 			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
-			First: measure.Outcomes{InTime: 1, Overdue: 1}, Due: measure.Outcomes{InTime: 1, Overdue: 1}, Promised: measure.Outcomes{InTime: 1, Overdue: 1},
+			First: finding.Outcomes{InTime: 1, Overdue: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
-		Units: []measure.UnitWork{
+		Units: []finding.UnitWork{
 			{District: "d1", Unit: "desk", Cases: 1},
 			{District: "d1", Unit: "expert", Cases: 2, Early: 1, Late: 1, Open: 1, Worked: (25 + 47) * time.Hour},
 			{District: "d1", Unit: "leader", Cases: 1, Late: 1, Worked: 33 * time.Hour},
 		},
-		Queues: []measure.Queue{{
+		Queues: []finding.Queue{{
 			Unit: "expert", Procedure: "letter", State: "write", Role: "expert", Title: i18n.Text{VI: "Giấy xác nhận", EN: "Letter of confirmation"},
 			Step: i18n.Text{VI: "Viết giấy xác nhận", EN: "Write it"}, Cases: 1, Late: 1, Since: at("10/03/2026 09:00"),
 		}},
 	}
-	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(measure.Sum{}, "From", "To", "Procedures")); diff != "" {
+	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(finding.Sum{}, "From", "To", "Procedures")); diff != "" {
 		t.Error(diff)
 	}
 	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"carried 3", "new 3"}) {
@@ -155,9 +154,9 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		}
 		s := w.survey(q)
 		sum := map[string]int{}
-		for _, p := range append(s.Sum.Procedures, measure.Procedure{Name: "-", Filed: s.Sum.Filed}) {
+		for _, p := range append(s.Sum.Procedures, finding.ProcedureTally{Name: "-", Filed: s.Sum.Filed}) {
 			tally := p.Filed
-			for i, x := range []measure.Outcomes{tally.First, tally.Due, tally.Promised} {
+			for i, x := range []finding.Outcomes{tally.First, tally.Due, tally.Promised} {
 				if n := x.Settled() + x.Unlimited + x.Stopped + x.Open(); n != tally.Received() {
 					rt.Errorf("%s by due %d: %d of %d cases: %+v", p.Name, i, n, tally.Received(), x)
 				}
@@ -183,7 +182,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		if diff := gocmp.Diff(s.Cases, again.Cases, ignore); diff != "" {
 			rt.Errorf("findings in another order of the log: %s", diff)
 		}
-		if diff := gocmp.Diff(s.Sum, again.Sum, cmpopts.IgnoreFields(measure.Sum{}, "Procedures")); diff != "" {
+		if diff := gocmp.Diff(s.Sum, again.Sum, cmpopts.IgnoreFields(finding.Sum{}, "Procedures")); diff != "" {
 			rt.Errorf("counts in another order of the log: %s", diff)
 		}
 	})

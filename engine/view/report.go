@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/engine/finding/measure"
 )
 
 // Report analyses the logs of one or more districts over a period. Its texts are in the
@@ -66,7 +65,7 @@ type Score struct {
 type DistrictRank struct {
 	District string           `json:"district"`
 	Title    string           `json:"title"`
-	First    measure.Outcomes `json:"by_first_due"`
+	First    finding.Outcomes `json:"by_first_due"`
 	Late     int              `json:"late"` // open cases that are late, summed over DistrictReport.Backlogs
 	Score
 }
@@ -185,9 +184,9 @@ type CaseFlow struct {
 	Received int              `json:"received"` // Carried plus New
 	Carried  int              `json:"carried"`
 	New      int              `json:"new"`
-	First    measure.Outcomes `json:"by_first_due"`
-	Due      measure.Outcomes `json:"by_due"`
-	Promised measure.Outcomes `json:"by_promised_date"`
+	First    finding.Outcomes `json:"by_first_due"`
+	Due      finding.Outcomes `json:"by_due"`
+	Promised finding.Outcomes `json:"by_promised_date"`
 }
 
 // Reading is a measuring indicator with its values.
@@ -201,14 +200,14 @@ type Reading struct {
 
 // ReadingValue is one number of a reading. Value is null if there is no data.
 type ReadingValue struct {
-	Name       string       `json:"name"`
-	Title      string       `json:"title"`
-	Unit       measure.Unit `json:"unit"`
-	Value      *float64     `json:"value"`
-	Part       int64        `json:"part"`
-	Whole      int64        `json:"whole,omitempty"`
-	Among      string       `json:"among,omitempty"`
-	Measurable bool         `json:"measurable"`
+	Name       string            `json:"name"`
+	Title      string            `json:"title"`
+	Unit       finding.ValueUnit `json:"unit"`
+	Value      *float64          `json:"value"`
+	Part       int64             `json:"part"`
+	Whole      int64             `json:"whole,omitempty"`
+	Among      string            `json:"among,omitempty"`
+	Measurable bool              `json:"measurable"`
 }
 
 // Manifestation counts the findings for one kind of conduct. Found is null if no indicator

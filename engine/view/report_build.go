@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -240,7 +239,7 @@ func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map
 	return doc
 }
 
-func newCaseFlow(t *measure.Tally) CaseFlow {
+func newCaseFlow(t *finding.Tally) CaseFlow {
 	return CaseFlow{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
 }
 

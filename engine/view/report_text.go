@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -412,7 +411,7 @@ func (p *reportPrinter) cases(d *DistrictReport) {
 
 func (p *reportPrinter) readings(list []Reading) {
 	cell := func(v ReadingValue) string {
-		return p.value(v) + textIf(v.Unit == measure.Percent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
+		return p.value(v) + textIf(v.Unit == finding.UnitPercent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
 	}
 	for _, group := range groupReadings(list) {
 		var rows Table
@@ -439,10 +438,10 @@ func (p *reportPrinter) value(v ReadingValue) string {
 		return p.Say("không đo được", "not measurable")
 	case v.Value == nil:
 		return p.Say("chưa có", "none yet")
-	case v.Unit == measure.Cases:
+	case v.Unit == finding.UnitCases:
 		return fmt.Sprint(v.Part)
 	}
-	return p.decimal(*v.Value) + textIf(v.Unit == measure.Percent, "%")
+	return p.decimal(*v.Value) + textIf(v.Unit == finding.UnitPercent, "%")
 }
 
 // selectReadings returns either the on-time rates or all other readings.

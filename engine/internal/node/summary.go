@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
@@ -196,7 +195,7 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	found := finding.Find(state, h, false)
 	row, err := baseSummary(state, m, c, now)
 	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
-	row.Settled, row.SettledLate = measure.SettledAt(h)
+	row.Settled, row.SettledLate = finding.SettledAt(h)
 	return row, err
 }
 

@@ -1,4 +1,4 @@
-package measure
+package finding
 
 import (
 	"slices"
@@ -24,7 +24,7 @@ type Tally struct {
 	// supplement: never, once, more often.
 	Requests [3]int `json:"requests"`
 	// Timely counts the cases that are in time for the index of Decision 766. See
-	// [Progress].
+	// [progressReading].
 	Timely int `json:"timely"`
 	// Worked is the total working time from receipt to result of the settled cases.
 	Worked time.Duration `json:"worked"`
@@ -63,7 +63,7 @@ func (t *Tally) add(f *caseCount, from, to time.Time) {
 	}
 	settled, due := !f.Settled.IsZero(), f.judge(dueInForce, to)
 	t.Due.add(settled, isAnswered(c), due)
-	if due != late && f.requests < 2 {
+	if due != endedLate && f.requests < 2 {
 		t.Timely++
 	}
 	if settled && !isAnswered(c) { // an abandoned case has the same verdict for every due
@@ -95,17 +95,17 @@ func (c *Outcomes) Open() int { return c.Within + c.Overdue }
 
 func (x *Outcomes) add(settled, answered bool, v verdict) {
 	switch {
-	case !settled && v == late:
+	case !settled && v == endedLate:
 		x.Overdue++
 	case !settled:
 		x.Within++
-	case v == late:
+	case v == endedLate:
 		x.Late++
 	case !answered:
 		x.Stopped++
-	case v == early:
+	case v == endedEarly:
 		x.Early++
-	case v == inTime:
+	case v == endedInTime:
 		x.InTime++
 	default:
 		x.Unlimited++
@@ -126,9 +126,9 @@ type verdict uint8
 
 const (
 	unlimited verdict = iota // there was no limit
-	early
-	inTime
-	late
+	endedEarly
+	endedInTime
+	endedLate
 )
 
 // SettledAt returns when a filed case was settled under a time limit, or zero if it was
@@ -143,10 +143,10 @@ func SettledAt(h *history.History) (at time.Time, overdue bool) {
 		f.add(&h.Entries[i])
 	}
 	v := f.judge(dueInForce, h.Until)
-	if v != late && (v == unlimited || !isAnswered(h.Case)) {
+	if v != endedLate && (v == unlimited || !isAnswered(h.Case)) {
 		return time.Time{}, false
 	}
-	return h.Settled, v == late && !h.Settled.IsZero()
+	return h.Settled, v == endedLate && !h.Settled.IsZero()
 }
 
 // judge returns late if any clock of the case ran out, and otherwise the worst verdict
@@ -161,8 +161,8 @@ func (f *caseCount) judge(by dueKind, now time.Time) verdict {
 		}
 		one := f.judgeClock(k, by, at)
 		switch {
-		case one == late:
-			return late
+		case one == endedLate:
+			return endedLate
 		case one == unlimited || at.Before(last):
 		case at.After(last):
 			v, last = one, at
@@ -181,9 +181,9 @@ func (f *caseCount) judgeClock(k *casefile.Timer, by dueKind, at time.Time) verd
 	case by == promisedDue && !k.Promised.IsZero():
 		return judgeTimer(k, k.Promised, f.Calendar, at)
 	case slices.Contains(f.overdue, k.Name):
-		return late
+		return endedLate
 	case k.Due.IsZero() && !k.FirstDue.IsZero(): // the case ended while the clock was paused
-		return inTime
+		return endedInTime
 	}
 	return judgeTimer(k, k.Due, f.Calendar, at)
 }
@@ -195,13 +195,13 @@ func judgeTimer(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at tim
 	case due.IsZero():
 		return unlimited
 	case at.After(due):
-		return late
+		return endedLate
 	case kind == calendar.OpenMinutes || kind == calendar.Elapsed:
 		if at.Before(due) {
-			return early
+			return endedEarly
 		}
 	case cal.DateOf(at) < cal.DueDate(due):
-		return early
+		return endedEarly
 	}
-	return inTime
+	return endedInTime
 }

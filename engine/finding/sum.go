@@ -1,4 +1,4 @@
-package measure
+package finding
 
 import (
 	"cmp"
@@ -22,15 +22,15 @@ type Sum struct {
 	// answers would make any rate look good.
 	Filed, Children Tally
 	// Procedures has the same tallies for each procedure, sorted by name.
-	Procedures []Procedure
+	Procedures []ProcedureTally
 	// Units is sorted by unit, then district.
 	Units []UnitWork
 	// Queues is sorted by unit, procedure and state.
 	Queues []Queue
 }
 
-// Procedure holds the tallies of one procedure.
-type Procedure struct {
+// ProcedureTally holds the tallies of one procedure.
+type ProcedureTally struct {
 	Name  string    `json:"procedure"`
 	Title i18n.Text `json:"title"`
 	Filed Tally     `json:"filed"`
@@ -55,9 +55,9 @@ func (s *Sum) Add(h *history.History) bool {
 		return false
 	}
 	name := h.Case.Procedure
-	i, known := slices.BinarySearchFunc(s.Procedures, name, func(p Procedure, name string) int { return strings.Compare(p.Name, name) })
+	i, known := slices.BinarySearchFunc(s.Procedures, name, func(p ProcedureTally, name string) int { return strings.Compare(p.Name, name) })
 	if !known {
-		s.Procedures = slices.Insert(s.Procedures, i, Procedure{Name: name, Title: h.Machine.Title})
+		s.Procedures = slices.Insert(s.Procedures, i, ProcedureTally{Name: name, Title: h.Machine.Title})
 	}
 	p := &s.Procedures[i]
 	all, own := &s.Filed, &p.Filed
@@ -72,17 +72,17 @@ func (s *Sum) Add(h *history.History) bool {
 // caseCount is the state kept while one case is counted.
 type caseCount struct {
 	*history.History
-	requests int       // requests for a supplement
-	overdue  []string  // clocks that ran out
-	lateUnit unitKey   // the holder when the current visit's limit ran out
-	district string    // the district of the holding unit
-	since    time.Time // the start of the current span
-	units    []unitKey // the holders in the period
-	worked   []span    // in the period
+	requests int        // requests for a supplement
+	overdue  []string   // clocks that ran out
+	lateUnit unitKey    // the holder when the current visit's limit ran out
+	district string     // the district of the holding unit
+	since    time.Time  // the start of the current span
+	units    []unitKey  // the holders in the period
+	worked   []workSpan // in the period
 }
 
-// span is a period in which a unit owed work on a case.
-type span struct {
+// workSpan is a period in which a unit owed work on a case.
+type workSpan struct {
 	unit     unitKey
 	from, to time.Time
 }
@@ -161,9 +161,9 @@ func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 		return
 	}
 	switch judgeTimer(&c.Visit, c.Visit.Due, e.DayCalendar, at) {
-	case early:
+	case endedEarly:
 		s.unit(unitKey{f.district, c.Holder.Unit}).Early++
-	case inTime:
+	case endedInTime:
 		s.unit(unitKey{f.district, c.Holder.Unit}).InTime++
 	}
 }
@@ -181,7 +181,7 @@ func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
 	}
 	from := calendar.Later(f.since, s.From)
 	if isWorkState(c) && !c.Suspended() {
-		f.worked = append(f.worked, span{unit, from, at})
+		f.worked = append(f.worked, workSpan{unit, from, at})
 	}
 }
 
@@ -230,7 +230,7 @@ func (s *Sum) enqueue(f *caseCount) {
 		s.Queues = slices.Insert(s.Queues, i, x)
 	}
 	at := &s.Queues[i]
-	if at.Cases++; f.lateUnit.unit != "" || f.judge(dueInForce, s.To) == late {
+	if at.Cases++; f.lateUnit.unit != "" || f.judge(dueInForce, s.To) == endedLate {
 		at.Late++
 	}
 	if x.Since.Before(at.Since) {

@@ -1,0 +1,255 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// statistic is a statistic that a framework can ask for, with its parameters.
+type statistic interface {
+	// Values computes the reading from a sum. It always returns the same names in the same
+	// order.
+	Values(*Sum) []Value
+}
+
+// Value is one number of a reading.
+type Value struct {
+	Name  string    `json:"name"` // stable, for programs
+	Title i18n.Text `json:"title"`
+	Unit  ValueUnit `json:"unit"`
+	// Part is the count, or the numerator of a ratio. Whole is the denominator, and Among
+	// describes what it counts. A ratio with Whole 0 has no value.
+	Part  int64     `json:"part"`
+	Whole int64     `json:"whole"`
+	Among i18n.Text `json:"among,omitzero"`
+	// Unmeasurable is set if no journal can show the value, which is not the same as 0.
+	Unmeasurable bool `json:"unseen,omitempty"`
+}
+
+// ValueUnit is the unit of a Value.
+type ValueUnit string
+
+// The units.
+const (
+	// UnitCases is a plain count.
+	UnitCases ValueUnit = "cases"
+	// UnitPercent is 100 times the ratio.
+	UnitPercent ValueUnit = "percent"
+	// UnitPoints is the ratio itself: a mean, or a share of the attainable points.
+	UnitPoints ValueUnit = "points"
+	// UnitHours is the ratio itself, in working hours.
+	UnitHours ValueUnit = "hours"
+)
+
+// Tenths returns the value in tenths of its unit, with halves rounded up, or false if
+// there is no value.
+func (v Value) Tenths() (int64, bool) {
+	factor := int64(10)
+	switch {
+	case v.Unmeasurable:
+		return 0, false
+	case v.Unit == UnitCases:
+		return v.Part * factor, true
+	case v.Whole == 0:
+		return 0, false
+	case v.Unit == UnitPercent:
+		factor = 1000
+	}
+	return (2*factor*v.Part + v.Whole) / (2 * v.Whole), true
+}
+
+func valueText(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+
+func countValue(name string, title i18n.Text, n int) Value {
+	return Value{Name: name, Title: title, Unit: UnitCases, Part: int64(n)}
+}
+
+// flowReading is the row of the official reports, in which carried-over plus new cases equal
+// settled, stopped and open ones.
+type flowReading struct{}
+
+// Values implements statistic.
+func (flowReading) Values(s *Sum) []Value {
+	t, x := &s.Filed, &s.Filed.Due
+	return []Value{
+		countValue("carried", valueText("kỳ trước chuyển sang", "carried over"), t.Carried),
+		countValue("new", valueText("mới nhận", "new"), t.New),
+		countValue("early", valueText("giải quyết trước hạn", "settled early"), x.Early),
+		countValue("in_time", valueText("giải quyết đúng hạn", "settled on time"), x.InTime),
+		countValue("late", valueText("giải quyết quá hạn", "settled late"), x.Late),
+		countValue("unlimited", valueText("trả lời ngay khi tiếp nhận, không tính hạn", "answered at the desk, no time limit"), x.Unlimited),
+		countValue("stopped", valueText("rút, dừng hoặc chuyển đi", "withdrawn, stopped or transferred"), x.Stopped),
+		countValue("within", valueText("đang giải quyết, trong hạn", "open, within the limit"), x.Within),
+		countValue("overdue", valueText("đang giải quyết, quá hạn", "open and overdue"), x.Overdue),
+	}
+}
+
+// tasksReading counts assigned tasks in the four statuses of official reports. Procedure names
+// the procedure by which tasks are assigned.
+type tasksReading struct{ Procedure string }
+
+// Values implements statistic.
+func (r tasksReading) Values(s *Sum) []Value {
+	var x Outcomes
+	if i := slices.IndexFunc(s.Procedures, func(p ProcedureTally) bool { return p.Name == r.Procedure }); i >= 0 {
+		x = s.Procedures[i].Filed.Due
+	}
+	return []Value{
+		countValue("done_in_time", valueText("hoàn thành đúng hạn", "done on time"), x.Early+x.InTime+x.Unlimited),
+		countValue("done_late", valueText("hoàn thành quá hạn", "done late"), x.Late),
+		countValue("running_in_time", valueText("đang làm, trong hạn", "in progress, within the limit"), x.Within),
+		countValue("running_overdue", valueText("đang làm, quá hạn", "in progress, overdue"), x.Overdue),
+	}
+}
+
+// ageingReading counts open cases by working days since receipt. Days are the ascending,
+// inclusive upper bounds of the classes; a last class is open-ended.
+type ageingReading struct{ Days []int }
+
+// Values implements statistic.
+func (r ageingReading) Values(s *Sum) []Value {
+	counts := make([]int, len(r.Days)+1)
+	for _, age := range s.Filed.Ages {
+		i, _ := slices.BinarySearch(r.Days, age)
+		counts[i]++
+	}
+	values := make([]Value, len(counts))
+	for i, n := range counts {
+		from, to := 0, ""
+		if i > 0 {
+			from = r.Days[i-1] + 1
+		}
+		title := valueText(fmt.Sprintf("từ %d ngày làm việc", from), fmt.Sprintf("%d working days or more", from))
+		if i < len(r.Days) {
+			to = fmt.Sprint(r.Days[i])
+			title = valueText(fmt.Sprintf("%d đến %s ngày làm việc", from, to), fmt.Sprintf("%d to %s working days", from, to))
+		}
+		values[i] = countValue(strings.TrimSuffix(fmt.Sprintf("%d-%s", from, to), "-"), title, n)
+	}
+	return values
+}
+
+// onTimeReading is the share of cases settled in time, by each of the three dues. The same
+// office has a different rate for each denominator, so the denominator is always named.
+// Decree 61/2018/NĐ-CP art. 30(2)(c) divides by all cases received.
+type onTimeReading struct{ Among denominator }
+
+// denominator selects the cases that a rate divides by.
+type denominator int
+
+// The denominators.
+const (
+	// amongSettled counts the cases settled under a time limit.
+	amongSettled denominator = iota
+	// amongDue counts those and the open cases that are overdue.
+	amongDue
+	// amongReceived counts all cases that there were to settle.
+	amongReceived
+)
+
+// denominatorNames are the names of the denominators in framework files, indexed by
+// Denominator.
+var denominatorNames = []string{"settled", "due", "received"}
+
+var denominatorLabels = [...]i18n.Text{
+	valueText("hồ sơ đã giải quyết", "cases settled"),
+	valueText("hồ sơ đến hạn (đã giải quyết, và quá hạn chưa xong)", "cases due (settled, or open and overdue)"),
+	valueText("hồ sơ phải giải quyết (kỳ trước chuyển sang, và mới nhận)", "cases to settle (carried over, and new)"),
+}
+
+// Values implements statistic.
+func (r onTimeReading) Values(s *Sum) []Value {
+	t := &s.Filed
+	return []Value{
+		r.rate("first", valueText("theo hạn hẹn lần đầu", "by the original due date"), t, &t.First),
+		r.rate("due", valueText("theo hạn đang có hiệu lực", "by the current due date"), t, &t.Due),
+		r.rate("promised", valueText("theo ngày hẹn lại", "by the last promised date"), t, &t.Promised),
+	}
+}
+
+func (r onTimeReading) rate(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
+	whole := x.Settled()
+	switch r.Among {
+	case amongDue:
+		whole += x.Overdue
+	case amongReceived:
+		whole = t.Received()
+	}
+	return Value{Name: name, Title: title, Unit: UnitPercent, Part: int64(x.Early + x.InTime), Whole: int64(whole), Among: denominatorLabels[r.Among]}
+}
+
+// progressReading estimates the timeliness score of Decision 766/QĐ-TTg (2022): Points times
+// the share of received cases that ended in time or are still in time. A second request
+// for papers counts as late. This follows public notices; the decision's own text was
+// not available.
+type progressReading struct{ Points int }
+
+// Values implements statistic.
+func (r progressReading) Values(s *Sum) []Value {
+	v := Value{
+		Name: "timely", Title: valueText("hồ sơ xong đúng hạn, hoặc còn trong hạn", "cases that ended on time or are still within the limit"),
+		Unit: UnitPercent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: denominatorLabels[amongReceived],
+	}
+	points := v
+	points.Name, points.Unit, points.Part = "progress", UnitPoints, v.Part*int64(r.Points)
+	points.Title = valueText(fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), fmt.Sprintf("estimated points, out of %d", r.Points))
+	return []Value{points, v}
+}
+
+// handlingTimeReading is the mean working time from receipt to result.
+type handlingTimeReading struct{}
+
+// Values implements statistic.
+func (handlingTimeReading) Values(s *Sum) []Value {
+	n := 0
+	for _, r := range s.Filed.Requests {
+		n += r
+	}
+	return []Value{{
+		Name: "mean", Title: valueText("giờ làm việc từ khi nhận đến khi có kết quả, bình quân", "mean working hours from receipt to result"),
+		Unit: UnitHours, Part: int64(s.Filed.Worked / time.Minute), Whole: 60 * int64(n), Among: valueText("hồ sơ có kết quả", "cases with a result"),
+	}}
+}
+
+// oneStopReading gives the nine indices of Circular 01/2018/TT-VPCP art. 13 as means of the 2,
+// 1 or 0 points of each case. Journals show the first three. The others concern the
+// desk, the public or the applicant's opinion and are marked unmeasurable.
+type oneStopReading struct{}
+
+// Values implements statistic.
+func (oneStopReading) Values(s *Sum) []Value {
+	x, steps := &s.Filed.Due, UnitWork{}
+	for i := range s.Units {
+		steps.Early += s.Units[i].Early
+		steps.InTime += s.Units[i].InTime
+		steps.Late += s.Units[i].Late
+	}
+	r := s.Filed.Requests
+	cases, visits := valueText("hồ sơ đã giải quyết", "cases settled"), valueText("lượt xử lý của các đơn vị", "steps handled by units")
+	values := []Value{
+		{Name: "1", Title: valueText("tổng thời gian giải quyết", "total processing time"),
+			Part: classPoints(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
+		{Name: "2", Title: valueText("thời gian của từng đơn vị tham gia", "time taken by each unit involved"), Part: classPoints(steps.Early, steps.InTime),
+			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
+		{Name: "3", Title: valueText("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete the dossier"),
+			Part: classPoints(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: valueText("hồ sơ có kết quả", "cases with a result")},
+		{Name: "4", Title: valueText("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "agencies the applicant had to contact"), Unmeasurable: true},
+		{Name: "5", Title: valueText("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unmeasurable: true},
+		{Name: "6", Title: valueText("công khai thủ tục hành chính", "publication of procedures"), Unmeasurable: true},
+		{Name: "7", Title: valueText("thái độ của người hướng dẫn, tiếp nhận, giải quyết",
+			"conduct of the staff who advise, receive and process"), Unmeasurable: true},
+		{Name: "8", Title: valueText("tiếp thu, giải trình phản ánh, kiến nghị", "responses to complaints and suggestions"), Unmeasurable: true},
+		{Name: "9", Title: valueText("dịch vụ công trực tuyến", "online services"), Unmeasurable: true},
+	}
+	for i := range values {
+		values[i].Unit = UnitPoints
+	}
+	return values
+}
+
+// classPoints gives 2 points for each case of the best class and 1 for each of the next.
+func classPoints(two, one int) int64 { return int64(2*two + one) }
