@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -243,8 +242,8 @@ func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail
 	if err != nil {
 		return err
 	}
-	t := view.NewThread(h, &names, req.lang)
-	view.AnnotateThread(&t, c, h, doc.Findings, req.lang)
+	t := view.NewTimeline(h, &names, req.lang)
+	view.AnnotateTimeline(&t, c, h, doc.Findings, req.lang)
 	req.drawThread(p, &t, cal)
 	p.Margin = t.ResultText
 	if c.Outcome != "" {
@@ -258,11 +257,11 @@ func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail
 }
 
 // drawThread draws the thread of a case twice, for wide screens and for phones.
-func (req *request) drawThread(p *casePage, t *thread.Thread, cal *calendar.Calendar) {
+func (req *request) drawThread(p *casePage, t *view.Timeline, cal *calendar.Calendar) {
 	t.Label = cmp.Or(t.Label, req.say(
 		"Đường đi hồ sơ %s: %d mục, %d đơn vị", "Timeline of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
-	p.WideThread = template.HTML(thread.Draw(t, cal, thread.Wide, req.lang)) // package thread escapes its text
-	p.NarrowThread = template.HTML(thread.Draw(t, cal, thread.Phone, req.lang))
+	p.WideThread = template.HTML(view.DrawTimeline(t, cal, view.WideTimeline, req.lang)) // package view escapes its text
+	p.NarrowThread = template.HTML(view.DrawTimeline(t, cal, view.PhoneTimeline, req.lang))
 }
 
 func (req *request) addRelatives(p *casePage, c *engine.Case, doc *view.CaseDetail) {
@@ -357,9 +356,9 @@ func (req *request) watchedApplicant(c *engine.Case) (string, error) {
 // watchedThread builds the thread of a dossier from daily lists, which show who held it
 // on each day but not what happened in between. hasGaps reports whether the dossier was
 // overdue on days without a list.
-func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now time.Time) (t thread.Thread, hasGaps bool) {
+func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now time.Time) (t view.Timeline, hasGaps bool) {
 	lanes := map[string]int{}
-	add := func(next thread.Segment) {
+	add := func(next view.TimelineSegment) {
 		if gap, ok := gapBefore(cal, t.Segments, next); ok {
 			t.Segments = append(t.Segments, gap)
 			hasGaps = true
@@ -374,13 +373,13 @@ func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now 
 		if !known {
 			lane = len(t.Lanes)
 			lanes[s.Unit] = lane
-			t.Lanes = append(t.Lanes, thread.Lane{Title: s.Unit})
+			t.Lanes = append(t.Lanes, view.TimelineLane{Title: s.Unit})
 		}
-		add(thread.Segment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: segmentKind(s.Dossier), Due: due})
+		add(view.TimelineSegment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: segmentKind(s.Dossier), Due: due})
 	}
 	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is older than today
 		last := t.Segments[n-1]
-		last.From, last.To, last.Kind = now, now, max(last.Kind, thread.Unknown)
+		last.From, last.To, last.Kind = now, now, max(last.Kind, view.SegmentUnknown)
 		add(last)
 	}
 	return t, hasGaps
@@ -388,26 +387,26 @@ func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now 
 
 // gapBefore returns a segment for the overdue time before next that no list covers. The
 // delay is known for that time, but the holder is not.
-func gapBefore(cal *calendar.Calendar, segments []thread.Segment, next thread.Segment) (thread.Segment, bool) {
-	if next.Kind > thread.Unknown || next.Due.IsZero() || !next.Due.Before(next.From) {
-		return thread.Segment{}, false
+func gapBefore(cal *calendar.Calendar, segments []view.TimelineSegment, next view.TimelineSegment) (view.TimelineSegment, bool) {
+	if next.Kind > view.SegmentUnknown || next.Due.IsZero() || !next.Due.Before(next.From) {
+		return view.TimelineSegment{}, false
 	}
 	from := next.Due
 	if n := len(segments); n > 0 && segments[n-1].To.After(from) {
 		from = segments[n-1].To
 	}
-	gap := thread.Segment{Lane: next.Lane, From: from, To: next.From, Kind: thread.Unknown, Due: next.Due}
+	gap := view.TimelineSegment{Lane: next.Lane, From: from, To: next.From, Kind: view.SegmentUnknown, Due: next.Due}
 	return gap, cal.Between(from, next.From) > 0
 }
 
-func segmentKind(d *watch.Dossier) thread.Kind {
+func segmentKind(d *watch.Dossier) view.SegmentKind {
 	switch {
 	case d.Condition.IsWaiting():
-		return thread.WaitsForApplicant
+		return view.SegmentWaitsForApplicant
 	case d.Condition == watch.Suspended:
-		return thread.Suspended
+		return view.SegmentSuspended
 	case d.Officer == "":
-		return thread.Unclaimed
+		return view.SegmentUnclaimed
 	}
-	return thread.Claimed
+	return view.SegmentClaimed
 }

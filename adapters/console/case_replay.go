@@ -125,8 +125,8 @@ func (req *request) addFullThread(past *request, p *replayPage, pastCase *engine
 	if err != nil {
 		return err
 	}
-	t := view.NewThread(h, &names, req.lang)
-	view.AnnotateThread(&t, pastCase, pastHistory, p.findings, req.lang)
+	t := view.NewTimeline(h, &names, req.lang)
+	view.AnnotateTimeline(&t, pastCase, pastHistory, p.findings, req.lang)
 	t.Limits, t.Result, t.ViewedAt = nil, time.Time{}, past.now
 	req.drawThread(&p.casePage, &t, h.Calendar)
 	for i := range p.findings {

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/thread"
 )
 
 // Limits of the overview. Its figures cover all cases and come from summaries; its
@@ -279,7 +278,7 @@ func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error 
 		t, _ := watchedThread(act.Calendar, c.Watched.Seen, c.Due, cb.now)
 		row.Text = cb.say("%s, theo danh sách của %s.", "%s, according to the lists from %s.", c.Title.In(cb.lang), c.Watched.System)
 		from := slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare)
-		row.Thread = template.HTML(thread.SpanAxis(act.Calendar, from, cb.now, 230).Row(&t, 30)) // package thread escapes its text
+		row.Thread = template.HTML(view.SpanAxis(act.Calendar, from, cb.now, 230).Row(&t, 30)) // package view escapes its text
 		cb.page.FollowUp = append(cb.page.FollowUp, row)
 		return nil
 	}
@@ -299,7 +298,7 @@ func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error 
 
 // drawThread draws the thread of a case on its own time axis.
 func (cb *cityBuilder) drawThread(act *districtActivity, h *history.History, due time.Time) template.HTML {
-	t := view.NewThread(h, &act.names, cb.lang)
+	t := view.NewTimeline(h, &act.names, cb.lang)
 	if n := len(t.Segments); n > 0 && !due.IsZero() {
 		t.Segments[n-1].Due = due
 	}
@@ -307,7 +306,7 @@ func (cb *cityBuilder) drawThread(act *districtActivity, h *history.History, due
 	if h.Case.Ended() {
 		until = h.Case.At
 	}
-	return template.HTML(thread.SpanAxis(act.Calendar, h.Entries[0].At, until, 230).Row(&t, 30)) // package thread escapes its text
+	return template.HTML(view.SpanAxis(act.Calendar, h.Entries[0].At, until, 230).Row(&t, 30)) // package view escapes its text
 }
 
 // addProgress adds a district's cells to the progress table.

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -99,7 +98,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		return err
 	}
 	b := &deskBuilder{
-		request: req, axis: thread.DeskAxis(req.home.Calendar, req.now), open: open,
+		request: req, axis: view.DeskAxis(req.home.Calendar, req.now), open: open,
 		names: view.Names{People: req.home.Names, Offset: req.home.Calendar.Offset()},
 	}
 	page := deskPage{
@@ -200,7 +199,7 @@ func (req *request) poolTitle(pool []engine.Case) string {
 // deskBuilder builds the rows of a deskPage.
 type deskBuilder struct {
 	*request
-	axis  *thread.Axis
+	axis  *view.TimelineAxis
 	open  *moveForm
 	names view.Names
 }
@@ -283,7 +282,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 	if c.For != "" {
 		r.Duty = b.say("Thay %s: %s", "For %s: %s", b.home.Names.Officer(c.For), uncapitalise(r.Duty))
 	}
-	var t thread.Thread
+	var t view.Timeline
 	if c.Watched != nil {
 		t, _ = watchedThread(cal, c.Watched.Seen, due, b.now)
 	} else {
@@ -291,7 +290,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 		if err != nil {
 			return r, day, err
 		}
-		t = view.NewThread(h, &b.names, b.lang)
+		t = view.NewTimeline(h, &b.names, b.lang)
 		full, err := b.Case(b.ctx(), c.District, c.ID)
 		if err != nil {
 			return r, day, err
@@ -313,7 +312,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 		height = tallRowHeight
 	}
 	t.Label = b.say("Đường đi hồ sơ %s, %s", "Timeline of case %s, %s", r.Number, r.Left)
-	r.Thread = template.HTML(b.axis.Row(&t, height)) // package thread escapes its text
+	r.Thread = template.HTML(b.axis.Row(&t, height)) // package view escapes its text
 	return r, day, nil
 }
 

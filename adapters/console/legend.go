@@ -8,7 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/thread"
 )
 
 // legendPage explains how to read a thread: each line style, then a made-up example.
@@ -24,18 +23,18 @@ type legendLine struct {
 }
 
 var lineStyles = []struct {
-	kind thread.Kind
+	kind view.SegmentKind
 	late bool
 	text i18n.Text
 }{
-	{thread.Claimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
-	{thread.Unclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit holds it, but nobody has claimed it.")},
-	{thread.WaitsForApplicant, false, text(
+	{view.SegmentClaimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
+	{view.SegmentUnclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit holds it, but nobody has claimed it.")},
+	{view.SegmentWaitsForApplicant, false, text(
 		"Nét đứt: chờ người nộp, hoặc chờ đến ngày.",
 		"Dashed: waiting for the applicant, or for a date.")},
-	{thread.WaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
-	{thread.Suspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
-	{thread.Claimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red after the due mark: this step is late.")},
+	{view.SegmentWaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
+	{view.SegmentSuspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
+	{view.SegmentClaimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red after the due mark: this step is late.")},
 }
 
 func (req *request) showLegend() error {
@@ -45,29 +44,29 @@ func (req *request) showLegend() error {
 	}
 	p := legendPage{layout: req.newLayout(req.say("Cách đọc đường đi của hồ sơ", "How to read a case timeline"), "")}
 	for _, s := range lineStyles {
-		t := thread.Thread{Lanes: []thread.Lane{{}}, Segments: []thread.Segment{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
+		t := view.Timeline{Lanes: []view.TimelineLane{{}}, Segments: []view.TimelineSegment{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
 		if s.late {
 			t.Segments[0].Due = at(0, 11, 0)
 		}
-		drawing := thread.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)
+		drawing := view.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)
 		p.Lines = append(p.Lines, legendLine{template.HTML(drawing), s.text.In(req.lang)})
 	}
 	due := at(3, 17, 0)
-	t := thread.Thread{
-		Lanes: []thread.Lane{
+	t := view.Timeline{
+		Lanes: []view.TimelineLane{
 			{Title: req.say("Bộ phận Một cửa", "One-stop desk"), Short: req.say("Một cửa", "Desk")},
 			{Title: req.say("Phòng chuyên môn", "Division"), Short: req.say("Phòng", "Division")},
 			{Title: req.say("Lãnh đạo", "Leaders")},
 		},
-		Segments: []thread.Segment{
-			{Lane: 0, From: at(0, 8, 20), To: at(0, 10, 0), Kind: thread.Unclaimed}, {Lane: 0, From: at(0, 10, 0), To: at(0, 11, 30)},
-			{Lane: 1, From: at(0, 11, 30), To: at(1, 9, 0), Kind: thread.Unclaimed}, {Lane: 1, From: at(1, 9, 0), To: at(1, 15, 0)},
+		Segments: []view.TimelineSegment{
+			{Lane: 0, From: at(0, 8, 20), To: at(0, 10, 0), Kind: view.SegmentUnclaimed}, {Lane: 0, From: at(0, 10, 0), To: at(0, 11, 30)},
+			{Lane: 1, From: at(0, 11, 30), To: at(1, 9, 0), Kind: view.SegmentUnclaimed}, {Lane: 1, From: at(1, 9, 0), To: at(1, 15, 0)},
 			{Lane: 2, From: at(1, 15, 0), To: at(2, 9, 0)}, {Lane: 1, From: at(2, 9, 0), To: at(2, 14, 0), Returned: true},
-			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: thread.WaitsForApplicant},
+			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: view.SegmentWaitsForApplicant},
 		},
-		Limits: []thread.Limit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(req.lang)}},
+		Limits: []view.TimelineLimit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(req.lang)}},
 		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(req.lang),
-		Findings: []thread.Finding{{Number: 1, Entry: 5, Cites: []int{4}}},
+		Findings: []view.TimelineFinding{{Number: 1, Entry: 5, Cites: []int{4}}},
 		Label: req.say(
 			"Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn",
 			"Example: three units, one return, and an early result"),
@@ -77,10 +76,10 @@ func (req *request) showLegend() error {
 		if i > 0 {
 			lane = t.Segments[i-1].Lane
 		}
-		t.Entries = append(t.Entries, thread.Entry{Lane: lane, At: s.From, Number: int64(i + 1)})
+		t.Entries = append(t.Entries, view.TimelineEntry{Lane: lane, At: s.From, Number: int64(i + 1)})
 	}
-	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
-	p.WideThread = template.HTML(thread.Draw(&t, cal, thread.Wide, req.lang))
-	p.NarrowThread = template.HTML(thread.Draw(&t, cal, thread.Phone, req.lang))
+	t.Entries = append(t.Entries, view.TimelineEntry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
+	p.WideThread = template.HTML(view.DrawTimeline(&t, cal, view.WideTimeline, req.lang))
+	p.NarrowThread = template.HTML(view.DrawTimeline(&t, cal, view.PhoneTimeline, req.lang))
 	return req.render(http.StatusOK, "legend.html", p)
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -28,7 +27,7 @@ const (
 // RenderMorning writes the morning digest as one self-contained HTML file. Any language
 // other than English means Vietnamese.
 func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
-	b := &morningBuilder{m: view.NewMorning(m), lang: l, axis: thread.ListAxis(m.Calendar, m.Days, m.AsOf)}
+	b := &morningBuilder{m: view.NewMorning(m), lang: l, axis: view.ListAxis(m.Calendar, m.Days, m.AsOf)}
 	return execute(w, "morning.html", l, b.build())
 }
 
@@ -36,7 +35,7 @@ func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
 type morningBuilder struct {
 	m       view.Morning
 	lang    i18n.Lang
-	axis    *thread.Axis
+	axis    *view.TimelineAxis
 	hasGaps bool // some thread covers days without a list
 }
 
@@ -313,10 +312,10 @@ func (b *morningBuilder) drawThread(code string) template.HTML {
 	t, hasGaps := watchedThread(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)
 	b.hasGaps = b.hasGaps || hasGaps
 	t.Label = say(b.lang, "Đường đi hồ sơ ", "Timeline of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
-	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package thread escapes its text
+	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package view escapes its text
 }
 
-func laneTitles(lanes []thread.Lane) string {
+func laneTitles(lanes []view.TimelineLane) string {
 	names := make([]string, len(lanes))
 	for i, l := range lanes {
 		names[i] = l.Title

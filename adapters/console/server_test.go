@@ -20,7 +20,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
@@ -277,11 +276,11 @@ func TestThreadFollowsTheHolder(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.Add(5*time.Hour)))
 	h, err := p.History(t.Context(), "xa-a", p.id(number))
 	p.check(err)
-	way, got := view.NewThread(h, &view.Names{}, i18n.VI), ""
+	way, got := view.NewTimeline(h, &view.Names{}, i18n.VI), ""
 	for _, s := range way.Segments {
 		got += fmt.Sprintf("%d/%d/%v ", s.Lane, s.Kind, s.Returned)
 	}
-	want := fmt.Sprintf("0/%[1]d/false 0/%[2]d/false 1/%[1]d/false 0/%[1]d/true 0/%[3]d/false ", thread.Unclaimed, thread.Claimed, thread.WaitsForApplicant)
+	want := fmt.Sprintf("0/%[1]d/false 0/%[2]d/false 1/%[1]d/false 0/%[1]d/true 0/%[3]d/false ", view.SegmentUnclaimed, view.SegmentClaimed, view.SegmentWaitsForApplicant)
 	if got != want || len(way.Lanes) != 2 || len(way.Entries) != 5 || !way.Now.Equal(h.Until) {
 		t.Errorf("got %s, want %s in %d lanes with %d entries", got, want, len(way.Lanes), len(way.Entries))
 	}

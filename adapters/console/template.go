@@ -17,7 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/thread"
+	"github.com/motcua/motcua/engine/view"
 )
 
 var (
@@ -116,7 +116,7 @@ var unicodeRanges = [...][2]string{
 
 // styleSheet returns the complete style sheet. urlOf gives the URL of a font file.
 func styleSheet(urlOf func(file string) string) string {
-	return uprightFaces(urlOf) + thread.Style + style
+	return uprightFaces(urlOf) + view.TimelineStyle + style
 }
 
 func uprightFaces(urlOf func(file string) string) string {

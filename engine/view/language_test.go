@@ -13,7 +13,7 @@ import (
 
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
-	"engine", "engine/access", "engine/finding", "engine/replay", "engine/view", "engine/view/thread", "engine/watch",
+	"engine", "engine/access", "engine/finding", "engine/replay", "engine/view", "engine/watch",
 	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 

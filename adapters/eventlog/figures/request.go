@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/thread"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
@@ -141,7 +141,7 @@ func (r *Request) DrawThread(p Page, lang i18n.Lang) (svg string, err error) {
 		return "", i18n.NewError("hồ sơ %q không có sự kiện nào có cả thời điểm và đơn vị",
 			"case %q has no event with both a time and a unit", *r.Only)
 	}
-	return thread.Draw(&path, r.Calendar, thread.Wide, lang), nil
+	return view.DrawTimeline(&path, r.Calendar, view.WideTimeline, lang), nil
 }
 
 // isDefault reports whether a rule is org:group and the user did not ask for it, so that the log may lack it.

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/thread"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // timedEvent is an event with its parsed instant, activity and transition.
@@ -167,8 +167,8 @@ func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 
 // Thread returns the path of the case through the units of a perspective, for drawing.
 // Events without a time are left out, and the case ends with its last event.
-func (c *CaseDetail) Thread(perspective string, l i18n.Lang) thread.Thread {
-	t := thread.Thread{}
+func (c *CaseDetail) Thread(perspective string, l i18n.Lang) view.Timeline {
+	t := view.Timeline{}
 	lanes := map[string]int{}
 	visits := c.Visits[perspective]
 	var end time.Time
@@ -182,13 +182,13 @@ func (c *CaseDetail) Thread(perspective string, l i18n.Lang) thread.Thread {
 			v, known := visits[0], false
 			if lane, known = lanes[v.Unit]; !known {
 				lane = len(t.Lanes)
-				lanes[v.Unit], t.Lanes = lane, append(t.Lanes, thread.Lane{Title: v.Unit})
+				lanes[v.Unit], t.Lanes = lane, append(t.Lanes, view.TimelineLane{Title: v.Unit})
 			}
-			t.Segments = append(t.Segments, thread.Segment{Lane: lane, From: at, Returned: v.Distance > 0})
+			t.Segments = append(t.Segments, view.TimelineSegment{Lane: lane, From: at, Returned: v.Distance > 0})
 			visits = visits[1:]
 		}
 		if n := len(t.Segments); n > 0 {
-			t.Entries = append(t.Entries, thread.Entry{Lane: lane, At: at, Number: int64(e.Event)})
+			t.Entries = append(t.Entries, view.TimelineEntry{Lane: lane, At: at, Number: int64(e.Event)})
 			end = at
 		}
 	}

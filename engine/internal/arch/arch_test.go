@@ -50,7 +50,8 @@ var entryPoints = []string{"adapters/httpapi", "adapters/console"}
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/history", "engine/register", "engine/finding", "engine/replay", "engine/watch",
-	"engine/view/thread", "engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
+	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
+	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",
 }
 
 // impure lists the packages and functions whose results depend on the machine or the time.

@@ -1,4 +1,4 @@
-package thread
+package view
 
 import (
 	"slices"
@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Axis maps instants to x coordinates. Closed hours have no width. The rows of a list share an
+// TimelineAxis maps instants to x coordinates. Closed hours have no width. The rows of a list share an
 // axis, so that equal instants line up.
-type Axis struct {
+type TimelineAxis struct {
 	cal     *calendar.Calendar
 	columns []column
 	now     time.Time // zero for a case that has ended
@@ -35,26 +35,26 @@ type scale struct {
 
 // ListAxis returns the axis for daily lists: fourteen past days, today until now, the rest of
 // today and the next working day. It shows working days and the given days.
-func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *Axis {
+func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *TimelineAxis {
 	return newAxis(cal, days, now, scale{back: 14, past: 160, elapsed: 160, today: 580, ahead: 1, future: 220})
 }
 
 // DeskAxis returns the axis for a worklist: four past days, a wide today and seven days ahead.
-func DeskAxis(cal *calendar.Calendar, now time.Time) *Axis {
+func DeskAxis(cal *calendar.Calendar, now time.Time) *TimelineAxis {
 	return newAxis(cal, nil, now, scale{back: 4, past: 330, today: 1320, ahead: 7, future: 160})
 }
 
 // SpanAxis returns an axis for a single case, without folds or day marks. width is in pixels.
-func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *Axis {
-	return &Axis{cal: cal, columns: []column{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
+func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *TimelineAxis {
+	return &TimelineAxis{cal: cal, columns: []column{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
 }
 
-func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scale) *Axis {
+func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scale) *TimelineAxis {
 	today := cal.DateOf(now)
 	if dawn := cal.Midnight(today).Add(time.Minute); now.Before(dawn) {
 		now = dawn // today's list needs some width before now
 	}
-	a := &Axis{cal: cal, now: now}
+	a := &TimelineAxis{cal: cal, now: now}
 	shown := map[calendar.Date]bool{today: true}
 	for _, d := range days {
 		shown[d] = true
@@ -85,13 +85,13 @@ func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scal
 	return a
 }
 
-func (a *Axis) add(day calendar.Date, from, to time.Time, width px) {
+func (a *TimelineAxis) add(day calendar.Date, from, to time.Time, width px) {
 	x := a.end()
 	a.columns = append(a.columns, column{from: from, to: to, x: x, end: x + width, first: day, last: day})
 }
 
 // end returns the x coordinate of the right edge.
-func (a *Axis) end() px {
+func (a *TimelineAxis) end() px {
 	if len(a.columns) == 0 {
 		return 0
 	}
@@ -99,7 +99,7 @@ func (a *Axis) end() px {
 }
 
 // x returns the coordinate of t, clamped to the axis.
-func (a *Axis) x(t time.Time) px {
+func (a *TimelineAxis) x(t time.Time) px {
 	for _, c := range a.columns {
 		if !t.After(c.from) {
 			return c.x
@@ -115,9 +115,9 @@ func (a *Axis) x(t time.Time) px {
 	return a.end()
 }
 
-func (a *Axis) isAfterEnd(t time.Time) bool { return t.After(a.columns[len(a.columns)-1].to) }
+func (a *TimelineAxis) isAfterEnd(t time.Time) bool { return t.After(a.columns[len(a.columns)-1].to) }
 
-func (a *Axis) isBeforeStart(t time.Time) bool { return t.Before(a.columns[0].from) }
+func (a *TimelineAxis) isBeforeStart(t time.Time) bool { return t.Before(a.columns[0].from) }
 
 // isWorkingDay reports whether d is a working day. Outside the calendar's range it assumes
 // Monday to Friday.
@@ -135,11 +135,11 @@ const maxQuietDays = 3
 // foldWidth is the width of a fold, unless there are too many to fit.
 const foldWidth px = 520
 
-// threadAxis returns the axis of a whole thread. Each day is as wide as its working time, and
+// timelineAxis returns the axis of a whole thread. Each day is as wide as its working time, and
 // long quiet periods are folded.
-func threadAxis(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
+func timelineAxis(t *Timeline, cal *calendar.Calendar, from, to px) *TimelineAxis {
 	busy := busyDates(t, cal)
-	a := &Axis{cal: cal, now: t.Now}
+	a := &TimelineAxis{cal: cal, now: t.Now}
 	if len(busy) == 0 {
 		busy = []calendar.Date{0}
 	}
@@ -171,7 +171,7 @@ func threadAxis(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
 
 // distribute divides the range among the columns. Folds take at most half, and the days share
 // the rest by working time.
-func (a *Axis) distribute(from, to px) {
+func (a *TimelineAxis) distribute(from, to px) {
 	var folds, whole, done int64
 	for _, c := range a.columns {
 		if c.foldedDays > 0 {
@@ -197,7 +197,7 @@ func (a *Axis) distribute(from, to px) {
 
 // weight returns the working minutes of a column. A closed day with events, or a day outside
 // the calendar, counts as eight hours.
-func (a *Axis) weight(c column) int64 {
+func (a *TimelineAxis) weight(c column) int64 {
 	if open := a.cal.Between(c.from, c.to); open > 0 {
 		return int64(open / time.Minute)
 	}
@@ -205,7 +205,7 @@ func (a *Axis) weight(c column) int64 {
 }
 
 // busyDates returns the dates that have something to draw, in order.
-func busyDates(t *Thread, cal *calendar.Calendar) []calendar.Date {
+func busyDates(t *Timeline, cal *calendar.Calendar) []calendar.Date {
 	var dates []calendar.Date
 	at := func(instants ...time.Time) {
 		for _, i := range instants {

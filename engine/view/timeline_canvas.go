@@ -1,7 +1,7 @@
-package thread
+package view
 
 import (
-	_ "embed" // for Style
+	_ "embed" // for TimelineStyle
 	"encoding/xml"
 	"fmt"
 	"strconv"
@@ -18,11 +18,11 @@ func sprintf(l i18n.Lang, vi, en string, args ...any) string {
 	return fmt.Sprintf(i18n.Text{VI: vi, EN: en}.In(l), args...)
 }
 
-// Style is the style sheet of the drawings. Its first rule defines colours that the rest of a
+// TimelineStyle is the style sheet of the drawings. Its first rule defines colours that the rest of a
 // page may also use.
 //
-//go:embed thread.css
-var Style string
+//go:embed timeline.css
+var TimelineStyle string
 
 // px is a length in tenths of a pixel.
 type px int
@@ -72,11 +72,11 @@ func escape(s string) string {
 	return b.String()
 }
 
-// Standalone turns a drawing into an SVG file that includes its style. fonts is a style sheet
+// StandaloneTimeline turns a drawing into an SVG file that includes its style. fonts is a style sheet
 // that provides Alegreya Sans; with a wider font, labels may overlap.
-func Standalone(drawing, fonts string) string {
+func StandaloneTimeline(drawing, fonts string) string {
 	head, body, _ := strings.Cut(drawing, ">")
-	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + Style + "</style>" + body + "\n"
+	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + TimelineStyle + "</style>" + body + "\n"
 }
 
 // Font sizes, as in the style sheet.
@@ -126,13 +126,13 @@ func twoLines(text string, size, room px) (first, second string) {
 		}
 	}
 	if first == "" {
-		return truncate(text, size, room), ""
+		return truncateToWidth(text, size, room), ""
 	}
-	return first, truncate(second, size, room)
+	return first, truncateToWidth(second, size, room)
 }
 
-// truncate shortens text to fit into room.
-func truncate(text string, size, room px) string {
+// truncateToWidth shortens text to fit into room.
+func truncateToWidth(text string, size, room px) string {
 	if textWidth(text, size) <= room {
 		return text
 	}
@@ -146,13 +146,13 @@ func truncate(text string, size, room px) string {
 }
 
 // segment draws a segment of the line, in red after its due instant.
-func (c *canvas) segment(a *Axis, s Segment, y, thick px) {
+func (c *canvas) segment(a *TimelineAxis, s TimelineSegment, y, thick px) {
 	from, to := a.x(s.From), a.x(s.To)
 	if to-from < 8 { // keep short segments visible
 		from = max(0, to-8)
 	}
 	late := to
-	if s.Kind <= Unknown && !s.Due.IsZero() && s.Due.Before(s.To) {
+	if s.Kind <= SegmentUnknown && !s.Due.IsZero() && s.Due.Before(s.To) {
 		late = min(max(from, a.x(s.Due)), to)
 	}
 	if late > from {
@@ -165,8 +165,8 @@ func (c *canvas) segment(a *Axis, s Segment, y, thick px) {
 
 var kindClasses = [...]string{"claimed", "open", "unseen", "applicant", "office", "suspended"}
 
-func (c *canvas) piece(k Kind, late string, from, to, y, thick px) {
-	if k == Unclaimed { // an outline, inset to keep the thickness
+func (c *canvas) piece(k SegmentKind, late string, from, to, y, thick px) {
+	if k == SegmentUnclaimed { // an outline, inset to keep the thickness
 		c.path(kindClasses[k]+late, "M%v %vH%vv%vH%[1]vz", from, y-thick/2+6, to, thick-12)
 		return
 	}

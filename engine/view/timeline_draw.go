@@ -1,4 +1,4 @@
-package thread
+package view
 
 import (
 	"cmp"
@@ -10,22 +10,22 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Size is the layout of a drawing. A small drawing has its own layout instead of being scaled
+// TimelineSize is the layout of a drawing. A small drawing has its own layout instead of being scaled
 // down, so that text keeps its size.
-type Size struct {
+type TimelineSize struct {
 	width, gutter, pitch, thickness px // gutter is the room for lane names
 	compact                         bool
 }
 
 var (
-	Wide  = Size{width: 13100, gutter: 2360, pitch: 440, thickness: 80}              // 1310 pixels, the width of a page
-	Phone = Size{width: 3580, gutter: 700, pitch: 340, thickness: 60, compact: true} // 358 pixels, with short names and no numbers
+	WideTimeline  = TimelineSize{width: 13100, gutter: 2360, pitch: 440, thickness: 80}              // 1310 pixels, the width of a page
+	PhoneTimeline = TimelineSize{width: 3580, gutter: 700, pitch: 340, thickness: 60, compact: true} // 358 pixels, with short names and no numbers
 )
 
-// Draw renders a thread as SVG, with days, lanes, entries, limits and findings. The height
+// DrawTimeline renders a thread as SVG, with days, lanes, entries, limits and findings. The height
 // depends on the number of lanes.
-func Draw(t *Thread, cal *calendar.Calendar, size Size, l i18n.Lang) string {
-	d := drawing{Size: size, t: t, lang: l, axis: threadAxis(t, cal, size.gutter, size.width-80)}
+func DrawTimeline(t *Timeline, cal *calendar.Calendar, size TimelineSize, l i18n.Lang) string {
+	d := drawing{TimelineSize: size, t: t, lang: l, axis: timelineAxis(t, cal, size.gutter, size.width-80)}
 	d.assignLanes(cal)
 	d.drawDays()
 	d.drawLanes()
@@ -43,19 +43,19 @@ func Draw(t *Thread, cal *calendar.Calendar, size Size, l i18n.Lang) string {
 	return d.svg(class, size.width, d.height, t.Label)
 }
 
-// top is the y coordinate at which the lanes start, below the day headings.
-const top px = 300
+// drawingTop is the y coordinate at which the lanes start, below the day headings.
+const drawingTop px = 300
 
 // drawing holds the state of one call of Draw.
 type drawing struct {
 	canvas
-	Size
-	t         *Thread
+	TimelineSize
+	t         *Timeline
 	lang      i18n.Lang
-	axis      *Axis
+	axis      *TimelineAxis
 	lanes     []string // names from top to bottom
-	unitY     []px     // by index in Thread.Lanes
-	officeY   []px     // by index in Thread.Consultations
+	unitY     []px     // by index in Timeline.Lanes
+	officeY   []px     // by index in Timeline.Consultations
 	bottom    px       // of the lanes
 	height    px
 	taken     []box  // occupied by text and rings
@@ -76,14 +76,14 @@ func (d *drawing) isFree(b box) bool { return !slices.ContainsFunc(d.taken, b.ov
 func (d *drawing) drawDays() {
 	for i, c := range d.axis.columns {
 		if c.foldedDays > 0 {
-			d.path("fold", "M%v %vV%vM%v %[2]vV%[3]v", c.x+60, top, d.bottom, c.end-60)
+			d.path("fold", "M%v %vV%vM%v %[2]vV%[3]v", c.x+60, drawingTop, d.bottom, c.end-60)
 			continue
 		}
 		class := "rule"
 		if i > 0 && c.first > d.axis.columns[i-1].last+1 {
 			class = "rule gap"
 		}
-		d.path(class, "M%v %vV%v", c.x, top-60, d.bottom)
+		d.path(class, "M%v %vV%v", c.x, drawingTop-60, d.bottom)
 		_, month, day := c.first.Civil()
 		date := sprintf(d.lang, "%02d/%02d", "%d %.3s", day, month)
 		label, name := date, c.first.Weekday() // the longest form that fits; else the date, if drawHeading finds room
@@ -99,7 +99,7 @@ func (d *drawing) drawDays() {
 		}
 		d.drawHeading(c.x+50, label)
 	}
-	d.path("rule", "M%v %vV%v", d.axis.end(), top-60, d.bottom)
+	d.path("rule", "M%v %vV%v", d.axis.end(), drawingTop-60, d.bottom)
 	for _, c := range d.axis.columns {
 		if label := sprintf(d.lang, "%d ngày", "%d days", c.foldedDays); c.foldedDays > 0 {
 			d.drawHeading((c.x+c.end-textWidth(label, textSize))/2, label)
@@ -109,10 +109,10 @@ func (d *drawing) drawDays() {
 
 // drawHeading draws text above the lanes, if the space is free.
 func (d *drawing) drawHeading(x px, label string) {
-	b := box{x - 20, top - 230, x + textWidth(label, textSize) + 20, top - 60}
+	b := box{x - 20, drawingTop - 230, x + textWidth(label, textSize) + 20, drawingTop - 60}
 	if b.right <= d.width && d.isFree(b) {
 		d.taken = append(d.taken, b)
-		d.text("day", x, top-100, label)
+		d.text("day", x, drawingTop-100, label)
 	}
 }
 
@@ -123,7 +123,7 @@ func (d *drawing) drawLanes() {
 		y := d.laneY(i)
 		if !d.compact {
 			d.path("lane", "M0 %vH%v", y, d.axis.end())
-			name = truncate(name, textSize, d.gutter-30)
+			name = truncateToWidth(name, textSize, d.gutter-30)
 			d.text("name", 0, y-70, name)
 			d.taken = append(d.taken, box{0, y - 190, textWidth(name, textSize), y - 30})
 			continue
@@ -137,7 +137,7 @@ func (d *drawing) drawLanes() {
 		d.text("name figure", 0, y+40, first)
 	}
 	if d.compact {
-		d.taken = append(d.taken, box{0, top, d.gutter - 20, d.bottom})
+		d.taken = append(d.taken, box{0, drawingTop, d.gutter - 20, d.bottom})
 	}
 }
 
@@ -177,7 +177,7 @@ func (d *drawing) drawConsultations() {
 }
 
 // consultationEnd returns when the office answered, else now, else the end of the axis.
-func (d *drawing) consultationEnd(a Consultation) time.Time {
+func (d *drawing) consultationEnd(a TimelineConsultation) time.Time {
 	switch {
 	case !a.To.IsZero():
 		return a.To
@@ -234,9 +234,9 @@ func (d *drawing) addLane(name string) px {
 }
 
 // laneY returns the y coordinate of the i-th lane from the top.
-func (d *drawing) laneY(i int) px { return top + 300 + d.pitch*px(i) }
+func (d *drawing) laneY(i int) px { return drawingTop + 300 + d.pitch*px(i) }
 
-func (d *drawing) laneName(l Lane) string {
+func (d *drawing) laneName(l TimelineLane) string {
 	if d.compact && l.Short != "" {
 		return l.Short
 	}
@@ -300,7 +300,7 @@ func (d *drawing) drawMarkers() {
 	}
 	if !at.IsZero() {
 		x := d.axis.x(at)
-		d.path("now", "M%v %vV%v", x, top-60, d.bottom+40)
+		d.path("now", "M%v %vV%v", x, drawingTop-60, d.bottom+40)
 		marks = append(marks, mark{x, word + " " + d.axis.cal.Local(at).Format("15:04"), "strong"})
 	}
 	for _, l := range d.t.Limits {
@@ -308,13 +308,13 @@ func (d *drawing) drawMarkers() {
 		if l.Late {
 			late = " late"
 		}
-		d.drawVertical("due"+late, x, top+40, d.bottom+40)
-		d.path("flag"+late, "M%v %vh-9v9h9z", x, top+40)
+		d.drawVertical("due"+late, x, drawingTop+40, d.bottom+40)
+		d.path("flag"+late, "M%v %vh-9v9h9z", x, drawingTop+40)
 		marks = append(marks, mark{x, l.Text, "name" + late})
 	}
 	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Compare(a.at, b.at) })
 	for _, m := range marks {
-		label := truncate(m.label, textSize, d.width)
+		label := truncateToWidth(m.label, textSize, d.width)
 		long := textWidth(label, textSize)
 		if x := m.at + 50; x+long <= d.width {
 			d.text(m.class, x, d.placeCaption(x, x+long), label)
@@ -348,7 +348,7 @@ func (d *drawing) drawResult() {
 	}
 	left, right, y := min(done, due), max(done, due), d.bottom+120
 	d.path("gain"+late, "M%v %vv12M%[1]v %[3]vH%v", done, y-60, y, due)
-	label := truncate(d.t.ResultText, textSize, left-70)
+	label := truncateToWidth(d.t.ResultText, textSize, left-70)
 	from := left - 70 - textWidth(label, textSize)
 	if label != "" {
 		d.text("strong"+late, from, y+50, label)
@@ -394,7 +394,7 @@ func (d *drawing) drawEntries() {
 // fadeLater covers everything after ViewedAt with a translucent layer.
 func (d *drawing) fadeLater() {
 	if !d.t.ViewedAt.IsZero() {
-		d.path("later", "M%v %vH%vV%vH%[1]vz", d.axis.x(d.t.ViewedAt)+45, top-60, d.width, d.bottom+40)
+		d.path("later", "M%v %vH%vV%vH%[1]vz", d.axis.x(d.t.ViewedAt)+45, drawingTop-60, d.width, d.bottom+40)
 	}
 }
 

@@ -11,12 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// NewThread converts the history of a case into a model that package thread can draw: its path
+// NewTimeline converts the history of a case into a timeline: its path
 // through the units, its entries and its consultations.
-func NewThread(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
+func NewTimeline(h *history.History, n *Names, lang i18n.Lang) Timeline {
 	b := threadBuilder{names: n, lang: lang, lanes: map[string]int{}}
 	for i := range h.Entries {
 		after, end := h.Case, h.Until
@@ -31,12 +30,12 @@ func NewThread(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
 	if !h.Case.Ended() {
 		b.Now = h.Until
 	}
-	return b.Thread
+	return b.Timeline
 }
 
 // threadBuilder accumulates a thread, entry by entry.
 type threadBuilder struct {
-	thread.Thread
+	Timeline
 	names    *Names
 	lang     i18n.Lang
 	lanes    map[string]int
@@ -54,7 +53,7 @@ func (b *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
 		if unit == e.Holder.Unit {
 			title = b.names.holderTitle(e)
 		}
-		b.Lanes = append(b.Lanes, thread.Lane{Title: title.In(b.lang), Short: shortUnitTitle(title.In(b.lang))})
+		b.Lanes = append(b.Lanes, TimelineLane{Title: title.In(b.lang), Short: shortUnitTitle(title.In(b.lang))})
 	}
 	return lane
 }
@@ -74,7 +73,7 @@ func (b *threadBuilder) addEntry(e *history.Entry) {
 	if e.Kind == casefile.Opened {
 		lane = b.laneOf(e.Entry, e.Holder.Unit)
 	}
-	x := thread.Entry{Lane: lane, At: e.At, Number: e.Seq}
+	x := TimelineEntry{Lane: lane, At: e.At, Number: e.Seq}
 	if e.Kind == casefile.RefusedByPolicy {
 		x.Refused, x.Toward = true, b.laneOf(e.Entry, e.Handover.To)
 	}
@@ -84,7 +83,7 @@ func (b *threadBuilder) addEntry(e *history.Entry) {
 		if t := b.names.Units[e.ChildRequests[i].Unit]; !t.IsZero() && !e.ChildRequests[i].InOtherDistrict {
 			title = t.In(b.lang)
 		}
-		b.Consultations = append(b.Consultations, thread.Consultation{Office: thread.Lane{Title: title}, By: lane, From: e.At})
+		b.Consultations = append(b.Consultations, TimelineConsultation{Office: TimelineLane{Title: title}, By: lane, From: e.At})
 		b.childIDs = append(b.childIDs, e.ChildRequests[i].ID)
 	}
 	if i := slices.Index(b.childIDs, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
@@ -98,30 +97,30 @@ func (b *threadBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.
 	if !end.After(e.At) {
 		return
 	}
-	s := thread.Segment{Lane: b.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
+	s := TimelineSegment{Lane: b.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
 	switch {
 	case c.Suspended():
-		s.Kind = thread.Suspended
+		s.Kind = SegmentSuspended
 	case c.Supplied && c.Holder.Officer != "": // the papers arrived, so the holder is working again
 	case c.Supplied:
-		s.Kind = thread.Unclaimed
+		s.Kind = SegmentUnclaimed
 	case c.Wait == procedure.WaitsForApplicant || c.Wait == procedure.WaitsForDate:
-		s.Kind = thread.WaitsForApplicant
+		s.Kind = SegmentWaitsForApplicant
 	case c.Wait != "":
-		s.Kind = thread.WaitsForOffice
+		s.Kind = SegmentWaitsForOffice
 	case c.Holder.Officer == "":
-		s.Kind = thread.Unclaimed
+		s.Kind = SegmentUnclaimed
 	}
 	b.Segments = append(b.Segments, s)
 }
 
-// AnnotateThread adds to t the due dates of the case, its findings, numbered as in found, and
+// AnnotateTimeline adds to t the due dates of the case, its findings, numbered as in found, and
 // how early or late its result was.
-func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found []Finding, lang i18n.Lang) {
+func AnnotateTimeline(t *Timeline, c *engine.Case, h *history.History, found []Finding, lang i18n.Lang) {
 	cal := h.Calendar
 	mark := func(title i18n.Text, due time.Time, late bool) {
 		if !due.IsZero() {
-			t.Limits = append(t.Limits, thread.Limit{At: due, Text: uncapitalise(title.In(lang)) + " " + LongDue(cal, due).In(lang), Late: late})
+			t.Limits = append(t.Limits, TimelineLimit{At: due, Text: uncapitalise(title.In(lang)) + " " + LongDue(cal, due).In(lang), Late: late})
 		}
 	}
 	for i := range h.Case.Clocks {
@@ -143,7 +142,7 @@ func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found 
 		if n < 0 || int(cited[n]) > len(t.Entries) {
 			continue
 		}
-		f := thread.Finding{Number: i + 1, Entry: int(cited[n]) - 1}
+		f := TimelineFinding{Number: i + 1, Entry: int(cited[n]) - 1}
 		for _, seq := range cited[:n] {
 			f.Cites = append(f.Cites, int(seq)-1)
 		}

@@ -1,4 +1,4 @@
-package thread_test
+package view_test
 
 import (
 	"regexp"
@@ -7,15 +7,15 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/thread"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // listed returns a dossier that appears on the lists of the given days of December.
-func listed(cal *calendar.Calendar, due time.Time, days ...int) *thread.Thread {
-	t := &thread.Thread{Lanes: lanes("Tổ Thẩm định", "Phòng Kinh tế"), Label: "261207-0027"}
+func listed(cal *calendar.Calendar, due time.Time, days ...int) *view.Timeline {
+	t := &view.Timeline{Lanes: lanes("Tổ Thẩm định", "Phòng Kinh tế"), Label: "261207-0027"}
 	for i, d := range days {
 		date := calendar.DateOf(2026, time.December, d)
-		t.Segments = append(t.Segments, thread.Segment{Lane: i / 3 % 2, From: cal.Midnight(date), To: cal.Midnight(date + 1), Kind: thread.Kind(i / 2 % 2), Due: due})
+		t.Segments = append(t.Segments, view.TimelineSegment{Lane: i / 3 % 2, From: cal.Midnight(date), To: cal.Midnight(date + 1), Kind: view.SegmentKind(i / 2 % 2), Due: due})
 	}
 	return t
 }
@@ -23,20 +23,20 @@ func listed(cal *calendar.Calendar, due time.Time, days ...int) *thread.Thread {
 func TestRow(t *testing.T) {
 	cal := national(t)
 	now := at(17, 8, 0)
-	axis := thread.ListAxis(cal, nil, now)
+	axis := view.ListAxis(cal, nil, now)
 	golden(t, "lists-head", axis.Header(i18n.VI))
 	golden(t, "lists-late", axis.Row(listed(cal, at(16, 0, 0), 8, 9, 10, 11, 14, 15, 16, 17), 34))
 	golden(t, "lists-today", axis.Row(listed(cal, at(17, 17, 0), 16, 17), 34))
 	golden(t, "lists-far", axis.Row(listed(cal, at(30, 17, 0), 16, 17), 34))
-	golden(t, "desk-head", thread.DeskAxis(cal, at(10, 15, 36)).Header(i18n.EN))
-	golden(t, "desk", thread.DeskAxis(cal, at(10, 15, 36)).Row(complaint(), 46))
-	golden(t, "alone", thread.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
+	golden(t, "desk-head", view.DeskAxis(cal, at(10, 15, 36)).Header(i18n.EN))
+	golden(t, "desk", view.DeskAxis(cal, at(10, 15, 36)).Row(complaint(), 46))
+	golden(t, "alone", view.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
 }
 
 // Equal due instants line up in one column, whoever holds the dossier.
 func TestRowsShareTheirDays(t *testing.T) {
 	cal := national(t)
-	axis := thread.ListAxis(cal, nil, at(17, 8, 0))
+	axis := view.ListAxis(cal, nil, at(17, 8, 0))
 	limit := regexp.MustCompile(`class="due" d="M([0-9.]+) `)
 	mark := func(row string) string {
 		x := limit.FindStringSubmatch(row)

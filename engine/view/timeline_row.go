@@ -1,4 +1,4 @@
-package thread
+package view
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 
 // Row draws a thread as a row of a list, as wide as the axis and height pixels high. It shows
 // the past up to now and a thin line to the limit, without names or entries.
-func (a *Axis) Row(t *Thread, height int) string {
+func (a *TimelineAxis) Row(t *Timeline, height int) string {
 	const thick px = 50
 	var c canvas
 	a.drawToday(&c)
@@ -43,8 +43,8 @@ func (a *Axis) Row(t *Thread, height int) string {
 }
 
 // visible returns the segments within the axis, merging equal neighbours.
-func (a *Axis) visible(t *Thread) []Segment {
-	var line []Segment
+func (a *TimelineAxis) visible(t *Timeline) []TimelineSegment {
+	var line []TimelineSegment
 	for _, s := range t.Segments {
 		if !a.now.IsZero() && s.To.After(a.now) {
 			s.To = a.now
@@ -66,9 +66,9 @@ func (a *Axis) visible(t *Thread) []Segment {
 func isOverdue(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
 
 // drawLimit marks the limit of the last segment: where it was passed, or how far away it is.
-func (a *Axis) drawLimit(c *canvas, line []Segment, y func(int) px) {
+func (a *TimelineAxis) drawLimit(c *canvas, line []TimelineSegment, y func(int) px) {
 	last, until := line[len(line)-1], a.now
-	if last.Due.IsZero() || last.Kind > Unknown {
+	if last.Due.IsZero() || last.Kind > SegmentUnknown {
 		return
 	}
 	if until.IsZero() {
@@ -77,7 +77,7 @@ func (a *Axis) drawLimit(c *canvas, line []Segment, y func(int) px) {
 	x := a.x(last.Due)
 	if last.Due.Before(until) {
 		then := last
-		if i := slices.IndexFunc(line, func(s Segment) bool { return s.To.After(last.Due) }); i >= 0 {
+		if i := slices.IndexFunc(line, func(s TimelineSegment) bool { return s.To.After(last.Due) }); i >= 0 {
 			then = line[i]
 		}
 		if !a.isBeforeStart(last.Due) {
@@ -99,7 +99,7 @@ func (a *Axis) drawLimit(c *canvas, line []Segment, y func(int) px) {
 }
 
 // Header draws the day headings for a list of rows.
-func (a *Axis) Header(l i18n.Lang) string {
+func (a *TimelineAxis) Header(l i18n.Lang) string {
 	const height, line px = 320, 280
 	var c canvas
 	a.drawToday(&c)
@@ -132,7 +132,7 @@ func (a *Axis) Header(l i18n.Lang) string {
 }
 
 // drawHours labels the hours of today, and reports whether there was room.
-func (a *Axis) drawHours(c *canvas, baseline px) bool {
+func (a *TimelineAxis) drawHours(c *canvas, baseline px) bool {
 	left, right := a.today()
 	if right-left < 1000 {
 		return false
@@ -150,13 +150,13 @@ func (a *Axis) drawHours(c *canvas, baseline px) bool {
 }
 
 // today returns the left and right edges of today.
-func (a *Axis) today() (left, right px) {
+func (a *TimelineAxis) today() (left, right px) {
 	d := a.cal.DateOf(a.now)
 	return a.x(a.cal.Midnight(d)), a.x(a.cal.Midnight(d + 1))
 }
 
 // drawToday shades today and marks now. Both extend beyond the row, which clips them.
-func (a *Axis) drawToday(c *canvas) {
+func (a *TimelineAxis) drawToday(c *canvas) {
 	if a.now.IsZero() {
 		return
 	}

@@ -1,0 +1,101 @@
+package view
+
+import (
+	"time"
+)
+
+// Timeline is the path of one case, drawn in SVG as a thread: a line that runs from left to
+// right, in working time, through a lane for each unit that held the case. The style of the
+// line shows what the case was doing, and its colour whether it was late. Handovers are
+// vertical lines between lanes.
+//
+// Callers fill it from journals, foreign logs or daily lists; its fields refer to lanes by
+// index. [DrawTimeline] renders it for a page or a phone, and [TimelineAxis.Row] as a row of a
+// list. Pages need [TimelineStyle], and should also give every fact of a drawing as text.
+// Drawings are computed in whole tenths of a pixel, so they are the same on every machine.
+type Timeline struct {
+	// Lanes are the units, in the order in which the case first reached them.
+	Lanes []TimelineLane
+	// Segments form the line, the earliest first. A segment that starts where the previous one
+	// ends is joined to it, across lanes if necessary.
+	Segments []TimelineSegment
+	// Consultations are requests to other offices, which may overlap.
+	Consultations []TimelineConsultation
+	// Entries are the points on the line, the earliest first.
+	Entries []TimelineEntry
+	// Limits are the due instants to mark.
+	Limits []TimelineLimit
+	// Findings are marked at the entries that prove them.
+	Findings []TimelineFinding
+	// Result, if set, is when the result was ready. The drawing marks its distance from the
+	// first limit and labels it with ResultText, such as "sớm 10 giờ".
+	Result     time.Time
+	ResultText string
+	// Now is the instant of the drawing, or zero if the case has ended.
+	Now time.Time
+	// ViewedAt, if set, is an earlier instant that the user is looking at. Everything after it
+	// is faded.
+	ViewedAt time.Time
+	// Label describes the drawing in a sentence, for screen readers.
+	Label string
+}
+
+// TimelineLane is a unit. Short is its name on a phone; if it is empty, Title is truncated.
+type TimelineLane struct{ Title, Short string }
+
+// SegmentKind is the status of the case during a segment.
+type SegmentKind uint8
+
+// Only the first three kinds can be late.
+const (
+	SegmentClaimed           SegmentKind = iota // an officer holds it: solid
+	SegmentUnclaimed                            // a unit holds it, but no officer: hollow
+	SegmentUnknown                              // the holder is unknown: thin
+	SegmentWaitsForApplicant                    // or for a date: dashed
+	SegmentWaitsForOffice                       // dotted
+	SegmentSuspended                            // charged to nobody: sparse dots
+)
+
+// TimelineSegment is a period that the case spent in one lane with one status.
+type TimelineSegment struct {
+	Lane     int
+	From, To time.Time
+	Kind     SegmentKind
+	// Due is the instant after which the segment is late, or zero.
+	Due time.Time
+	// Returned reports that the case was sent back to this lane for rework.
+	Returned bool
+}
+
+// TimelineConsultation is a request from the unit in lane By to another office. To is zero until the
+// office answers.
+type TimelineConsultation struct {
+	Office   TimelineLane
+	By       int
+	From, To time.Time
+}
+
+// TimelineEntry is an entry of the journal.
+type TimelineEntry struct {
+	Lane   int
+	At     time.Time
+	Number int64 // the sequence number; 0 is not drawn
+	// Refused marks a move that was refused. Toward is the lane that it was aimed at.
+	Refused bool
+	Toward  int
+}
+
+// TimelineLimit is a due instant with its caption: "hạn bước này hết thứ ba 15/12".
+type TimelineLimit struct {
+	At   time.Time
+	Text string
+	Late bool
+}
+
+// TimelineFinding marks a finding with the number that it has on the page. Entry and Cites are indexes
+// into Entries: the last entry that proves it, and the others.
+type TimelineFinding struct {
+	Number int
+	Entry  int
+	Cites  []int
+}
