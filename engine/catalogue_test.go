@@ -68,7 +68,7 @@ func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Eng
 // that of one district.
 func BenchmarkProvince(b *testing.B) {
 	config := func() engine.Config {
-		return engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Indicators: procedures.Framework}
+		return engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar}
 	}
 	held := func() float64 {
 		var m runtime.MemStats

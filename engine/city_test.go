@@ -156,7 +156,7 @@ func newCity(t testing.TB, s store.Store, now func() time.Time) *city {
 // reopen opens another engine over a store that has districts.
 func reopen(t testing.TB, s store.Store, now func() time.Time) *city {
 	t.Helper()
-	e, err := engine.Open(t.Context(), engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Indicators: procedures.Framework, Now: now, Poll: time.Minute})
+	e, err := engine.Open(t.Context(), engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Now: now, Poll: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -104,7 +104,7 @@ func openFastEngine(ctx context.Context, kind, db string, create bool, start tim
 		return nil, nil, err
 	}
 	e, err := engine.Open(ctx, engine.Config{
-		Store: s, Calendars: procedures.Calendar, Indicators: procedures.Framework, Poll: 20 * time.Millisecond, Skew: -1, Lease: 100 * time.Millisecond,
+		Store: s, Calendars: procedures.Calendar, Poll: 20 * time.Millisecond, Skew: -1, Lease: 100 * time.Millisecond,
 		Procedures: func(name string) ([]byte, error) { return []byte(quick[name]), nil },
 		Now:        func() time.Time { return monday.Add(3600 * time.Since(start)) },
 	})

@@ -3,7 +3,7 @@
 // what they owe, and by when.
 //
 //	eng, err := engine.Open(ctx, engine.Config{
-//		Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+//		Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar,
 //	})
 //	_, err = eng.Load(ctx, "ward.yaml", file, nil)             // units, officers, procedures
 //	go eng.Run(ctx)                                            // timers, child cases, summaries

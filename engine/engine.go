@@ -156,7 +156,8 @@ type Config struct {
 	// district file can be loaded only with its calendar beside it.
 	Calendars func(name string) (*calendar.Calendar, error)
 	// Indicators returns an indicator framework by the name that district files use, or by
-	// "" if they name none. If it is nil, cases have no findings.
+	// "" if they name none. The default is [Framework]. If it returns nil, the district keeps
+	// the framework that it has; without one, its cases have no findings.
 	Indicators func(name string) (*finding.Framework, error)
 	// Now is the wall clock, read once for each command; the default is time.Now. A virtual
 	// clock of the store replaces it. If the store is on another machine, the store's clock
@@ -181,6 +182,9 @@ type Config struct {
 func (c Config) withDefaults() Config {
 	if c.Procedures == nil {
 		c.Procedures = func(string) ([]byte, error) { return nil, nil }
+	}
+	if c.Indicators == nil {
+		c.Indicators = Framework
 	}
 	if c.Now == nil {
 		c.Now = time.Now

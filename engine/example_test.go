@@ -20,7 +20,6 @@ func Example() {
 		Store:      memory.New(memory.Config{Virtual: true}),
 		Procedures: procedures.Load,
 		Calendars:  procedures.Calendar,
-		Indicators: procedures.Framework,
 	})
 	check(err)
 	file, err := procedures.District("phuong-hoan-kiem")

@@ -274,9 +274,6 @@ func (e *Engine) loadCalendar(f *organisation.File, local Lookup) (*calendar.Cal
 }
 
 func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error) {
-	if e.config.Indicators == nil {
-		return nil, nil
-	}
 	framework, err := e.config.Indicators(f.Indicators)
 	if err != nil {
 		return nil, invalid(err)

@@ -40,7 +40,7 @@ func (c *countingStore) Due(ctx context.Context, district string, after store.Pa
 // node returns an engine that polls the store once a second.
 func node(t *testing.T, s store.Store) *engine.Engine {
 	t.Helper()
-	e, err := engine.Open(t.Context(), engine.Config{Store: s, Calendars: procedures.Calendar, Indicators: procedures.Framework, Poll: time.Second})
+	e, err := engine.Open(t.Context(), engine.Config{Store: s, Calendars: procedures.Calendar, Poll: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -290,7 +290,7 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 		if _, err := c.Do(t.Context(), claim); !errors.Is(err, engine.ErrUnavailable) {
 			t.Errorf("a reading of 12 s: %v", err)
 		}
-		own, err := engine.Open(t.Context(), engine.Config{Store: r, Calendars: procedures.Calendar, Indicators: procedures.Framework, Skew: -1})
+		own, err := engine.Open(t.Context(), engine.Config{Store: r, Calendars: procedures.Calendar, Skew: -1})
 		if err != nil {
 			t.Fatal(err)
 		}

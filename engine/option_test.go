@@ -23,7 +23,7 @@ procedures:
 `
 
 func TestOptionsNameWhatIsNotThere(t *testing.T) {
-	eng, err := engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
+	eng, err := engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ func cityWithPapers(t *testing.T) (*city, store.Papers, *time.Duration) {
 	c := &city{t: t, store: memory.New(memory.Config{Virtual: true})}
 	var err error
 	c.Engine, err = engine.Open(t.Context(), engine.Config{
-		Store: c.store, Papers: papers, Procedures: file, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+		Store: c.store, Papers: papers, Procedures: file, Calendars: procedures.Calendar,
 		Now: func() time.Time { return time.Now().Add(*ahead) },
 	})
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
@@ -72,7 +71,7 @@ type CaseFinding struct {
 type OfficeFinding struct {
 	finding.OfficeFinding
 	Title    i18n.Text
-	Severity indicator.Severity
+	Severity finding.Severity
 	Message  i18n.Text
 }
 

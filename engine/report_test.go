@@ -9,7 +9,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/procedures"
 )
 
 // A report finds in the log exactly what was found while the cases ran (law 5). As of an
@@ -99,7 +98,7 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.Add(5*time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	f, err := procedures.ReadFramework("strict.yaml", []byte(strict))
+	f, err := engine.ReadFramework("strict.yaml", []byte(strict))
 	if err != nil {
 		t.Fatal(err)
 	}

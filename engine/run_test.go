@@ -216,7 +216,7 @@ func TestConfigIsChecked(t *testing.T) {
 	if _, err := engine.Open(t.Context(), engine.Config{Store: s, Poll: -1}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("poll: %v", err)
 	}
-	e, err := engine.Open(t.Context(), engine.Config{Store: s, Calendars: procedures.Calendar, Indicators: procedures.Framework})
+	e, err := engine.Open(t.Context(), engine.Config{Store: s, Calendars: procedures.Calendar})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
 		files := map[string]string{"waits": strings.Replace(waits, "within: 1 working day", "within: 5 minutes", 1)}
 		c := &city{t: t, store: memory.New(memory.Config{})}
 		var err error
-		c.Engine, err = engine.Open(t.Context(), engine.Config{Store: c.store, Calendars: procedures.Calendar, Indicators: procedures.Framework, Poll: 24 * time.Hour,
+		c.Engine, err = engine.Open(t.Context(), engine.Config{Store: c.store, Calendars: procedures.Calendar, Poll: 24 * time.Hour,
 			Procedures: func(name string) ([]byte, error) { return []byte(files[name]), nil }})
 		if err != nil {
 			t.Fatal(err)

@@ -39,7 +39,7 @@ states:
 func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	c := &city{t: t, store: memory.New(memory.Config{Virtual: true})}
 	var err error
-	c.Engine, err = engine.Open(t.Context(), engine.Config{Store: c.store, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+	c.Engine, err = engine.Open(t.Context(), engine.Config{Store: c.store, Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(waits), nil }})
 	if err != nil {
 		t.Fatal(err)

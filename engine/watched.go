@@ -168,10 +168,14 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 	if err != nil {
 		return nil, err
 	}
+	framework, err := Framework("lists")
+	if err != nil {
+		return nil, err
+	}
 	var all []Case
 	units := state.Timeline.Latest().Units()
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
-		m, err := watch.Read(lists[system], cal, at)
+		m, err := watch.Read(lists[system], cal, framework, at)
 		if err != nil { // the system has no list up to that instant
 			continue
 		}

@@ -1,29 +1,26 @@
 // Package procedures embeds the data that ships with motcua: the catalogue of procedures,
-// sample districts, calendars, indicator frameworks, and skeletons for new files. The JSON
+// sample districts, calendars and skeletons for new files. The JSON
 // Schemas in this folder are for editors.
 //
 // It holds no rules. Procedures and districts are returned as bytes for package source to
-// read; [Calendar] and [Framework] return parsed values.
+// read; [Calendar] returns a parsed value.
 //
 //	b, err := procedures.Load("certified-copy")
 //	machine, _, faults := source.Procedure("certified-copy.yaml", b, procedures.Load)
 package procedures
 
 import (
-	"cmp"
 	"embed"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml indicators/*.yaml skeletons/*.yaml
+//go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
 var files embed.FS
 
 // collection is one kind of shipped file.
@@ -33,11 +30,10 @@ type collection struct {
 }
 
 var (
-	catalogue  = collection{i18n.Text{VI: "thủ tục", EN: "procedure"}, "catalogue", ".yaml"}
-	mappings   = collection{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "catalogue", ".mapping.yaml"}
-	districts  = collection{i18n.Text{VI: "địa phương mẫu", EN: "sample district"}, "districts", ".yaml"}
-	calendars  = collection{i18n.Text{VI: "lịch", EN: "calendar"}, "calendars", ".yaml"}
-	frameworks = collection{i18n.Text{VI: "bộ chỉ số", EN: "indicator framework"}, "indicators", ".yaml"}
+	catalogue = collection{i18n.Text{VI: "thủ tục", EN: "procedure"}, "catalogue", ".yaml"}
+	mappings  = collection{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "catalogue", ".mapping.yaml"}
+	districts = collection{i18n.Text{VI: "địa phương mẫu", EN: "sample district"}, "districts", ".yaml"}
+	calendars = collection{i18n.Text{VI: "lịch", EN: "calendar"}, "calendars", ".yaml"}
 )
 
 // names returns the names in the collection, sorted.
@@ -109,43 +105,19 @@ func Calendars() []string { return calendars.names() }
 // Calendar returns a shipped calendar: a version of Viet Nam's national calendar, or plain
 // weekdays for foreign logs. The error is an *UnknownError.
 func Calendar(name string) (*calendar.Calendar, error) {
-	return loadParsed(calendars, name, source.Calendar)
-}
-
-// Frameworks returns the names of the shipped indicator frameworks, sorted.
-func Frameworks() []string { return frameworks.names() }
-
-// Framework returns a shipped indicator framework. An empty name means "standard". The error
-// is an *UnknownError.
-func Framework(name string) (*finding.Framework, error) {
-	return loadParsed(frameworks, cmp.Or(name, "standard"), ReadFramework)
-}
-
-// ReadFramework reads the file of an indicator framework. file is used only to label faults.
-// The error is a *source.Error with all faults.
-func ReadFramework(file string, b []byte) (f *finding.Framework, err error) {
-	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
-		f, faults = finding.NewFramework(d)
-		return faults
-	})
-	return f, err
-}
-
-// parsed caches calendars and frameworks by file name. They are immutable.
-var parsed sync.Map
-
-func loadParsed[T any](c collection, name string, parse func(file string, b []byte) (*T, error)) (*T, error) {
-	file := c.folder + "/" + name
-	if x, ok := parsed.Load(file); ok {
-		return x.(*T), nil
+	if c, ok := parsed.Load(name); ok {
+		return c.(*calendar.Calendar), nil
 	}
-	b, err := c.load(name)
+	b, err := calendars.load(name)
 	if err != nil {
 		return nil, err
 	}
-	x, err := parse(name+c.suffix, b)
+	c, err := source.Calendar(name+calendars.suffix, b)
 	if err == nil {
-		parsed.Store(file, x)
+		parsed.Store(name, c)
 	}
-	return x, err
+	return c, err
 }
+
+// parsed caches calendars by name. They are immutable.
+var parsed sync.Map

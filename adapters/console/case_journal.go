@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -146,7 +146,7 @@ func (p *casePage) addNotes(doc *view.CaseDetail) {
 func newFindingNote(i int, f *view.Finding) findingNote {
 	note := findingNote{
 		ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message),
-		Praise: f.Severity == indicator.Praise, Answers: f.Answers,
+		Praise: f.Severity == finding.Praise, Answers: f.Answers,
 	}
 	if len(f.Answers) == 0 {
 		note.AwaitedFrom = strings.Join(f.Asked, "; ")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -227,7 +227,7 @@ func (req *request) flaggedEntryURL() (string, error) {
 func (req *request) flaggedEntry(c *engine.Case) (int64, error) {
 	found, err := req.Findings(req.ctx(), c.District, c.ID)
 	for i := range found {
-		if found[i].Severity != indicator.Praise && found[i].Seq > 1 {
+		if found[i].Severity != finding.Praise && found[i].Seq > 1 {
 			return found[i].Seq, err
 		}
 	}

@@ -124,7 +124,7 @@ func TestOtherMornings(t *testing.T) {
 func TestOldLists(t *testing.T) {
 	one := watch.Dossier{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: watch.Moment{Date: today + 1}}
 	m := read(t, watch.List{Day: today, Dossiers: []watch.Dossier{one}})
-	later, err := watch.Read([]watch.List{{Day: today, Dossiers: []watch.Dossier{one}}}, m.Calendar, m.AsOf.AddDate(0, 0, 5))
+	later, err := watch.Read([]watch.List{{Day: today, Dossiers: []watch.Dossier{one}}}, m.Calendar, listIndicators(t), m.AsOf.AddDate(0, 0, 5))
 	if err != nil {
 		t.Fatal(err)
 	}

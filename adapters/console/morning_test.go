@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
@@ -51,7 +53,7 @@ func read(t testing.TB, lists ...watch.List) *watch.Morning {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err := watch.Read(lists, cal, time.Time{})
+	m, err := watch.Read(lists, cal, listIndicators(t), time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,4 +68,13 @@ func BenchmarkMorning(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+}
+
+func listIndicators(t testing.TB) *finding.Framework {
+	t.Helper()
+	framework, err := engine.Framework("lists")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return framework
 }

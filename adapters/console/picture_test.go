@@ -70,7 +70,7 @@ func (act *fixture) pictures(who string, pages ...string) {
 func newSampleWard(t *testing.T) *fixture {
 	t.Helper()
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
 	})
 	p := &fixture{Engine: eng, t: t}
 	p.check(err)

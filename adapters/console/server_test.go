@@ -100,7 +100,7 @@ func newFixtureWith(t testing.TB, text string) *fixture {
 	t.Helper()
 	st := memory.New(memory.Config{Virtual: true})
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: st, Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: rand.NewChaCha8([32]byte{}),
+		Store: st, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}),
 		Procedures: func(string) ([]byte, error) { return []byte(text), nil },
 	})
 	p := &fixture{Engine: eng, store: st, t: t}

@@ -3,7 +3,7 @@
 // spreadsheet or a real binary workbook.
 //
 //	folder, err := dossierlist.Open([]string{"Danh sách"}, 0, nil)
-//	m, err := watch.Read(folder.WatchLists(), cal, time.Time{})
+//	m, err := watch.Read(folder.WatchLists(), cal, framework, time.Time{})
 //
 // A column is recognised by its heading, in any position and spelling, and a row is a
 // dossier if it has an official code. Titles, totals, statistics and signatures

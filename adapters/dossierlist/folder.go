@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -75,8 +76,8 @@ func (f *Folder) ListsToStore() []watch.List {
 }
 
 // Morning analyses the lists as [watch.Read] does, and adds the folder's notes.
-func (f *Folder) Morning(cal *calendar.Calendar, asOf time.Time) (*watch.Morning, error) {
-	m, err := watch.Read(f.WatchLists(), cal, asOf)
+func (f *Folder) Morning(cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*watch.Morning, error) {
+	m, err := watch.Read(f.WatchLists(), cal, framework, asOf)
 	if errors.Is(err, watch.ErrNoList) { // only the sample gets here; Open checks real lists
 		return nil, i18n.NewError("danh sách mẫu có từ %s", "the sample begins on %s", f.Lists[0].Day.String())
 	}

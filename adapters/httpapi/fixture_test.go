@@ -81,7 +81,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	t.Helper()
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Indicators: procedures.Framework,
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Papers:     paperfolder.New(t.TempDir()),
 		Random:     rand.NewChaCha8([32]byte{}),
 		Procedures: func(string) ([]byte, error) { return []byte(extract), nil },

@@ -63,7 +63,7 @@ func newArchive(t *testing.T) *archive {
 	s, err := postgres.Open(ctx, postgres.Config{URL: a.address, Mode: postgres.Create, Virtual: true})
 	a.must(err)
 	defer s.Close()
-	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
+	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
 	a.must(err)
 	_, err = e.Load(ctx, ward+".yaml", []byte(small), nil)
 	a.must(err)

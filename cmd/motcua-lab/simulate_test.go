@@ -15,14 +15,12 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/procedures"
 )
 
 // simulation runs a city in memory.
 func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	t.Helper()
-	framework, err := procedures.Framework("")
+	framework, err := engine.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +91,7 @@ func TestSimulatedMisconductIsFound(t *testing.T) {
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations and
 // controls.
 func TestSimulatedHonestCity(t *testing.T) {
-	framework, err := procedures.Framework("")
+	framework, err := engine.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,13 +101,13 @@ func TestSimulatedHonestCity(t *testing.T) {
 			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Received && p.Part != finding.Routed })
 			v := scoreFindings([]string{f.Indicator}, one.labels, []caseFinding{f})
 			isAmbiguous := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
-			if blamed && !isAmbiguous && framework.Indicator(f.Indicator).Severity != indicator.Praise {
+			if blamed && !isAmbiguous && framework.Indicator(f.Indicator).Severity != finding.Praise {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)
 			}
 		}
 		controls := 0
 		for _, x := range one.card.scores {
-			if controls += x.Controls; x.Planted > 0 && framework.Indicator(x.Indicator).Severity == indicator.Serious {
+			if controls += x.Controls; x.Planted > 0 && framework.Indicator(x.Indicator).Severity == finding.Serious {
 				t.Errorf("seed %d: somebody did %s", seed+1, x.Indicator)
 			}
 		}
@@ -121,7 +119,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
 func TestSimulatedDisruptions(t *testing.T) {
-	framework, err := procedures.Framework("")
+	framework, err := engine.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}

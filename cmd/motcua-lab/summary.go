@@ -7,17 +7,17 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // findingCount is the number of findings of an indicator.
 type findingCount struct {
-	Indicator string             `json:"indicator"`
-	Title     string             `json:"title"`
-	Severity  indicator.Severity `json:"severity"`
-	Found     int                `json:"found"`
+	Indicator string           `json:"indicator"`
+	Title     string           `json:"title"`
+	Severity  finding.Severity `json:"severity"`
+	Found     int              `json:"found"`
 }
 
 // summary is the output of simulate. Without --score, Detectors is null and Missed and Wrong are left out.

@@ -114,15 +114,15 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 
 // loadIndicators returns the shipped framework of that name, or else reads the name as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
-	f, err := procedures.Framework(name)
-	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
+	f, err := engine.Framework(name)
+	if !errors.Is(err, engine.ErrNotFound) {
 		return f, err
 	}
 	b, err := cli.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
-	return procedures.ReadFramework(name, b)
+	return engine.ReadFramework(name, b)
 }
 
 // firstOf returns a lookup that tries each lookup in turn.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -44,7 +45,11 @@ func (r *listReader) readMorning(names []string, now string) (*watch.Morning, er
 	if err != nil {
 		return nil, err
 	}
-	return folder.Morning(cal, at)
+	framework, err := engine.Framework("lists")
+	if err != nil {
+		return nil, err
+	}
+	return folder.Morning(cal, framework, at)
 }
 
 // read reads the lists up to a day, or all of them if day is 0, and prints notes about unreadable parts on standard

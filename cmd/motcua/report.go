@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -99,7 +99,7 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 	} else {
 		err = a.Print(doc)
 	}
-	if err == nil && r.failOn != "" && doc.HasFindings(indicator.Severity(r.failOn)) {
+	if err == nil && r.failOn != "" && doc.HasFindings(finding.Severity(r.failOn)) {
 		return cli.ErrRejected
 	}
 	return err

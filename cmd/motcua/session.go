@@ -65,7 +65,7 @@ func addAsOfFlag(f cli.Flags, at *string) {
 func openEngine(ctx context.Context, st store.Store, papers store.Papers, log *slog.Logger) (*engine.Engine, error) {
 	return engine.Open(ctx, engine.Config{
 		Store: st, Papers: papers, Log: log,
-		Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+		Procedures: procedures.Load, Calendars: procedures.Calendar,
 	})
 }
 

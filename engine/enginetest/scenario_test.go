@@ -40,7 +40,7 @@ func TestScenarios(t *testing.T) {
 
 func play(t *testing.T, script string) {
 	got, err := enginetest.Run(t.Context(), filepath.Dir(script), enginetest.Config{
-		Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+		Procedures: procedures.Load, Calendars: procedures.Calendar,
 	})
 	if err != nil {
 		t.Fatal(err)

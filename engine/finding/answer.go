@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // People need to refer to a finding when they answer it. Its position in a list is not

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // placeholders are the names that an indicator's message may use in braces.

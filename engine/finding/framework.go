@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // Framework is a checked set of indicators with their detectors. It is immutable and

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/procedure"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // kind is a detector or a reading that a framework can name. build reads the

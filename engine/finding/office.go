@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // OfficeFinding is a statement about a habit of an officer, a unit or a whole

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
@@ -100,14 +101,14 @@ var vietnam = sync.OnceValue(func() *calendar.Calendar {
 
 // editions are the standard framework, and a stricter one.
 var editions = sync.OnceValue(func() []*finding.Framework {
-	text, err := os.ReadFile("../../procedures/indicators/standard.yaml")
+	text, err := os.ReadFile("../indicators/standard.yaml")
 	if err != nil {
 		panic(err)
 	}
 	stricter := strings.NewReplacer("5 working days", "2 working days", "16 working hours", "3 working hours", "returns: 2", "returns: 1").Replace(string(text))
 	var list []*finding.Framework
 	for _, text := range []string{string(text), stricter} {
-		f, err := procedures.ReadFramework("standard.yaml", []byte(text))
+		f, err := engine.ReadFramework("standard.yaml", []byte(text))
 		if err != nil {
 			panic(err)
 		}

@@ -10,12 +10,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -80,7 +81,7 @@ func newWorld(t testing.TB, name string, framework string) *world {
 		t.Fatal(err)
 	}
 	w.calendars = map[string]*calendar.Calendar{w.calendar.Version(): w.calendar}
-	if w.framework, err = procedures.ReadFramework("framework.yaml", []byte(framework)); err != nil {
+	if w.framework, err = engine.ReadFramework("framework.yaml", []byte(framework)); err != nil {
 		t.Fatal(err)
 	}
 	w.file.District = "d1"
@@ -293,7 +294,7 @@ func cites(seqs []int64) string {
 // standard is the framework that ships.
 func standard(t testing.TB) string {
 	t.Helper()
-	b, err := os.ReadFile("../../procedures/indicators/standard.yaml")
+	b, err := os.ReadFile("../indicators/standard.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

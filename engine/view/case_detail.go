@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -245,7 +245,7 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 
 // writeFindings lists either the praise or the other findings, if there are any.
 func (v *CaseDetail) writeFindings(p *Printer, praise bool, heading string) {
-	findings := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return (f.Severity == indicator.Praise) != praise })
+	findings := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return (f.Severity == finding.Praise) != praise })
 	if len(findings) > 0 {
 		p.Line("%s", heading)
 	}

@@ -9,31 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Finding is something in a case that should be checked. It is not an accusation. Entries
 // holds the sequence numbers of its evidence.
 type Finding struct {
-	ID             string             `json:"id"` // such as "idle:7"
-	Indicator      string             `json:"indicator"`
-	Framework      string             `json:"framework"`
-	Title          string             `json:"title"`
-	Severity       indicator.Severity `json:"severity"`
-	Message        string             `json:"message"`
-	At             time.Time          `json:"at"`
-	Since          time.Time          `json:"since"` // when an ongoing finding first applied
-	From           time.Time          `json:"from"`
-	To             time.Time          `json:"to"`
-	WorkingSeconds float64            `json:"working_seconds"`
-	Count          int                `json:"count"`
-	Designed       bool               `json:"designed"` // the procedure prescribes this path
-	Clock          *string            `json:"clock"`
-	Entries        []int64            `json:"entries"`
-	Parties        []finding.Party    `json:"parties"`
-	Parameters     map[string]string  `json:"parameters"`
+	ID             string            `json:"id"` // such as "idle:7"
+	Indicator      string            `json:"indicator"`
+	Framework      string            `json:"framework"`
+	Title          string            `json:"title"`
+	Severity       finding.Severity  `json:"severity"`
+	Message        string            `json:"message"`
+	At             time.Time         `json:"at"`
+	Since          time.Time         `json:"since"` // when an ongoing finding first applied
+	From           time.Time         `json:"from"`
+	To             time.Time         `json:"to"`
+	WorkingSeconds float64           `json:"working_seconds"`
+	Count          int               `json:"count"`
+	Designed       bool              `json:"designed"` // the procedure prescribes this path
+	Clock          *string           `json:"clock"`
+	Entries        []int64           `json:"entries"`
+	Parties        []finding.Party   `json:"parties"`
+	Parameters     map[string]string `json:"parameters"`
 	// Asked names the parties that should explain the finding. Answers holds their
 	// explanations.
 	Asked   []string `json:"asked"`

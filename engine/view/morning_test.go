@@ -7,7 +7,9 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -23,7 +25,7 @@ func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...w
 	}
 	year, month, d := day.Civil()
 	now := time.Date(year, month, d, hour-7, 0, 0, 0, time.UTC)
-	m, err := watch.Read([]watch.List{{Day: day, File: "a.csv", Place: place, Dossiers: dossiers}}, cal, now)
+	m, err := watch.Read([]watch.List{{Day: day, File: "a.csv", Place: place, Dossiers: dossiers}}, cal, listIndicators(t), now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,7 +112,7 @@ func TestMorningChanges(t *testing.T) {
 		{Day: day - 7, Dossiers: []watch.Dossier{in("a-1", "A", far), in("a-2", "A", far), in("a-3", "A", far), in("a-5", "A", day-8), in("a-6", "A", far)}},
 		{Day: day - 1, Dossiers: []watch.Dossier{in("a-1", "B", far), in("a-2", "B", far), in("a-3", "A", far), in("a-4", "A", day), in("a-5", "A", day-8), in("a-6", "A", far), in("a-7", "A", far)}},
 		{Day: day, Dossiers: []watch.Dossier{in("a-1", "A", far), in("a-2", "C", far), in("a-3", "B", far), in("a-4", "B", day), in("a-5", "A", day-8), in("a-6", "A", far), in("a-8", "A", far)}},
-	}, cal, time.Time{})
+	}, cal, listIndicators(t), time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,4 +163,13 @@ func TestEvidence(t *testing.T) {
 	if got := view.Evidence(s).EN; got != "A and B pass it to and fro, 6 handovers in the lists of …, 15 Dec, 16 Dec, 17 Dec, 18 Dec, 21 Dec" {
 		t.Error(got)
 	}
+}
+
+func listIndicators(t testing.TB) *finding.Framework {
+	t.Helper()
+	framework, err := engine.Framework("lists")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return framework
 }

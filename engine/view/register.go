@@ -11,8 +11,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/register"
 )

@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 )
 
 // Report analyses the logs of one or more districts over a period. Its texts are in the
@@ -146,7 +145,7 @@ type Vacancy struct {
 type OfficeFinding struct {
 	Indicator  string             `json:"indicator"`
 	Title      string             `json:"title"`
-	Severity   indicator.Severity `json:"severity"`
+	Severity   finding.Severity   `json:"severity"`
 	Message    string             `json:"message"`
 	Unit       string             `json:"unit,omitempty"`
 	Officer    string             `json:"officer,omitempty"`
@@ -213,12 +212,12 @@ type ReadingValue struct {
 // Manifestation counts the findings for one kind of conduct. Found is null if no indicator
 // measures it.
 type Manifestation struct {
-	ID         string             `json:"id"`
-	Title      string             `json:"title"`
-	Measured   indicator.Measured `json:"measured"`
-	Official   bool               `json:"official"`
-	Indicators []string           `json:"indicators"`
-	Found      *int               `json:"found"`
+	ID         string           `json:"id"`
+	Title      string           `json:"title"`
+	Measured   finding.Measured `json:"measured"`
+	Official   bool             `json:"official"`
+	Indicators []string         `json:"indicators"`
+	Found      *int             `json:"found"`
 }
 
 // TimeAccount splits the working time of a case from the viewpoint of one unit or officer.
@@ -232,10 +231,10 @@ type TimeAccount struct {
 }
 
 // Severities lists the severities other than praise, the most serious first.
-var Severities = []indicator.Severity{indicator.Serious, indicator.Warning, indicator.Note}
+var Severities = []finding.Severity{finding.Serious, finding.Warning, finding.Note}
 
 // HasFindings reports whether any finding is at least as serious as least.
-func (r Report) HasFindings(least indicator.Severity) bool {
+func (r Report) HasFindings(least finding.Severity) bool {
 	serious := Severities[:slices.Index(Severities, least)+1]
 	return slices.ContainsFunc(r.Districts, func(d DistrictReport) bool {
 		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }) ||

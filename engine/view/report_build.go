@@ -10,8 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // addVacancy adds x, merging it with a vacancy of the same unit and role.
@@ -273,7 +273,7 @@ func (doc *DistrictReport) addManifestations(lang i18n.Lang, d indicator.Data) {
 		x := Manifestation{ID: m.ID, Title: m.Title.In(lang), Measured: m.Measured, Official: m.Official, Indicators: []string{}}
 		n := 0
 		for _, i := range d.Indicators {
-			if slices.Contains(i.Measures, m.ID) && i.Severity != indicator.Praise {
+			if slices.Contains(i.Measures, m.ID) && i.Severity != finding.Praise {
 				x.Indicators, x.Found = append(x.Indicators, i.ID), &n
 				n += found[i.ID]
 			}
@@ -307,7 +307,7 @@ func (s *Score) add(cases int, list []engine.CaseFinding, matches func(*engine.C
 	for i := range list {
 		switch f := &list[i]; {
 		case !matches(f):
-		case f.Severity == indicator.Praise:
+		case f.Severity == finding.Praise:
 			s.Praise++
 		default:
 			s.Findings++

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -17,20 +16,20 @@ import (
 func TestWhatAReportTellsOfFindings(t *testing.T) {
 	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
 	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: calendar.Vietnam}
-	add := func(name, unit string, s indicator.Severity, since time.Time, ready bool) {
+	add := func(name, unit string, s finding.Severity, since time.Time, ready bool) {
 		d.Findings = append(d.Findings, CaseFinding{Ready: ready, Finding: Finding{
 			Indicator: name, Title: name, Message: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},
 		}})
 	}
 	for i := range 5 {
-		add(fmt.Sprint("warning", i), "north", indicator.Warning, monday, true)
+		add(fmt.Sprint("warning", i), "north", finding.Warning, monday, true)
 	}
-	add("note", "north", indicator.Note, monday, true) // not among the five most serious
-	add("serious", "north", indicator.Serious, monday, true)
-	add("tuesday", "north", indicator.Note, monday.Add(24*time.Hour), true)
-	add("south", "south", indicator.Note, monday, true)
-	add("fresh", "south", indicator.Serious, monday, false)
-	add("praise", "south", indicator.Praise, monday, true)
+	add("note", "north", finding.Note, monday, true) // not among the five most serious
+	add("serious", "north", finding.Serious, monday, true)
+	add("tuesday", "north", finding.Note, monday.Add(24*time.Hour), true)
+	add("south", "south", finding.Note, monday, true)
+	add("fresh", "south", finding.Serious, monday, false)
+	add("praise", "south", finding.Praise, monday, true)
 	for _, c := range []struct {
 		query  ReportQuery
 		hidden string

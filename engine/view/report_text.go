@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -113,22 +112,22 @@ func (p *reportPrinter) period(d *DistrictReport) string {
 	return p.Say("từ ", "from ") + formatTime(*d.From, d.Offset) + p.Say(" đến ", " to ") + formatTime(d.To, d.Offset)
 }
 
-var severityTexts = map[indicator.Severity]i18n.Text{
-	indicator.Serious: {VI: "nghiêm trọng", EN: "serious"},
-	indicator.Warning: {VI: "cần chú ý", EN: "warning"},
-	indicator.Note:    {VI: "để biết", EN: "note"},
-	indicator.Praise:  {VI: "biểu dương", EN: "praise"},
+var severityTexts = map[finding.Severity]i18n.Text{
+	finding.Serious: {VI: "nghiêm trọng", EN: "serious"},
+	finding.Warning: {VI: "cần chú ý", EN: "warning"},
+	finding.Note:    {VI: "để biết", EN: "note"},
+	finding.Praise:  {VI: "biểu dương", EN: "praise"},
 }
 
 // compareSeverity orders severities from the most serious to the least.
-func compareSeverity(a, b indicator.Severity) int {
+func compareSeverity(a, b finding.Severity) int {
 	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
 }
 
 // findingGroup holds the findings of one indicator.
 type findingGroup struct {
 	title    string
-	severity indicator.Severity
+	severity finding.Severity
 	seconds  float64 // working time lost or saved
 	findings []CaseFinding
 }
@@ -150,7 +149,7 @@ func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 	type day struct{ unit, date string }
 	shown := map[day]int{}
 	list = slices.DeleteFunc(list, func(f CaseFinding) bool {
-		if f.Severity == indicator.Praise {
+		if f.Severity == finding.Praise {
 			return false
 		}
 		if !f.Ready && p.Unit == "" {
@@ -167,7 +166,7 @@ func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 // comes first, and within a group the finding with the most working time.
 func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 	for _, f := range list {
-		if (f.Severity == indicator.Praise) != praise {
+		if (f.Severity == finding.Praise) != praise {
 			continue
 		}
 		i := slices.IndexFunc(all, func(x findingGroup) bool { return x.findings[0].Indicator == f.Indicator })
@@ -239,7 +238,7 @@ func (p *reportPrinter) more(n int) {
 
 // seconds returns the working time lost or, for praise, the time left before the due date.
 func (f *CaseFinding) seconds() float64 {
-	if f.Severity == indicator.Praise && !f.To.After(f.At) {
+	if f.Severity == finding.Praise && !f.To.After(f.At) {
 		return 0
 	}
 	return f.WorkingSeconds
@@ -251,12 +250,12 @@ func (p *reportPrinter) findingNotes(f CaseFinding) string {
 	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; by design of the procedure"))
 }
 
-func (p *reportPrinter) timeNote(s indicator.Severity, seconds float64) string {
+func (p *reportPrinter) timeNote(s finding.Severity, seconds float64) string {
 	if seconds == 0 {
 		return ""
 	}
 	span := finding.FormatWorkingTime(fromSeconds(seconds)).In(p.Lang)
-	if s == indicator.Praise {
+	if s == finding.Praise {
 		return p.Say("sớm ", "early by ") + span
 	}
 	return p.Say("mất ", "lost ") + span
@@ -292,11 +291,11 @@ func (p *reportPrinter) manifestations(d *DistrictReport) {
 // 0.
 func (p *reportPrinter) foundCell(m Manifestation) string {
 	switch {
-	case m.Measured == indicator.Never:
+	case m.Measured == finding.Never:
 		return p.Say("không đo được", "not measurable")
 	case m.Found == nil:
 		return p.Say("chưa có chỉ số", "no indicator yet")
-	case m.Measured == indicator.Partly:
+	case m.Measured == finding.Partly:
 		return p.Say("thấy một phần: ", "partly measured: ") + strconv.Itoa(*m.Found)
 	}
 	return strconv.Itoa(*m.Found)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
@@ -15,11 +16,15 @@ func ExampleRead() {
 	if err != nil {
 		panic(err)
 	}
+	framework, err := engine.Framework("lists")
+	if err != nil {
+		panic(err)
+	}
 	wednesday := watch.Moment{Date: calendar.DateOf(2026, time.December, 16), Clock: 17 * 60}
 	lists := []watch.List{{Day: wednesday.Date + 1, File: "2026-12-17.csv", Dossiers: []watch.Dossier{
 		{Code: "H99.31-261201-0049", Unit: "Tổ Thẩm định", Officer: "Lương Thanh Khoa", Status: "Đang xử lý", Due: wednesday},
 	}}}
-	m, err := watch.Read(lists, cal, time.Time{})
+	m, err := watch.Read(lists, cal, framework, time.Time{})
 	if err != nil {
 		panic(err)
 	}

@@ -11,10 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/procedures"
 )
 
 // Morning is everything that the lists show as of an instant. Its JSON is the output of
@@ -114,7 +112,7 @@ type Sign struct {
 	// Finding cites snapshots of the dossier by their position, from 1.
 	finding.Finding
 	Title, Message i18n.Text
-	Severity       indicator.Severity
+	Severity       finding.Severity
 	Days           []calendar.Date // of the cited lists
 }
 
@@ -153,9 +151,10 @@ func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 
 // Read analyses lists as of an instant, or as of 08:00 on the day of the latest list if
 // asOf is zero. The lists may come in any order, and those of later days are ignored; if
-// none is left, the error is ErrNoList. cal counts the working days. The result points
-// into the given dossiers.
-func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error) {
+// none is left, the error is ErrNoList. cal counts the working days. framework holds the
+// indicators to look for, as a rule engine.Framework("lists"). The result points into the
+// given dossiers.
+func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*Morning, error) {
 	lists = slices.Clone(lists)
 	slices.SortStableFunc(lists, func(a, b List) int {
 		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(path.Base(a.File), path.Base(b.File)), cmp.Compare(a.File, b.File))
@@ -166,10 +165,6 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 	}
 	if len(lists) == 0 {
 		return nil, ErrNoList
-	}
-	framework, err := procedures.Framework("lists")
-	if err != nil {
-		return nil, err
 	}
 	m := &Morning{AsOf: asOf, Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: framework}}
 	for _, l := range lists {

@@ -12,7 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
@@ -134,7 +136,7 @@ func TestWords(t *testing.T) {
 		"round and round":                    {"9: a kt x; b kt x\n10: a vp x; b vp x\n11: a ld x; b ld x\n14: a kt x; b kt p\n15: a vp x; b vp x\n16: a ld x; b ld x\n17: a kt x; b kt x", "moved a(ld/>kt/); moved b(ld/>kt/); returned a(kt); returned b(kt); next b; cycle a(kt,vp,6)"},
 		"a second request":                   {"14: a kt p; b kt p; c kt p; d kt p\n15: a kt x; b kt e; c kt p; d kt m\n16: a kt p; b kt p; c kt x; d kt h", "waiting a,b; second a; next c,d"},
 	} {
-		m, err := watch.Read(december(t, c.lists), cal, time.Time{})
+		m, err := watch.Read(december(t, c.lists), cal, listIndicators(t), time.Time{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,7 +155,7 @@ func TestSeveralFilesOfOneDay(t *testing.T) {
 	lists[1].File = "y/a.csv"
 	for range 6 {
 		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
-		m, err := watch.Read(lists, cal, time.Time{})
+		m, err := watch.Read(lists, cal, listIndicators(t), time.Time{})
 		if got := summarise(m); err != nil || got != "new b,c; moved a(kt/>vp/)" {
 			t.Errorf("%v %s", err, got)
 		}
@@ -164,13 +166,13 @@ func TestAsOf(t *testing.T) {
 	cal := vietnam(t)
 	lists := december(t, "16: a kt x 17\n17: a vp x 17")
 	at := time.Date(2026, time.December, 16, 20, 0, 0, 0, time.UTC) // 03:00 on the 17th
-	if m, err := watch.Read(lists, cal, at); err != nil || summarise(m) != "today a(0); moved a(kt/>vp/)" || m.AsOf.Format(time.RFC3339) != "2026-12-17T03:00:00+07:00" {
+	if m, err := watch.Read(lists, cal, listIndicators(t), at); err != nil || summarise(m) != "today a(0); moved a(kt/>vp/)" || m.AsOf.Format(time.RFC3339) != "2026-12-17T03:00:00+07:00" {
 		t.Errorf("%v %+v", err, m)
 	}
-	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -1)); err != nil || summarise(m) != "tomorrow a(1)" {
+	if m, err := watch.Read(lists, cal, listIndicators(t), at.AddDate(0, 0, -1)); err != nil || summarise(m) != "tomorrow a(1)" {
 		t.Errorf("a list of tomorrow is known today: %v %+v", err, m)
 	}
-	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -2)); err != watch.ErrNoList {
+	if m, err := watch.Read(lists, cal, listIndicators(t), at.AddDate(0, 0, -2)); err != watch.ErrNoList {
 		t.Errorf("%v %+v", err, m)
 	}
 }
@@ -179,7 +181,7 @@ func TestIndex(t *testing.T) {
 	// a in time, b late, c ended late, d asked twice, e asked before it was due,
 	// f asked after, g left the list in time.
 	lists := december(t, "14: a kt x 20; b kt x 15; c kt x 14; d kt p 20; e kt p 14; f kt x 14; g kt x 14\n15: a kt x 20; b kt x 15; c kt x 14; d kt x 20; e kt p 14; f kt p 14\n16: a kt x 20; b kt x 15; c kt e 14; d kt p 20; e kt p 14; f kt p 14")
-	m, err := watch.Read(lists, vietnam(t), time.Time{})
+	m, err := watch.Read(lists, vietnam(t), listIndicators(t), time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,6 +195,7 @@ func TestIndex(t *testing.T) {
 // name, and the JSON has no null.
 func TestOrderChangesNothing(t *testing.T) {
 	cal := vietnam(t)
+	framework := listIndicators(t)
 	rapid.Check(t, func(t *rapid.T) {
 		var text strings.Builder
 		for day := 1; day < 12; day += rapid.IntRange(1, 3).Draw(t, "later") {
@@ -207,7 +210,7 @@ func TestOrderChangesNothing(t *testing.T) {
 		lists := december(t, text.String())
 		var docs []string
 		for range 2 {
-			m, err := watch.Read(lists, cal, time.Time{})
+			m, err := watch.Read(lists, cal, framework, time.Time{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -262,4 +265,13 @@ func TestSource(t *testing.T) {
 type failer interface {
 	Helper()
 	Fatal(...any)
+}
+
+func listIndicators(t testing.TB) *finding.Framework {
+	t.Helper()
+	framework, err := engine.Framework("lists")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return framework
 }

@@ -2,7 +2,7 @@
 // The latest list shows what is late, what is due and who has it; earlier lists add what
 // is new, ended, moved, returned or stalled.
 //
-//	m, err := watch.Read(lists, cal, time.Time{}) // as of 08:00 on the day of the latest list
+//	m, err := watch.Read(lists, cal, framework, time.Time{}) // as of 08:00 on the day of the latest list
 //	fmt.Println(len(m.Overdue))
 //
 // A list holds states, not events, and the package reports only what lists can show. Its

@@ -104,7 +104,7 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 	}
 	write("scenario.txt", []byte(script.String()))
 	played, err := enginetest.Run(t.Context(), dir, enginetest.Config{
-		Procedures: shipped.Load, Calendars: shipped.Calendar, Indicators: shipped.Framework,
+		Procedures: shipped.Load, Calendars: shipped.Calendar,
 	})
 	if err != nil || strings.Contains(string(played), "\n  refused ") || strings.Contains(string(played), "\n  not done") {
 		t.Fatalf("%v\n%s", err, played)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/eventlog/figures"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -20,7 +21,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logs, err := procedures.Framework("logs")
+	logs, err := engine.Framework("logs")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -99,13 +99,13 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	}
 	c := &City{Config: config, rng: newRand(config.Seed, 0), models: map[string]*model{}, stats: Stats{Refused: map[casefile.Code]int{}}}
 	var err error
-	if c.framework, err = procedures.Framework(""); err != nil {
+	if c.framework, err = engine.Framework(""); err != nil {
 		return nil, err
 	}
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
 	c.Engine, err = engine.Open(ctx, engine.Config{
 		Store: c.Store, Papers: c.Papers, Random: &lockedReader{from: rand.NewChaCha8(key)},
-		Procedures: c.Procedures, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+		Procedures: c.Procedures, Calendars: procedures.Calendar,
 	})
 	if err != nil {
 		return nil, err

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -63,7 +63,7 @@ func (p *process) label(l Label) {
 		return // the framework has no such indicator
 	}
 	l.District, l.Case, l.To = p.district.name, p.id, c.now
-	if !l.Control && (x.Severity == indicator.Serious || x.Severity == indicator.Warning) {
+	if !l.Control && (x.Severity == finding.Serious || x.Severity == finding.Warning) {
 		p.hasFault, p.mayHaveFault = p.hasFault || l.Ambiguous == "", p.mayHaveFault || l.Ambiguous != ""
 	}
 	for i := len(c.labels) - 1; i >= 0; i-- {

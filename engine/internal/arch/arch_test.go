@@ -24,7 +24,7 @@ const module = "github.com/motcua/motcua/"
 var layers = [][]string{
 	{"engine/i18n"},
 	{"engine/calendar", "engine/internal/journal"},
-	{"engine/organisation", "engine/finding/indicator"},
+	{"engine/organisation", "engine/internal/indicator"},
 	{"engine/procedure"},
 	{"engine/casefile"},
 	{"engine/history"},
@@ -48,7 +48,7 @@ var entryPoints = []string{"adapters/httpapi", "adapters/console"}
 
 // pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
-	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/organisation", "engine/procedure",
+	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/history", "engine/register", "engine/finding", "engine/replay", "engine/watch",
 	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/procedures"
 )
 
 // files are procedures whose limits run out while a storm lasts, in real time:
@@ -167,7 +166,7 @@ source: [Mẫu]
 func engineOn(c engine.Config) engine.Config {
 	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
 	c.Indicators = func(string) (*finding.Framework, error) {
-		return procedures.ReadFramework("hurried.yaml", []byte(quickIndicators))
+		return engine.ReadFramework("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = func(name string) ([]byte, error) {
 		if text, ok := files[name]; ok {

@@ -1,8 +1,8 @@
 package source
 
 import (
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // Framework reads an indicator framework. file is used only to label faults. check finds the

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 const frameworkSchema = "indicators.schema.json"
@@ -47,7 +47,7 @@ func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 
 func TestTheFrameworksThatShipValidate(t *testing.T) {
 	_, schema := readSchema(t, frameworkSchema)
-	for path, b := range districtFiles(t, "indicators/*.yaml") {
+	for path, b := range districtFiles(t, "../engine/indicators/*.yaml") {
 		if _, faults := framework(filepath.Base(path), b); len(faults) > 0 {
 			t.Error(formatFaults(faults))
 		}
@@ -73,7 +73,7 @@ func TestTheSchemaKnowsEveryDetector(t *testing.T) {
 }
 
 func FuzzFramework(f *testing.F) {
-	for _, b := range districtFiles(f, "indicators/*.yaml") {
+	for _, b := range districtFiles(f, "../engine/indicators/*.yaml") {
 		f.Add(b)
 	}
 	for _, b := range districtFiles(f, "testdata/broken/indicators/*.yaml") {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -88,6 +89,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 	c := engine.Config{
 		Store: s, Calendars: procedures.Calendar, Now: now,
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
+		Indicators: func(string) (*finding.Framework, error) { return nil, nil }, // findings are measured by the reading benchmark
 	}
 	if now != nil {
 		c.Skew = -1 // the database's clock is not compared with ours

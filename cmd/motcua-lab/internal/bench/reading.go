@@ -144,7 +144,7 @@ const journalRoundTrips = 100
 func newJournal(ctx context.Context) (*journal, error) {
 	s := memory.New(memory.Config{Virtual: true})
 	e, err := engine.Open(ctx, engine.Config{
-		Store: s, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+		Store: s, Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
 	})
 	if err != nil {

@@ -1,17 +1,19 @@
-package procedures_test
+package engine_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/finding/indicator"
-	"github.com/motcua/motcua/procedures"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
-	for _, name := range procedures.Frameworks() {
-		f, err := procedures.Framework(name)
+	for _, name := range []string{"lists", "logs", "standard"} {
+		f, err := engine.Framework(name)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -20,33 +22,33 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 			t.Errorf("%s has no indicators", name)
 		}
 	}
-	if _, err := procedures.Framework("none"); err == nil {
-		t.Error("a framework that is not there was loaded")
+	if _, err := engine.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("a framework that is not there: %v", err)
 	}
 }
 
 // All 25 manifestations of the directive are listed. Each one that is measured fully has an
 // indicator, and only those with an official number are marked official.
 func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
-	f, err := procedures.Framework("")
+	f, err := engine.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	measured, official := map[indicator.Measured]int{}, 0
+	measured, official := map[finding.Measured]int{}, 0
 	for _, m := range f.Data().Manifestations {
 		measured[m.Measured]++
 		if m.Official {
 			official++
 		}
 		sought := slices.ContainsFunc(f.Data().Indicators, func(x indicator.Indicator) bool { return slices.Contains(x.Measures, m.ID) })
-		if m.Measured == indicator.Fully && !sought {
+		if m.Measured == finding.Fully && !sought {
 			t.Errorf("nothing looks for %s, which journals show in full", m.ID)
 		}
 		if m.Official != strings.HasPrefix(m.ID, "H") {
 			t.Errorf("%s official: %v", m.ID, m.Official)
 		}
 	}
-	if measured[indicator.Fully] != 12 || measured[indicator.Partly] != 9 || measured[indicator.Never] != 4 || official != 5 {
+	if measured[finding.Fully] != 12 || measured[finding.Partly] != 9 || measured[finding.Never] != 4 || official != 5 {
 		t.Errorf("%v, %d official", measured, official)
 	}
 }
