@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/register"
 )
 
 // A district delegates when it binds the role of auditor or administrator to a unit of another

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/register"
 )
 
 // Finding is something that a case's journal proves against, or in favour of, those who

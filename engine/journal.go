@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/register"
-	"github.com/motcua/motcua/engine/store/record"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // Journal yields the entries of a case after a sequence (0 for all), in order. It stops at

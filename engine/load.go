@@ -9,10 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -57,6 +57,9 @@ type LoadResult struct {
 func (e *Engine) Load(ctx context.Context, name string, file []byte, local Lookup) (LoadResult, error) {
 	return e.LoadAs(ctx, register.CommandLine, name, file, local)
 }
+
+// CommandLineAuthor is the author of a district file that is loaded without naming an officer.
+const CommandLineAuthor = register.CommandLine
 
 // LoadAs is [Engine.Load] with the officer by as the author. That is someone who serves in
 // the ward before the change, or "district:officer" of another district. The first file of a

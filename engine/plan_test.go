@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/register"
+	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // A file planned for Thursday is recorded within the first minute of that date,

@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/record"
 )
 
 // minNameLength is the fewest letters with which a name is searched.

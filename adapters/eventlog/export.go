@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/record"
 )
 
 // Export writes the journals of a store as an event log for process mining tools. It
@@ -118,11 +117,12 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 		if rec.Position > until {
 			break
 		}
-		entry, err := record.DecodeEntry(rec)
-		if err == nil {
-			err = casefile.Apply(c, &entry)
-		}
+		_, entry, err := casefile.DecodeEntry(rec.Bytes)
 		if err != nil {
+			why := i18n.Textf("không đọc được: %v", "it cannot be read: %v", err)
+			return nil, readError(&store.CorruptError{District: row.District, Case: row.Case, Seq: rec.Seq, Why: why})
+		}
+		if err := casefile.Apply(c, &entry); err != nil {
 			return nil, readError(err)
 		}
 		if titles == nil {

@@ -19,7 +19,6 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/record"
 )
 
 // export writes a city's journal to a file and returns it.
@@ -78,7 +77,7 @@ func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 			var journal []casefile.Entry
 			for rec, err := range st.Journal(ctx, d.Name, row.Case, 0) {
 				must(t, err)
-				e, err := record.DecodeEntry(rec)
+				_, e, err := casefile.DecodeEntry(rec.Bytes)
 				must(t, err)
 				journal = append(journal, e)
 			}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/store/record"
+	"github.com/motcua/motcua/engine/casefile"
 )
 
 // unchecked lists, by table, the columns that an audit cannot check: lazy bounds, leases, and the state of readers.
@@ -115,7 +115,7 @@ func (d *desk) expectFound(change string) (why string) {
 // A case row of an older edition is rebuilt from the journal and passes the audit. A row of a newer edition fails it.
 func TestAuditOfAnOlderEditionsRows(t *testing.T) {
 	d, id := newBusyDesk(t)
-	d.query("update cases set doc = ? returning seq", []byte{record.Codec - 1})
+	d.query("update cases set doc = ? returning seq", []byte{casefile.CaseCodecVersion - 1})
 	if status, v := d.audit(); status != 0 || v["ok"] != true {
 		t.Errorf("exit %d, %v", status, v)
 	}
@@ -123,7 +123,7 @@ func TestAuditOfAnOlderEditionsRows(t *testing.T) {
 	if status, v := d.audit(); status != 0 || v["ok"] != true {
 		t.Errorf("after a move: exit %d, %v", status, v)
 	}
-	d.expectFound(fmt.Sprintf("update cases set doc = cast(x'%02x' || substr(doc, 2) as blob)", record.Codec+1))
+	d.expectFound(fmt.Sprintf("update cases set doc = cast(x'%02x' || substr(doc, 2) as blob)", casefile.CaseCodecVersion+1))
 }
 
 func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -96,7 +95,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 	if _, err := s.Publish(ctx, l.lookup, l.procedures...); err != nil {
 		return err
 	}
-	doc, by := view.LoadResult{Districts: []view.LoadedDistrict{}}, cmp.Or(l.as, register.CommandLine)
+	doc, by := view.LoadResult{Districts: []view.LoadedDistrict{}}, cmp.Or(l.as, engine.CommandLineAuthor)
 	for _, d := range l.districts {
 		var result engine.LoadResult
 		if l.on != 0 {

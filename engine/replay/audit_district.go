@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"
 )
 

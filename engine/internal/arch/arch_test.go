@@ -29,7 +29,8 @@ var layers = [][]string{
 	{"engine/casefile"},
 	{"engine/history"},
 	{"engine/finding"},
-	{"engine/procedure/source", "engine/register", "engine/store"},
+	{"engine/procedure/source", "engine/internal/register", "engine/store"},
+	{"engine/internal/record"},
 	{"engine/internal/node", "engine/replay", "procedures"},
 	{"engine/watch"},
 	{"engine"},
@@ -49,7 +50,7 @@ var entryPoints = []string{"adapters/httpapi", "adapters/console"}
 // pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
-	"engine/casefile", "engine/history", "engine/register", "engine/finding", "engine/replay", "engine/watch",
+	"engine/casefile", "engine/history", "engine/internal/register", "engine/finding", "engine/replay", "engine/watch",
 	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/store/record"
+	"github.com/motcua/motcua/engine/internal/record"
 )
 
 // slack is how much earlier an entry's instant may be than the arrival of its command:

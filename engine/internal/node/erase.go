@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/record"
 )
 
 // Erase carries out an Erased entry. It removes the values to which the entry commits,

@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/record"
 )
 
 const (

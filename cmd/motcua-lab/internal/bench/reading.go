@@ -18,11 +18,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/register"
-	"github.com/motcua/motcua/engine/store/record"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -132,7 +131,7 @@ func analyse(in io.Reader) error {
 
 // journal is one long case of the benchmark's procedure.
 type journal struct {
-	register *register.State
+	register finding.Register
 	machine  *procedure.Machine
 	entries  []casefile.Entry
 }
@@ -174,24 +173,13 @@ func newJournal(ctx context.Context) (*journal, error) {
 		if err != nil {
 			return nil, err
 		}
-		entry, err := record.DecodeEntry(rec)
+		_, entry, err := casefile.DecodeEntry(rec.Bytes)
 		if err != nil {
 			return nil, err
 		}
 		j.entries = append(j.entries, entry)
 	}
-	var records []register.Record
-	for rec, err := range s.Register(ctx, journalDistrict, 0) {
-		if err != nil {
-			return nil, err
-		}
-		r, err := register.Decode(rec.Bytes)
-		if err != nil {
-			return nil, err
-		}
-		records = append(records, r)
-	}
-	if j.register, err = register.Fold(journalDistrict, records); err != nil {
+	if j.register, err = enginetest.Register(ctx, s, journalDistrict); err != nil {
 		return nil, err
 	}
 	var faults source.Faults

@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/record"
 )
 
 // TimerResult is the speed of timers on one store. Pending cases wait for a distant instant while Storm others, in 20
@@ -172,7 +172,7 @@ func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts [
 	}
 	var batch []store.Change
 	for i := len(districts); i < n; i++ {
-		c, err := cloneCase(&models[i%len(models)])
+		c, err := enginetest.CloneCase(&models[i%len(models)])
 		if err != nil {
 			return err
 		}
@@ -207,40 +207,4 @@ func readOpenedCase(ctx context.Context, s store.Store, district string, id uuid
 		c.Entries = append(c.Entries, rec)
 	}
 	return c, nil
-}
-
-// cloneCase copies a case under a new id, with new hashes.
-func cloneCase(m *store.Change) (store.Change, error) {
-	var out store.Change
-	id, err := uuid.NewV7()
-	if err != nil {
-		return out, err
-	}
-	c, _, err := record.DecodeCase(&m.Row)
-	if err != nil {
-		return out, err
-	}
-	var head [32]byte // the hash of the previous entry
-	for i := range m.Entries {
-		entry, err := record.DecodeEntry(m.Entries[i])
-		if err != nil {
-			return out, err
-		}
-		entry.Command = id.String()
-		if entry.Opening != nil {
-			entry.Opening.Case = id.String()
-		}
-		rec, err := record.EncodeEntry(head, &entry)
-		if err != nil {
-			return out, err
-		}
-		head, out.Register = rec.Hash, entry.Register
-		out.Entries = append(out.Entries, rec)
-	}
-	c.ID = id.String()
-	if out.Row, err = record.EncodeCase(c, head); err != nil {
-		return out, err
-	}
-	out.Row.Wake = m.Row.Wake
-	return out, nil
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/register"
 )
 
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)

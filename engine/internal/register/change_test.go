@@ -3,8 +3,8 @@ package register_test
 import (
 	"testing"
 
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/register"
 )
 
 // The Before of each change is the body that was in force until then.

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine/store/record"
+	"github.com/motcua/motcua/engine/internal/record"
 )
 
 func TestOneApplicantHasOneHandle(t *testing.T) {
