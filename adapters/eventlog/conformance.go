@@ -12,54 +12,52 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/replay"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // CheckConformance runs each case of an XES log through a procedure and reports the deviations. The mapping must have
 // passed Check. Times without an offset take that of the calendar. An unreadable log gives an [*Error].
-func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping, cal *calendar.Calendar) (view.Conformance, error) {
-	checker, err := replay.NewChecker(p, cal, m.NeedNames())
+func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping, cal *calendar.Calendar) (Conformance, error) {
+	checker, err := newChecker(p, cal, m.NeedNames())
 	if err != nil {
-		return view.Conformance{}, err
+		return Conformance{}, err
 	}
 	m.Offset = new(cal.Offset())
-	reader, translator := NewXESReader(r, Options{Offset: m.Offset}), NewTranslator(&m, p)
+	reader, translator := NewXESReader(r, Options{Offset: m.Offset}), newTranslator(&m, p)
 	for trace, err := range reader.Traces() {
 		if err != nil {
-			return view.Conformance{}, err
+			return Conformance{}, err
 		}
 		id := cmp.Or(trace.ID(), "#"+strconv.Itoa(trace.Index+1))
 		if err := checker.CheckCase(id, translator.Translate(trace)); err != nil {
-			return view.Conformance{}, err
+			return Conformance{}, err
 		}
 	}
-	v := view.NewConformance(file, p, cal, checker.Report())
+	v := newConformance(file, p, cal, checker.Report())
 	v.WithoutCase, v.Ignored, v.OtherTransitions = reader.Orphans(), translator.Skipped.Ignored, translator.Skipped.Transitions
 	v.Events += v.WithoutCase + v.Ignored + v.OtherTransitions
 	return v, nil
 }
 
-// Skipped counts the events that a mapping deliberately skips.
-type Skipped struct {
+// skippedEvents counts the events that a mapping deliberately skips.
+type skippedEvents struct {
 	Ignored     int // activities marked ignore
 	Transitions int // lifecycle transitions that do not count
 }
 
-// Translator converts the events of a log to the terms of a procedure.
-type Translator struct {
+// translator converts the events of a log to the terms of a procedure.
+type translator struct {
 	m       *Mapping
 	p       *procedure.Machine
-	Skipped Skipped
-	events  []replay.ObservedEvent // reused
+	Skipped skippedEvents
+	events  []observedEvent // reused
 }
 
-// NewTranslator returns a translator. The mapping must have passed Check.
-func NewTranslator(m *Mapping, p *procedure.Machine) *Translator { return &Translator{m: m, p: p} }
+// newTranslator returns a translator. The mapping must have passed Check.
+func newTranslator(m *Mapping, p *procedure.Machine) *translator { return &translator{m: m, p: p} }
 
 // Translate sorts a trace in place with [Trace.Sort] and converts its events. The result
 // is valid until the next call.
-func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
+func (t *translator) Translate(trace *Trace) []observedEvent {
 	t.retime(trace)
 	trace.Sort()
 	t.events = t.events[:0]
@@ -75,7 +73,7 @@ func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
 			t.Skipped.Ignored++
 			continue
 		}
-		s := replay.ObservedEvent{Activity: name, At: e.At, Events: meaning.Events, State: meaning.State}
+		s := observedEvent{Activity: name, At: e.At, Events: meaning.Events, State: meaning.State}
 		t.setActor(&s, trace, e)
 		t.setInput(&s, trace, e)
 		t.events = append(t.events, s)
@@ -84,7 +82,7 @@ func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
 }
 
 // retime takes the instants from another attribute, if the mapping names one.
-func (t *Translator) retime(trace *Trace) {
+func (t *translator) retime(trace *Trace) {
 	if t.m.Instant == "time:timestamp" {
 		return
 	}
@@ -94,12 +92,12 @@ func (t *Translator) retime(trace *Trace) {
 	}
 }
 
-func (t *Translator) hasWantedTransition(e *Event) bool {
+func (t *translator) hasWantedTransition(e *Event) bool {
 	a, ok := e.Get(t.m.Lifecycle)
 	return len(t.m.Transitions) == 0 || !ok || slices.Contains(t.m.Transitions, strings.ToLower(a.Text))
 }
 
-func (t *Translator) activity(e *Event) string {
+func (t *translator) activity(e *Event) string {
 	if len(t.m.Activity) == 1 {
 		return textOf(e.Attrs, t.m.Activity[0])
 	}
@@ -131,7 +129,7 @@ func lookupText(trace *Trace, e *Event, key string) string {
 	return ""
 }
 
-func (t *Translator) setActor(s *replay.ObservedEvent, trace *Trace, e *Event) {
+func (t *translator) setActor(s *observedEvent, trace *Trace, e *Event) {
 	s.Person = lookupText(trace, e, t.m.Officer)
 	s.Unit = lookupText(trace, e, t.m.Unit)
 	value := lookupText(trace, e, t.m.Role)
@@ -145,7 +143,7 @@ func (t *Translator) setActor(s *replay.ObservedEvent, trace *Trace, e *Event) {
 }
 
 // setInput adds the documents and fields that the log shows to an observed event.
-func (t *Translator) setInput(s *replay.ObservedEvent, trace *Trace, e *Event) {
+func (t *translator) setInput(s *observedEvent, trace *Trace, e *Event) {
 	for _, need := range t.m.NeedNames() {
 		source := t.m.Needs[need]
 		a, ok := lookup(trace, e, source.Attribute)
@@ -179,7 +177,7 @@ func fakeCommitment(text string, wanted bool) casefile.Commitment {
 
 // value formats an attribute as a command would give a field of that type. An unparsable
 // value is left as it is, for Decide to refuse.
-func (t *Translator) value(f *procedure.Field, a Attribute) string {
+func (t *translator) value(f *procedure.Field, a Attribute) string {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
 		if n, ok := a.Int(); ok {

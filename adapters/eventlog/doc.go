@@ -1,4 +1,4 @@
-// Package eventlog reads and writes the event logs of process mining.
+// Package eventlog reads, writes and analyses the event logs of process mining.
 //
 // It reads XES (IEEE 1849), CSV (RFC 4180) and OCEL 2.0 in JSON, plain or gzipped, one
 // [Trace] at a time. [Open] detects the format:
@@ -19,12 +19,34 @@
 // whole file are buffered, up to a limit.
 //
 // The readers guess nothing: globals are not used as defaults, a missing attribute stays
-// missing, and case ids are kept byte for byte. A [Mapping] and a [Translator] express a
+// missing, and case ids are kept byte for byte. A [Mapping] expresses a
 // trace in the terms of a procedure.
 //
 // [XESWriter] and [OCELWriter] write traces that read back unchanged, and [Export]
-// writes our own journals with them.
+// writes our own journals with them. [ValidateXES] and [ValidateOCEL] check a file against
+// its standard; they share no code with the readers and writers. [GenerateXES] makes logs of
+// any size for benchmarks.
 //
-// The package does not check whether a case conforms to a procedure (package replay
-// does) and computes no statistics (package figures does).
+// # Conformance
+//
+// [CheckConformance] runs each case of a log through the same Decide and Apply as live
+// cases, at the instants that the log records, and counts the deviations.
+//
+// # Figures
+//
+// An [Analysis] computes the statistics of `motcua log analyse`: how cases move between
+// units, and how long they take.
+//
+//	a := eventlog.NewAnalysis(eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group")}})
+//	err = a.Add(trace) // for each trace
+//	fmt.Println(a.Figures("receipt.xes").Units[0].Handovers)
+//
+// Cases are added one by one and not kept. Memory is bounded by the largest case, by the
+// distinct units, pairs and repeated activities, and by one number for each case and
+// visit, from which quantiles are taken.
+//
+// Visits, returns and ping-pong are defined by [finding.Walk]; the comments in [Figures]
+// define the rest. An analysis does not judge: a return that the procedure requires counts
+// like any other. It can also run the detectors of package finding on every trace, and
+// report each [Finding].
 package eventlog

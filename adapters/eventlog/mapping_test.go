@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/replay"
 )
 
 const full = `
@@ -140,9 +139,9 @@ func TestTranslate(t *testing.T) {
 		{Seq: 3, Attrs: text("concept:name", "Pass", "step", "2", "when", "2026-03-02T10:00:00Z", "phase", "start")},
 		{Seq: 4, Attrs: text("concept:name", "Nap", "when", "noon")},
 	}}
-	translator := NewTranslator(m, permitMachine(t))
+	translator := newTranslator(m, permitMachine(t))
 	got := translator.Translate(trace)
-	want := []replay.ObservedEvent{
+	want := []observedEvent{
 		{
 			Activity: "Register+1", At: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), Events: []string{"open"},
 			Person: "An", Roles: []string{"desk", "applicant"}, HasRoles: true, Unit: "u",
@@ -162,10 +161,10 @@ func TestTranslate(t *testing.T) {
 		},
 	}
 	// An event without an instant stays behind the one it follows in the file.
-	if diff := cmp.Diff(want, []replay.ObservedEvent{got[0], got[1], got[2]}); diff != "" || len(got) != 3 {
+	if diff := cmp.Diff(want, []observedEvent{got[0], got[1], got[2]}); diff != "" || len(got) != 3 {
 		t.Errorf("%d events: %s", len(got), diff)
 	}
-	if translator.Skipped != (Skipped{Ignored: 1, Transitions: 1}) {
+	if translator.Skipped != (skippedEvents{Ignored: 1, Transitions: 1}) {
 		t.Errorf("skipped %+v", translator.Skipped)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/replay"
 )
 
 const catalogue = "../../procedures/catalogue/"
@@ -55,14 +54,14 @@ func receipt(t testing.TB) (*procedure.Machine, *Mapping, *calendar.Calendar) {
 
 // check runs a log through the checker; change, if any, first alters each
 // trace.
-func check(t testing.TB, file *os.File, change func(*Trace)) replay.Report {
+func check(t testing.TB, file *os.File, change func(*Trace)) checkReport {
 	t.Helper()
 	machine, m, cal := receipt(t)
-	checker, err := replay.NewChecker(machine, cal, m.NeedNames())
+	checker, err := newChecker(machine, cal, m.NeedNames())
 	if err != nil {
 		t.Fatal(err)
 	}
-	translator := NewTranslator(m, machine)
+	translator := newTranslator(m, machine)
 	for trace, err := range NewXESReader(file, Options{}).Traces() {
 		if err != nil {
 			t.Fatal(err)
@@ -112,7 +111,7 @@ func TestReceiptLog(t *testing.T) {
 }
 
 // compare fails unless both count the same.
-func compare(t *testing.T, got replay.Report, want naiveCount) {
+func compare(t *testing.T, got checkReport, want naiveCount) {
 	t.Helper()
 	if got.Fitting != want.fitting {
 		t.Errorf("%d cases fit, by hand %d", got.Fitting, want.fitting)

@@ -15,8 +15,6 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"golang.org/x/text/unicode/norm"
 	"pgregory.net/rapid"
-
-	"github.com/motcua/motcua/adapters/eventlog/eventlogtest"
 )
 
 // awkwardText generates awkward text: Vietnamese, quotes, markup, characters that XML cannot
@@ -112,7 +110,7 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if err := eventlogtest.CheckXES(b.Bytes()); err != nil {
+		if err := ValidateXES(b.Bytes()); err != nil {
 			t.Fatalf("%v in\n%s", err, b.String())
 		}
 		got, err := readAll(b.String(), Options{SkipTimes: true})
@@ -179,7 +177,7 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if err := eventlogtest.CheckOCEL(b.Bytes()); err != nil {
+		if err := ValidateOCEL(b.Bytes()); err != nil {
 			t.Fatalf("%v in\n%s", err, b.String())
 		}
 		if len(want) == 0 {
@@ -234,7 +232,7 @@ func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := eventlogtest.CheckOCEL(b.Bytes()); err != nil {
+	if err := ValidateOCEL(b.Bytes()); err != nil {
 		t.Errorf("%v in\n%s", err, b.String())
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/adapters/eventlog/eventlogtest"
+	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
@@ -33,7 +33,7 @@ func export(t *testing.T, db, name string, more ...string) []byte {
 	return b
 }
 
-// circulation counts how cases went between units, independently of package figures.
+// circulation counts how cases went between units, independently of package eventlog.
 type circulation struct {
 	Cases, Events, Handovers, Returns, Windows int
 	Pairs                                      map[string]int
@@ -135,10 +135,10 @@ func testExportRoundTrip(t *testing.T, db string) {
 		t.Fatalf("the city is too quiet: %+v", want)
 	}
 	xes, ocel := export(t, db, "city.xes"), export(t, db, "city.json", "--format", "ocel")
-	if err := eventlogtest.CheckXES(xes); err != nil {
+	if err := eventlog.ValidateXES(xes); err != nil {
 		t.Errorf("XES: %v", err)
 	}
-	if err := eventlogtest.CheckOCEL(ocel); err != nil {
+	if err := eventlog.ValidateOCEL(ocel); err != nil {
 		t.Errorf("OCEL: %v", err)
 	}
 	packed := export(t, db, "city.xes.gz")

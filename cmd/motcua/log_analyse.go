@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -16,7 +15,7 @@ import (
 // logAnalyse is `motcua log analyse`. Flags that need no parsing are bound to the request directly.
 type logAnalyse struct {
 	*app
-	figures.Request
+	eventlog.AnalysisRequest
 	missing, order, calendar, indicators string
 	mapFile, casesFile, findingsFile     string
 }
@@ -94,7 +93,7 @@ func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error
 			"--thread draws a picture and cannot be used with --json; use --case with --json instead")
 	}
 	l.File, l.FileOrder = args[0], l.order == "file"
-	l.Missing = map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}[l.missing]
+	l.Missing = map[string]eventlog.MissingPolicy{"skip": eventlog.SkipMissing, "break": eventlog.BreakAtMissing, "own": eventlog.MissingAsUnit}[l.missing]
 	if l.mapFile != "" {
 		b, err := cli.ReadFile(l.mapFile)
 		if err != nil {
@@ -111,13 +110,13 @@ func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error
 }
 
 func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
-	var page figures.Page
+	var page eventlog.AnalysisPage
 	if l.findingsFile == "" {
 		page, err = l.analyse()
 	} else { // findings are written as they are found
 		err = cli.WriteFile(l.findingsFile, func(w io.Writer) (err error) {
 			lines := cli.NewJSONEncoder(w)
-			l.Finding = func(f figures.Finding) error { return cli.WriteError(l.findingsFile, lines.Encode(f)) }
+			l.Finding = func(f eventlog.Finding) error { return cli.WriteError(l.findingsFile, lines.Encode(f)) }
 			page, err = l.analyse()
 			return err
 		})
@@ -139,14 +138,16 @@ func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
 }
 
 // analyse analyses the log, and writes the file of --cases if there is one.
-func (l *logAnalyse) analyse() (page figures.Page, err error) {
-	var table *figures.CaseTable
+func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
+	var table *eventlog.CaseTable
 	if l.casesFile != "" {
-		if table, err = figures.NewCaseTable(l.UnitRules()); err != nil {
+		if table, err = eventlog.NewCaseTable(l.UnitRules()); err != nil {
 			return page, cli.WriteError(l.casesFile, err)
 		}
 		defer table.Close()
-		l.Row = func(rule int, row figures.Row) error { return cli.WriteError(l.casesFile, table.AddRow(rule, row)) }
+		l.Row = func(rule int, row eventlog.CaseRow) error {
+			return cli.WriteError(l.casesFile, table.AddRow(rule, row))
+		}
 	}
 	err = l.readLog(l.File, l.Say("đọc nhật ký", "Reading the log"), func(in io.Reader) (err error) {
 		page, err = l.Analyse(in)

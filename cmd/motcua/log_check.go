@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -79,7 +78,7 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	var report view.Conformance
+	var report eventlog.Conformance
 	err = l.readLog(args[0], l.Say("đối chiếu", "Checking"), func(in io.Reader) (err error) {
 		report, err = eventlog.CheckConformance(in, args[0], r.machine, *m, cal)
 		if _, isUnreadable := errors.AsType[*eventlog.Error](err); err != nil && !isUnreadable {

@@ -53,6 +53,7 @@ var pure = []string{
 	"engine/casefile", "engine/history", "engine/internal/register", "engine/finding", "engine/replay", "engine/watch",
 	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",
+	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
 }
 
 // impure lists the packages and functions whose results depend on the machine or the time.

@@ -13,8 +13,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/adapters/eventlog/eventlogtest"
-	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
@@ -55,7 +53,7 @@ func measureReading(ctx context.Context, o Options, steps *progress) (*ReadResul
 	defer os.Remove(log.Name())
 	defer log.Close()
 	z := gzip.NewWriter(log)
-	if err := eventlogtest.GenerateXES(z, r.Events/10, 10); err != nil {
+	if err := eventlog.GenerateXES(z, r.Events/10, 10); err != nil {
 		return nil, err
 	}
 	if err := z.Close(); err != nil {
@@ -112,12 +110,12 @@ func analyse(in io.Reader) error {
 	if err != nil {
 		return err
 	}
-	o := figures.Options{Units: []eventlog.UnitRule{figures.AttributeRule("org:group")}, Calendar: cal}
+	o := eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group")}, Calendar: cal}
 	log, _, err := eventlog.Open(in, "bench.xes.gz", eventlog.Options{SkipTimes: true, Only: o.Attributes()})
 	if err != nil {
 		return err
 	}
-	a := figures.New(o)
+	a := eventlog.NewAnalysis(o)
 	for trace, err := range log.Traces() {
 		if err != nil {
 			return err

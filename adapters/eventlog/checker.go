@@ -1,4 +1,4 @@
-package replay
+package eventlog
 
 import (
 	"cmp"
@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ObservedEvent is one event of a foreign log, mapped to the names of a procedure. A zero
+// observedEvent is one event of a foreign log, mapped to the names of a procedure. A zero
 // field means that the log has no such information, and the checker skips that check.
-type ObservedEvent struct {
+type observedEvent struct {
 	Activity string    // the log's own name for the event, for the report
 	At       time.Time // zero if the log has no instant
 	// Events are the moves that it may stand for; the first one that the current state has is
@@ -36,10 +36,10 @@ type ObservedEvent struct {
 	Lacks     []string
 }
 
-// Checker runs the cases of a foreign log through Decide and Apply and counts the deviations.
+// checker runs the cases of a foreign log through Decide and Apply and counts the deviations.
 // It holds only the current case and the report, however many cases there are. It is not safe
 // for concurrent use.
-type Checker struct {
+type checker struct {
 	m     *procedure.Machine
 	cal   *calendar.Calendar
 	org   *organisation.Timeline
@@ -47,7 +47,7 @@ type Checker struct {
 	tally *tally
 
 	c       casefile.Case     // the current case
-	event   ObservedEvent     // the current event
+	event   observedEvent     // the current event
 	at      time.Time         // its instant
 	index   int               // its index in the case
 	missed  []string          // timed moves that fell due before it and that the log has not made
@@ -55,10 +55,10 @@ type Checker struct {
 	scratch casefile.Decision // the result of the latest try
 }
 
-// NewChecker returns a checker for a procedure. needs lists the documents and fields (or
+// newChecker returns a checker for a procedure. needs lists the documents and fields (or
 // procedure.NeedReason and procedure.NeedLacks) that the log records; other needs are not
 // checked. It is an error if the procedure does not declare one of them.
-func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*Checker, error) {
+func newChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*checker, error) {
 	for _, n := range needs {
 		if n != procedure.NeedReason && n != procedure.NeedLacks && m.Field(n) == nil && m.Document(n) == nil {
 			return nil, fmt.Errorf("replay: procedure %s has no field or document %q", m.Name, n)
@@ -68,12 +68,12 @@ func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*
 	if err != nil {
 		return nil, err
 	}
-	return &Checker{m: m, cal: cal, org: org, needs: slices.Clone(needs), tally: newTally(m)}, nil
+	return &checker{m: m, cal: cal, org: org, needs: slices.Clone(needs), tally: newTally(m)}, nil
 }
 
 // CheckCase checks one case, given its events in chronological order. Deviations go into the
 // report; an error means that the check itself failed.
-func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
+func (k *checker) CheckCase(id string, events []observedEvent) error {
 	k.c = casefile.Case{ID: id, District: "log"}
 	k.tally.begin(id)
 	for i := range events {
@@ -87,7 +87,7 @@ func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 }
 
 // checkEvent checks and counts the current event.
-func (k *Checker) checkEvent() error {
+func (k *checker) checkEvent() error {
 	e := &k.event
 	k.tally.totals.Events++
 	switch {
@@ -113,7 +113,7 @@ func (k *Checker) checkEvent() error {
 		return err
 	}
 	if len(k.missed) > 0 {
-		kind, reason = TimedMoveMissed, i18n.Verbatim(k.missed[0])
+		kind, reason = DeviationTimedMoveMissed, i18n.Verbatim(k.missed[0])
 	}
 	if kind != "" {
 		k.tally.countDeviation(kind, DeviatingEvent{
@@ -125,7 +125,7 @@ func (k *Checker) checkEvent() error {
 
 // settle applies what fell due until the event, and lists in k.missed the timed moves that
 // the engine would have made by then.
-func (k *Checker) settle() error {
+func (k *checker) settle() error {
 	k.missed = nil
 	if !k.c.Started() || k.c.Ended() {
 		return nil
@@ -151,7 +151,7 @@ func (k *Checker) settle() error {
 
 // catchUp reports whether event is a missed timed move, and takes it off that list: the log
 // makes the move itself, when or after it fell due.
-func (k *Checker) catchUp(event string) bool {
+func (k *checker) catchUp(event string) bool {
 	i := slices.Index(k.missed, event)
 	if i >= 0 {
 		k.missed = slices.Delete(k.missed, i, i+1)
@@ -161,7 +161,7 @@ func (k *Checker) catchUp(event string) bool {
 
 // isTimed reports whether event is an automatic move of the current state that time alone
 // triggers.
-func (k *Checker) isTimed(event string) bool {
+func (k *checker) isTimed(event string) bool {
 	mv := k.move(k.c.State, event)
 	if mv == nil || !mv.Automatic() {
 		return false
@@ -174,7 +174,7 @@ func (k *Checker) isTimed(event string) bool {
 }
 
 // move returns the move for an event in a state, or nil. The state "" has only the opening.
-func (k *Checker) move(state, event string) *procedure.Move {
+func (k *checker) move(state, event string) *procedure.Move {
 	if event == procedure.OpenEvent && state == "" {
 		return k.m.Open
 	}
@@ -187,12 +187,12 @@ func (k *Checker) move(state, event string) *procedure.Move {
 // waiveAll waives every check except the transitions and their guards.
 const waiveAll = casefile.WaiveBy | casefile.WaiveNotBy | casefile.WaiveNeeds | casefile.WaiveTimed
 
-func (k *Checker) decide(cmd *casefile.Command, w casefile.Waiver, buf *casefile.Decision) error {
+func (k *checker) decide(cmd *casefile.Command, w casefile.Waiver, buf *casefile.Decision) error {
 	return casefile.DecideObserved(k.m, k.cal, k.org, &k.c, cmd, k.at, w, buf)
 }
 
 // apply applies a decision to the case and counts its entries.
-func (k *Checker) apply(d *casefile.Decision) error {
+func (k *checker) apply(d *casefile.Decision) error {
 	for i := range d.Entries {
 		e := &d.Entries[i]
 		if err := casefile.Apply(&k.c, e); err != nil {
@@ -204,7 +204,7 @@ func (k *Checker) apply(d *casefile.Decision) error {
 }
 
 // force puts the case in the state where the log has it after event, by an observed entry.
-func (k *Checker) force(event string) error {
+func (k *checker) force(event string) error {
 	if !k.c.Started() {
 		if opened, err := k.openAnyway(); err != nil || !opened {
 			return err
@@ -228,7 +228,7 @@ func (k *Checker) force(event string) error {
 }
 
 // recordStay records that the event happened, without starting a new visit.
-func (k *Checker) recordStay(cmd *casefile.Command) error {
+func (k *checker) recordStay(cmd *casefile.Command) error {
 	return casefile.Apply(&k.c, &casefile.Entry{
 		Seq: k.c.Seq + 1, At: k.at, Kind: casefile.Observed, Event: cmd.Event, Actor: cmd.Actor,
 		Rules: casefile.RulesEdition, Calendar: k.c.Calendar, Holder: k.c.Holder,
@@ -238,7 +238,7 @@ func (k *Checker) recordStay(cmd *casefile.Command) error {
 
 // openAnyway opens a case whose log does not begin with a valid opening. It uses the inputs of
 // the current event if they are acceptable.
-func (k *Checker) openAnyway() (bool, error) {
+func (k *checker) openAnyway() (bool, error) {
 	refused, err := k.try(k.command(procedure.OpenEvent), waiveAll)
 	if err == nil && refused != nil {
 		refused, err = k.try(&casefile.Command{Event: procedure.OpenEvent}, waiveAll)
@@ -256,7 +256,7 @@ func (k *Checker) openAnyway() (bool, error) {
 // the current state if that has it, or else from any state that has it. If it can lead to only
 // one state, that is the result. If it can start from only one state, Decide chooses the
 // branch.
-func (k *Checker) destination(event string) (string, error) {
+func (k *checker) destination(event string) (string, error) {
 	if k.event.State != "" || event == "" {
 		return k.event.State, nil
 	}
@@ -281,7 +281,7 @@ func (k *Checker) destination(event string) (string, error) {
 }
 
 // targets returns the states that event can lead to from the given states, sorted.
-func (k *Checker) targets(event string, from []string) []string {
+func (k *checker) targets(event string, from []string) []string {
 	var targets []string
 	add := func(mv *procedure.Move, source string) {
 		for i := range mv.Branches {
@@ -302,7 +302,7 @@ func (k *Checker) targets(event string, from []string) []string {
 
 // simulate returns the state that event would lead to from another state, or "" if it would be
 // refused. It leaves the case unchanged.
-func (k *Checker) simulate(event, from string) (string, error) {
+func (k *checker) simulate(event, from string) (string, error) {
 	saved := k.c
 	defer func() { k.c = saved }()
 	k.c = *saved.Clone()
@@ -340,7 +340,7 @@ func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 }
 
 // resumeRoles returns the roles that may end the current suspension.
-func (k *Checker) resumeRoles() []string {
+func (k *checker) resumeRoles() []string {
 	mv := k.move(k.c.State, k.c.Suspension.Event)
 	if mv == nil {
 		return nil

@@ -1,10 +1,10 @@
-package eventlogtest_test
+package eventlog_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/eventlog/eventlogtest"
+	"github.com/motcua/motcua/adapters/eventlog"
 )
 
 const xes = `<?xml version="1.0"?>
@@ -30,7 +30,7 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		doc   string
 		plant [][2]string
 	}{
-		{eventlogtest.CheckXES, xes, [][2]string{
+		{eventlog.ValidateXES, xes, [][2]string{
 			{`</trace>`, ``}, {`xes.version="1849.2016"`, ``}, {`http://www.xes-standard.org/"`, `http://elsewhere"`},
 			{`prefix="concept"`, `prefix="cost"`}, {`uri="http`, `uri="x`}, {`<string key="a" value="b"/>`, `<extension/>`}, {`<string key="a" value="b"/>`, `<odd/>`},
 			{`<string key="concept:name" value="1"/>`, ``}, {`<string key="concept:name" value="x"/>`, ``}, {`<string key="a"`, `<string`},
@@ -38,7 +38,7 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 			{`key="n" value="1"`, `key="n" value="one"`}, {`key="n"`, `key="d"`}, {`f81d4fae-`, ``}, {`value="true"`, `value="yes"`},
 			{`<values>`, ``}, {`key="n"`, `key="cost:total"`},
 		}},
-		{eventlogtest.CheckOCEL, ocel, [][2]string{
+		{eventlog.ValidateOCEL, ocel, [][2]string{
 			{`"eventTypes"`, `"types"`}, {`"integer"`, `"int"`}, {`"n", "type"`, `"m", "type"`}, {`"value": "1"`, `"value": 1`}, {`"value": "1"`, `"value": "one"`},
 			{`"name": "n", "value"`, `"value"`}, {`"objectId": "k"`, `"objectId": "m"`}, {`, "qualifier": ""`, ``}, {`"type": "x", "time"`, `"type": "y", "time"`},
 			{`"time": "2020-01-01T00:00:00Z", `, ``}, {`"time": "2020-01-01T00:00:00Z"`, `"time": "2020"`}, {`, "time": "1970-01-01T00:00:00Z"`, ``},

@@ -1,12 +1,10 @@
-package figures
+package eventlog
 
 import (
 	"encoding/csv"
 	"io"
 	"os"
 	"strconv"
-
-	"github.com/motcua/motcua/adapters/eventlog"
 )
 
 const caseTableHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
@@ -22,8 +20,8 @@ type rowGroup struct {
 	rows  *csv.Writer
 }
 
-// NewCaseTable returns an empty table for the rules of Options.Units. The caller must close it.
-func NewCaseTable(rules []eventlog.UnitRule) (*CaseTable, error) {
+// NewCaseTable returns an empty table for the rules of AnalysisOptions.Units. The caller must close it.
+func NewCaseTable(rules []UnitRule) (*CaseTable, error) {
 	t := &CaseTable{}
 	for _, rule := range rules {
 		spool, err := os.CreateTemp("", "motcua-*")
@@ -44,8 +42,8 @@ func (t *CaseTable) Close() {
 	}
 }
 
-// AddRow spools a row. It has the signature of Options.Row.
-func (t *CaseTable) AddRow(rule int, r Row) error {
+// AddRow spools a row. It has the signature of AnalysisOptions.Row.
+func (t *CaseTable) AddRow(rule int, r CaseRow) error {
 	g := &t.groups[rule]
 	cells := []string{g.rule, r.Case}
 	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.PingPongs, r.Disjoint, r.LongestAlternation, r.MaxDistance} {

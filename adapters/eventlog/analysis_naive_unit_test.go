@@ -1,4 +1,4 @@
-package figures_test
+package eventlog_test
 
 import (
 	"slices"

@@ -1,13 +1,11 @@
-package figures
+package eventlog
 
 import (
 	"cmp"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/history"
 )
 
 // Finding is a part of a case in which work circulated or stood still, found by the same
@@ -25,7 +23,7 @@ type Finding struct {
 	// cover those years.
 	From       time.Time         `json:"from"`
 	To         time.Time         `json:"to"`
-	Working    *Float            `json:"working_seconds"`
+	Working    *Decimal          `json:"working_seconds"`
 	Parameters map[string]string `json:"parameters"`
 }
 
@@ -34,7 +32,7 @@ type Finding struct {
 type finder struct {
 	system              finding.ForeignSystem
 	caseID, perspective string
-	history             *history.History
+	trace               *finding.Trace
 	events              []int // for each history entry, the event's position in the case
 	holder              string
 	found               []Finding
@@ -49,7 +47,7 @@ func (f *finder) begin(name, perspective string) {
 	}
 }
 
-func (f *finder) start() { f.history, f.events = history.New(f.system, nil), f.events[:0] }
+func (f *finder) start() { f.trace, f.events = finding.NewTrace(f.system), f.events[:0] }
 
 // restart starts a new history within a case, so that no finding spans this point.
 func (f *finder) restart() {
@@ -76,18 +74,13 @@ func (f *finder) observe(event int, m *timedEvent, unit string) {
 		f.find()
 		f.start()
 	}
-	at := time.UnixMicro(m.at).UTC()
-	if last := f.history.Case.At; at.Before(last) {
-		at = last
-	}
 	f.events = append(f.events, event)
-	f.err = f.history.Observe(history.Observation{At: at, State: m.activity, Holder: casefile.Holder{Unit: f.holder}})
+	f.err = f.trace.Observe(time.UnixMicro(m.at).UTC(), m.activity, f.holder)
 }
 
 // find collects the findings of the current history.
 func (f *finder) find() {
-	f.history.Until = f.history.Case.At
-	for _, x := range finding.Find(f.system, f.history, false) {
+	for _, x := range f.trace.Findings() {
 		out := Finding{
 			Case: f.caseID, Indicator: x.Indicator, Perspective: f.perspective,
 			Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{},
@@ -101,7 +94,7 @@ func (f *finder) find() {
 			out.Events = append(out.Events, f.events[seq-1])
 		}
 		if hours := f.system.Hours; hours.Covers(hours.DateOf(x.From)) && hours.Covers(hours.DateOf(x.To)) {
-			out.Working = new(Float(x.Lost.Microseconds()) / second)
+			out.Working = new(Decimal(x.Lost.Microseconds()) / second)
 		}
 		for _, p := range x.Parameters {
 			out.Parameters[p.Name] = p.Value

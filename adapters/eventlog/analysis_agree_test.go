@@ -1,4 +1,4 @@
-package figures_test
+package eventlog_test
 
 import (
 	"bytes"
@@ -17,7 +17,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/adapters/eventlog/figures"
 )
 
 // failer is a test, or one round of rapid's.
@@ -42,15 +41,15 @@ func analyse(t failer, r io.Reader, name string, o nOptions) object {
 func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 	t.Helper()
 	var only []string
-	analyses, rows := make([]*figures.Analysis, len(all)), make([][][]any, len(all))
+	analyses, rows := make([]*eventlog.Analysis, len(all)), make([][][]any, len(all))
 	for i, o := range all {
 		rows[i] = make([][]any, len(o.units)) // in the order of --cases
-		opts := o.options(func(r int, row figures.Row) error {
+		opts := o.options(func(r int, row eventlog.CaseRow) error {
 			rows[i][r] = append(rows[i][r], []any{o.units[r], row.Case, row.Events, row.WithUnit, row.Handovers, row.Units, row.Returns, row.PingPongs, row.Disjoint, row.LongestAlternation, row.MaxDistance})
 			return nil
 		})
 		only = append(only, opts.Attributes()...)
-		analyses[i] = figures.New(opts)
+		analyses[i] = eventlog.NewAnalysis(opts)
 	}
 	log, _, err := eventlog.Open(r, name, eventlog.Options{SkipTimes: true, Only: only, Case: all[0].objects})
 	if err != nil {
@@ -82,13 +81,13 @@ func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 	return out
 }
 
-func (o nOptions) options(row func(int, figures.Row) error) figures.Options {
-	opts := figures.Options{
+func (o nOptions) options(row func(int, eventlog.CaseRow) error) eventlog.AnalysisOptions {
+	opts := eventlog.AnalysisOptions{
 		FileOrder: o.byFile, MinEdge: o.least, Repeats: o.repeats, Row: row,
-		Missing: map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}[o.missing],
+		Missing: map[string]eventlog.MissingPolicy{"skip": eventlog.SkipMissing, "break": eventlog.BreakAtMissing, "own": eventlog.MissingAsUnit}[o.missing],
 	}
 	for _, u := range o.units {
-		opts.Units = append(opts.Units, figures.AttributeRule(u))
+		opts.Units = append(opts.Units, eventlog.AttributeRule(u))
 	}
 	return opts
 }

@@ -1,10 +1,9 @@
-package figures
+package eventlog
 
 import (
 	"cmp"
 	"slices"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/finding"
 )
 
@@ -13,8 +12,8 @@ const noUnit finding.UnitIndex = -1
 
 // unitCounter accumulates the Perspective of one rule.
 type unitCounter struct {
-	rule   eventlog.UnitRule
-	o      *Options
+	rule   UnitRule
+	o      *AnalysisOptions
 	f      Perspective
 	names  []string // by unit index
 	byName map[string]finding.UnitIndex
@@ -29,7 +28,7 @@ type unitCounter struct {
 	finder    *finder // nil unless findings are wanted
 }
 
-func newUnitCounter(rule eventlog.UnitRule, o *Options) *unitCounter {
+func newUnitCounter(rule UnitRule, o *AnalysisOptions) *unitCounter {
 	return &unitCounter{
 		rule: rule, o: o, byName: map[string]finding.UnitIndex{}, byText: map[string]finding.UnitIndex{},
 		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
@@ -37,7 +36,7 @@ func newUnitCounter(rule eventlog.UnitRule, o *Options) *unitCounter {
 }
 
 // unit returns the unit of an event, or false if the rule does not apply to it.
-func (r *unitCounter) unit(t *eventlog.Trace, m *timedEvent) (finding.UnitIndex, bool) {
+func (r *unitCounter) unit(t *Trace, m *timedEvent) (finding.UnitIndex, bool) {
 	if !r.rule.Applies(m.transition, m.activity) {
 		return noUnit, false
 	}
@@ -63,10 +62,10 @@ func (r *unitCounter) index(name string) finding.UnitIndex {
 }
 
 // add counts one case, given its events in order.
-func (r *unitCounter) add(t *eventlog.Trace, id string, events []timedEvent, detail *CaseDetail) Row {
+func (r *unitCounter) add(t *Trace, id string, events []timedEvent, detail *CaseDetail) CaseRow {
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name)
-	row := Row{Case: id, Events: len(events)}
+	row := CaseRow{Case: id, Events: len(events)}
 	var began *timedEvent // the first event of the current visit
 	for i := range events {
 		m := &events[i]
@@ -76,11 +75,11 @@ func (r *unitCounter) add(t *eventlog.Trace, id string, events []timedEvent, det
 		} else if ok {
 			r.f.Missing++
 			switch r.o.Missing {
-			case Break:
+			case BreakAtMissing:
 				r.walk.Break()
 				r.finder.observe(i, m, "")
 				r.finder.restart()
-			case Own:
+			case MissingAsUnit:
 				u = r.index("")
 			}
 		}
@@ -125,7 +124,7 @@ func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m 
 }
 
 // countCase completes the row of a case and adds it to the totals.
-func (r *unitCounter) countCase(row *Row) {
+func (r *unitCounter) countCase(row *CaseRow) {
 	s := r.walk.Stats()
 	row.WalkStats = s
 	f := &r.f
@@ -152,7 +151,7 @@ func (r *unitCounter) countCase(row *Row) {
 func (r *unitCounter) appendVisit(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
-		visits[len(visits)-1].Holding = new(Float(m.at-began.at) / second)
+		visits[len(visits)-1].Holding = new(Decimal(m.at-began.at) / second)
 	}
 	c.Visits[r.rule.Name] = append(visits, CaseVisit{
 		Unit: r.names[u], Event: m.event.Seq, At: m.text(), Distance: s.Distance, PingPong: s.PingPong,
@@ -167,7 +166,7 @@ func (r *unitCounter) perspective() *Perspective {
 	f.Pairs = r.pairs()
 	f.PingPongPairs = r.pingPongPairs()
 	if both, all := r.network.Reciprocated(); all > 0 {
-		f.Reciprocal = Float(both) / Float(all)
+		f.Reciprocal = Decimal(both) / Decimal(all)
 	}
 	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.components()}
 	f.Holding = r.holding.summary(second)

@@ -1,4 +1,4 @@
-package eventlogtest
+package eventlog
 
 import (
 	"bufio"
@@ -32,10 +32,10 @@ func (e *element) get(name string) string {
 // order is the order of a log's children in the XES schema. "" stands for attributes.
 var order = []string{"extension", "global", "classifier", "", "trace"}
 
-// CheckXES returns the first violation of XES in a file, or nil. It checks the order of
+// ValidateXES returns the first violation of XES in a file, or nil. It checks the order of
 // elements, the types of values, that every prefix has an extension, and that every
 // trace and event has the attributes that the globals declare.
-func CheckXES(b []byte) error {
+func ValidateXES(b []byte) error {
 	var log element
 	if err := xml.Unmarshal(b, &log); err != nil {
 		return err
@@ -130,7 +130,7 @@ func (j *xesChecker) attributes(list []element) error {
 	return nil
 }
 
-var uuid = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var uuidPattern = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // kinds has a check for the value of each attribute kind. Lists and containers have no
 // value.
@@ -141,7 +141,7 @@ var kinds = map[string]func(string) error{
 	"float":   func(s string) error { _, err := strconv.ParseFloat(s, 64); return err },
 	"boolean": func(s string) error { return oneOf(s, "true", "false") },
 	"id": func(s string) error {
-		if !uuid.MatchString(s) {
+		if !uuidPattern.MatchString(s) {
 			return errors.New("not a UUID")
 		}
 		return nil
@@ -178,8 +178,8 @@ func (j *xesChecker) attribute(e *element) error {
 	return j.attributes(e.Children)
 }
 
-// head is what other software writes before the first case.
-const head = `<?xml version="1.0" encoding="UTF-8" ?>
+// generatedHead is what other software writes before the first case.
+const generatedHead = `<?xml version="1.0" encoding="UTF-8" ?>
 <log xes.version="1.0" xes.features="nested-attributes" xmlns="http://www.xes-standard.org/">
 	<extension name="Lifecycle" prefix="lifecycle" uri="http://www.xes-standard.org/lifecycle.xesext"/>
 	<global scope="event">
@@ -194,7 +194,7 @@ const head = `<?xml version="1.0" encoding="UTF-8" ?>
 func GenerateXES(w io.Writer, cases, events int) error {
 	b := bufio.NewWriterSize(w, 1<<16)
 	dice := rand.New(rand.NewPCG(7, 11))
-	b.WriteString(head)
+	b.WriteString(generatedHead)
 	at := time.Date(2020, 1, 1, 7, 0, 0, 0, time.UTC)
 	for c := range cases {
 		fmt.Fprintf(b, "\t<trace>\n\t\t<string key=\"concept:name\" value=\"case-%d\"/>\n", c)

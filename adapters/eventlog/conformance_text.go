@@ -1,12 +1,13 @@
-package view
+package eventlog
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/replay"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Conformance reports how well the cases of a foreign log fit a procedure. OutsideCalendar,
@@ -22,10 +23,10 @@ type Conformance struct {
 	Events           int                `json:"events"`
 	Fitting          int                `json:"fitting_cases"`
 	Unchecked        int                `json:"unchecked_cases"` // cases with no checkable event
-	Deviations       []replay.Deviation `json:"deviations"`
-	Unmapped         []replay.Unmapped  `json:"unmapped"`
-	OutsideCalendar  replay.Counter     `json:"outside_calendar"`
-	WithoutInstant   replay.Counter     `json:"without_instant"`
+	Deviations       []Deviation        `json:"deviations"`
+	Unmapped         []UnmappedActivity `json:"unmapped"`
+	OutsideCalendar  EventCount         `json:"outside_calendar"`
+	WithoutInstant   EventCount         `json:"without_instant"`
 	WithoutCase      int                `json:"outside_cases"`
 	Ignored          int                `json:"ignored"`
 	OtherTransitions int                `json:"other_transitions"`
@@ -85,14 +86,14 @@ func (r *Conformance) Total() int {
 	return n
 }
 
-// NewConformance returns the document of a replay report. The caller fills in the counts of
+// newConformance returns the document of a checker's report. The caller fills in the counts of
 // events that it skipped itself.
-func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r replay.Report) Conformance {
+func newConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r checkReport) Conformance {
 	out := Conformance{
 		File: file, Procedure: p.Name, Version: p.Version, Identity: p.Identity,
 		Calendar: cal.Version(), Offset: cal.Offset().String(),
 		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
-		Deviations: nonNil(r.Deviations), Unmapped: nonNil(r.Unmapped), States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
+		Deviations: append([]Deviation{}, r.Deviations...), Unmapped: append([]UnmappedActivity{}, r.Unmapped...), States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
 		OutsideCalendar: r.OutsideCalendar, WithoutInstant: r.Undated,
 		OverLimit: OverLimit{Cases: r.Late.Count, FirstCase: r.Late.FirstCase, Clocks: []LimitCount{}},
 	}
@@ -114,21 +115,21 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 }
 
 // deviationTexts describes each kind of deviation.
-var deviationTexts = map[replay.DeviationKind]i18n.Text{
-	replay.NoSuchMove:      {VI: "trạng thái không có bước này", EN: "the state has no such move"},
-	replay.Guard:           {VI: "điều kiện không đạt", EN: "a condition was not met"},
-	replay.AtMost:          {VI: "quá số lần cho phép", EN: "made more often than allowed"},
-	replay.LoopPolicy:      {VI: "trả qua trả lại quá mức", EN: "returned more often than allowed"},
-	replay.Separation:      {VI: "một người làm hai việc phải tách", EN: "one person did two duties that must be separate"},
-	replay.NotYours:        {VI: "người làm không có vai trò", EN: "the actor lacks the role"},
-	replay.Needs:           {VI: "thiếu thứ phải kèm", EN: "a required input is missing"},
-	replay.Closed:          {VI: "hồ sơ đã kết thúc", EN: "the case had ended"},
-	replay.TimedMoveMissed: {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
+var deviationTexts = map[DeviationKind]i18n.Text{
+	DeviationNoSuchMove:      {VI: "trạng thái không có bước này", EN: "the state has no such move"},
+	DeviationGuard:           {VI: "điều kiện không đạt", EN: "a condition was not met"},
+	DeviationAtMost:          {VI: "quá số lần cho phép", EN: "made more often than allowed"},
+	DeviationLoopPolicy:      {VI: "trả qua trả lại quá mức", EN: "returned more often than allowed"},
+	DeviationSeparation:      {VI: "một người làm hai việc phải tách", EN: "one person did two duties that must be separate"},
+	DeviationNotYours:        {VI: "người làm không có vai trò", EN: "the actor lacks the role"},
+	DeviationNeeds:           {VI: "thiếu thứ phải kèm", EN: "a required input is missing"},
+	DeviationClosed:          {VI: "hồ sơ đã kết thúc", EN: "the case had ended"},
+	DeviationTimedMoveMissed: {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
 }
 
 // Text lists the deviations, then the time spent by state and by holder.
 func (r Conformance) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
+	p := view.Printer{Lang: lang}
 	p.Line(p.Say("%s phiên bản %d, lịch %s, giờ địa phương %s", "%s version %d, calendar %s, local time %s"),
 		r.Procedure, r.Version, r.Calendar, r.Offset)
 	p.Line("%s, %s", p.Cases(r.Cases), p.Count(r.Events, "sự kiện", "event", "events"))
@@ -144,7 +145,7 @@ func (r Conformance) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (r *Conformance) writeDeviations(p *Printer) {
+func (r *Conformance) writeDeviations(p *view.Printer) {
 	if len(r.Deviations) == 0 {
 		p.Line("\n%s", p.Say("Không có chỗ lệch.", "No deviations."))
 		return
@@ -160,7 +161,7 @@ func (r *Conformance) writeDeviations(p *Printer) {
 	}
 }
 
-func (r *Conformance) writeSkipped(p *Printer) {
+func (r *Conformance) writeSkipped(p *view.Printer) {
 	for _, u := range r.Unmapped {
 		p.Line("%s «%s» %d (%s)", p.Say("Chưa ánh xạ:", "Unmapped:"), u.Activity, u.Count, u.FirstCase)
 	}
@@ -176,7 +177,7 @@ func (r *Conformance) writeSkipped(p *Printer) {
 	line("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
 }
 
-func (r *Conformance) writeStates(p *Printer) {
+func (r *Conformance) writeStates(p *view.Printer) {
 	p.Line("\n%s", p.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:",
 		"Time in each state, up to the last event of each case:"))
 	width := 0
@@ -195,7 +196,7 @@ func (r *Conformance) writeStates(p *Printer) {
 	}
 }
 
-func (r *Conformance) writeLimits(p *Printer) {
+func (r *Conformance) writeLimits(p *view.Printer) {
 	first := r.OverLimit.FirstCase
 	p.Line("\n%s %d%s", p.Say("Hồ sơ quá thời hạn:", "Cases over a time limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
 	for _, c := range r.OverLimit.Clocks {
@@ -203,7 +204,7 @@ func (r *Conformance) writeLimits(p *Printer) {
 	}
 }
 
-func (r *Conformance) writeHolders(p *Printer) {
+func (r *Conformance) writeHolders(p *view.Printer) {
 	whole := int64(0)
 	for _, h := range r.Holders {
 		whole += h.Open
@@ -225,3 +226,5 @@ func (r *Conformance) writeHolders(p *Printer) {
 		p.Line("  %10d %7s  %s", u.Open/60, p.Percent(u.Open, whole), name)
 	}
 }
+
+func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }

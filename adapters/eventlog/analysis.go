@@ -1,11 +1,10 @@
-package figures
+package eventlog
 
 import (
 	"cmp"
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 )
@@ -13,7 +12,7 @@ import (
 // Analysis accumulates the figures of the cases added to it. It is not safe for
 // concurrent use.
 type Analysis struct {
-	o        Options
+	o        AnalysisOptions
 	f        Figures
 	units    []*unitCounter
 	actors   []*unitCounter
@@ -24,8 +23,8 @@ type Analysis struct {
 	margin   sample
 }
 
-// New returns an empty analysis.
-func New(o Options) *Analysis {
+// NewAnalysis returns an empty analysis.
+func NewAnalysis(o AnalysisOptions) *Analysis {
 	o.setDefaults()
 	a := &Analysis{o: o, repeats: newRepeats()}
 	for _, r := range o.Units {
@@ -46,16 +45,16 @@ func New(o Options) *Analysis {
 
 // TraceID returns the id of a case or, if the log gives none, its position among all
 // cases, from 0.
-func TraceID(t *eventlog.Trace) string {
-	if id, ok := eventlog.LastText(t.Attrs, "concept:name"); ok {
+func TraceID(t *Trace) string {
+	if id, ok := LastText(t.Attrs, "concept:name"); ok {
 		return id
 	}
 	return strconv.Itoa(t.Index)
 }
 
-// Add counts one case and does not keep the trace. Errors come from Options.Row and
-// Options.Finding, or from building a history for the latter.
-func (a *Analysis) Add(t *eventlog.Trace) error {
+// Add counts one case and does not keep the trace. Errors come from AnalysisOptions.Row and
+// AnalysisOptions.Finding, or from building a history for the latter.
+func (a *Analysis) Add(t *Trace) error {
 	id := TraceID(t)
 	if a.o.Only != nil && *a.o.Only != id {
 		return nil
@@ -104,7 +103,7 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 }
 
 // countTimes updates the figures that depend only on instants.
-func (a *Analysis) countTimes(t *eventlog.Trace) {
+func (a *Analysis) countTimes(t *Trace) {
 	timed, ties := 0, 0
 	var first, last, widest int64
 	for _, m := range a.line.events {
@@ -168,20 +167,20 @@ func (a *Analysis) Figures(log string, except ...string) *Figures {
 // MissingPolicy says how an event without a unit affects the visits of its case.
 type MissingPolicy uint8
 
-// The policies. Skip is the default.
+// The policies. SkipMissing is the default.
 const (
-	Skip  MissingPolicy = iota // ignore the event; the visit continues
-	Break                      // end the sequence, so that nothing spans the event
-	Own                        // treat all such events as one more unit, with an empty name
+	SkipMissing    MissingPolicy = iota // ignore the event; the visit continues
+	BreakAtMissing                      // end the sequence, so that nothing spans the event
+	MissingAsUnit                       // treat all such events as one more unit, with an empty name
 )
 
-// Options configure an analysis. Each rule in Units and Actors gives one Perspective;
+// AnalysisOptions configure an analysis. Each rule in Units and Actors gives one Perspective;
 // the zero value has none.
-type Options struct {
-	Units    []eventlog.UnitRule
-	Actors   []eventlog.UnitRule // like Units, but for persons and reported separately
-	Activity []string            // attributes, joined by "+"; default concept:name
-	Instant  string              // attribute; default time:timestamp
+type AnalysisOptions struct {
+	Units    []UnitRule
+	Actors   []UnitRule // like Units, but for persons and reported separately
+	Activity []string   // attributes, joined by "+"; default concept:name
+	Instant  string     // attribute; default time:timestamp
 	// Lifecycle is the attribute with the transition. The default is lifecycle:transition.
 	Lifecycle string
 	// Transitions, in lower case, selects the events that count. The others are left out of
@@ -199,7 +198,7 @@ type Options struct {
 	Deadline string          // the attribute with the due; "case:" selects one of the case
 	Only     *string         // if set, the only case to analyse, in detail
 	// Row, if set, is called for each case and each rule; r is the rule's index in Units.
-	Row func(r int, row Row) error
+	Row func(r int, row CaseRow) error
 	// Finding, if set, is called with what the Indicators find in each case, ordered by rule
 	// of Units, then by when it became true. It requires a Calendar.
 	Finding    func(Finding) error
@@ -207,13 +206,13 @@ type Options struct {
 }
 
 // AttributeRule returns the rule that takes the unit from one attribute as it is.
-func AttributeRule(key string) eventlog.UnitRule {
-	return eventlog.UnitRule{Name: key, From: []string{key}}
+func AttributeRule(key string) UnitRule {
+	return UnitRule{Name: key, From: []string{key}}
 }
 
 // Attributes returns the event attributes that the options need. A reader may skip all
 // others.
-func (o *Options) Attributes() []string {
+func (o *AnalysisOptions) Attributes() []string {
 	o.setDefaults()
 	keys := append([]string{o.Instant, o.Lifecycle}, o.Activity...)
 	for _, r := range slices.Concat(o.Units, o.Actors) {
@@ -226,7 +225,7 @@ func (o *Options) Attributes() []string {
 	return slices.Compact(keys)
 }
 
-func (o *Options) setDefaults() {
+func (o *AnalysisOptions) setDefaults() {
 	if len(o.Activity) == 0 {
 		o.Activity = []string{"concept:name"}
 	}

@@ -1,4 +1,4 @@
-package figures
+package eventlog
 
 import (
 	"cmp"
@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -15,7 +14,7 @@ import (
 
 // timedEvent is an event with its parsed instant, activity and transition.
 type timedEvent struct {
-	event      *eventlog.Event
+	event      *Event
 	at         int64 // microseconds since 1970
 	timed      bool
 	sortKey    int64 // at, or that of the last timed event before it
@@ -33,7 +32,7 @@ type timeline struct {
 }
 
 // read loads the events of a trace in file order.
-func (l *timeline) read(t *eventlog.Trace, o *Options) {
+func (l *timeline) read(t *Trace, o *AnalysisOptions) {
 	*l = timeline{events: l.events[:0], times: l.times}
 	// An event without an instant sorts after its predecessor, or first if no instant
 	// precedes it.
@@ -41,14 +40,14 @@ func (l *timeline) read(t *eventlog.Trace, o *Options) {
 	for i := range t.Events {
 		e := &t.Events[i]
 		m := timedEvent{event: e}
-		m.transition, _ = eventlog.LastText(e.Attrs, o.Lifecycle)
+		m.transition, _ = LastText(e.Attrs, o.Lifecycle)
 		if len(o.Transitions) > 0 && m.transition != "" && !slices.Contains(o.Transitions, strings.ToLower(m.transition)) {
 			l.leftOut++
 			continue
 		}
 		m.activity = activity(e, o.Activity)
-		if text, ok := eventlog.LastText(e.Attrs, o.Instant); ok {
-			m.at, m.timed = eventlog.ParseInstant(text, o.Local)
+		if text, ok := LastText(e.Attrs, o.Instant); ok {
+			m.at, m.timed = ParseInstant(text, o.Local)
 			l.times.note(t, e, text, m.timed)
 		}
 		if m.timed {
@@ -63,11 +62,11 @@ func (l *timeline) read(t *eventlog.Trace, o *Options) {
 }
 
 // note counts whether the time of an event could be parsed.
-func (t *TimeStats) note(trace *eventlog.Trace, e *eventlog.Event, text string, timed bool) {
+func (t *TimeStats) note(trace *Trace, e *Event, text string, timed bool) {
 	switch {
 	case timed:
 		t.Read++
-		t.Local = t.Local || !eventlog.HasOffset(text)
+		t.Local = t.Local || !HasOffset(text)
 	case text != "":
 		if t.Unreadable++; t.First == nil {
 			t.First = &BadTime{e.Line, TraceID(trace), text}
@@ -76,14 +75,14 @@ func (t *TimeStats) note(trace *eventlog.Trace, e *eventlog.Event, text string, 
 }
 
 // activity returns the text of one attribute, or of several joined by "+".
-func activity(e *eventlog.Event, keys []string) string {
+func activity(e *Event, keys []string) string {
 	if len(keys) == 1 {
-		text, _ := eventlog.LastText(e.Attrs, keys[0])
+		text, _ := LastText(e.Attrs, keys[0])
 		return text
 	}
 	parts := make([]string, len(keys))
 	for i, key := range keys {
-		parts[i], _ = eventlog.LastText(e.Attrs, key)
+		parts[i], _ = LastText(e.Attrs, key)
 	}
 	return strings.Join(parts, "+")
 }
@@ -109,18 +108,18 @@ func (l *timeline) end() int64 {
 
 // due returns the deadline of the case, from its own attribute or from the last event
 // that has one.
-func (l *timeline) due(t *eventlog.Trace, o *Options) (int64, bool) {
+func (l *timeline) due(t *Trace, o *AnalysisOptions) (int64, bool) {
 	if o.Deadline == "" {
 		return 0, false
 	}
 	if own, ok := strings.CutPrefix(o.Deadline, "case:"); ok {
-		if text, ok := eventlog.LastText(t.Attrs, own); ok {
-			return eventlog.ParseInstant(text, o.Local)
+		if text, ok := LastText(t.Attrs, own); ok {
+			return ParseInstant(text, o.Local)
 		}
 	}
 	for _, m := range slices.Backward(l.events) {
-		if text, ok := eventlog.LastText(m.event.Attrs, o.Deadline); ok && text != "" {
-			return eventlog.ParseInstant(text, o.Local)
+		if text, ok := LastText(m.event.Attrs, o.Deadline); ok && text != "" {
+			return ParseInstant(text, o.Local)
 		}
 	}
 	return 0, false

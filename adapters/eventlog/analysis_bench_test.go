@@ -1,4 +1,4 @@
-package figures_test
+package eventlog_test
 
 import (
 	"bytes"
@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/adapters/eventlog/eventlogtest"
-	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -18,7 +16,7 @@ import (
 var halfMillion = sync.OnceValue(func() []byte {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	if err := eventlogtest.GenerateXES(z, 50_000, 10); err != nil {
+	if err := eventlog.GenerateXES(z, 50_000, 10); err != nil {
 		panic(err)
 	}
 	if err := z.Close(); err != nil {
@@ -29,17 +27,17 @@ var halfMillion = sync.OnceValue(func() []byte {
 
 // count reads a log into the figures of offices and persons, working time
 // included.
-func count(t testing.TB, r io.Reader) *figures.Analysis {
+func count(t testing.TB, r io.Reader) *eventlog.Analysis {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := figures.Options{Units: []eventlog.UnitRule{figures.AttributeRule("org:group"), figures.AttributeRule("org:resource")}, Calendar: cal}
+	o := eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group"), eventlog.AttributeRule("org:resource")}, Calendar: cal}
 	log, _, err := eventlog.Open(r, "x.xes.gz", eventlog.Options{SkipTimes: true, Only: o.Attributes()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := figures.New(o)
+	a := eventlog.NewAnalysis(o)
 	for trace, err := range log.Traces() {
 		if err != nil {
 			t.Fatal(err)
@@ -78,10 +76,10 @@ func BenchmarkTokenise(b *testing.B) {
 
 // Memory does not grow with the log, but for one number a case and one or two
 // a visit: no more than this for an event of a log that is ten times as long.
-func TestMemoryIsBounded(t *testing.T) {
+func TestAnalysisMemoryIsBounded(t *testing.T) {
 	held := func(cases int) int64 {
 		r, w := io.Pipe()
-		go func() { w.CloseWithError(eventlogtest.GenerateXES(w, cases, 10)) }()
+		go func() { w.CloseWithError(eventlog.GenerateXES(w, cases, 10)) }()
 		var before, after runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&before)

@@ -1,4 +1,4 @@
-package eventlogtest
+package eventlog
 
 import (
 	"bytes"
@@ -39,10 +39,10 @@ type (
 	}
 )
 
-// CheckOCEL returns the first violation of OCEL 2.0 in a JSON file, or nil. It checks
+// ValidateOCEL returns the first violation of OCEL 2.0 in a JSON file, or nil. It checks
 // that the four parts exist, that types and attributes are declared and values match
 // them, that ids are unique, and that every referenced object exists.
-func CheckOCEL(b []byte) error {
+func ValidateOCEL(b []byte) error {
 	var log ocelLog
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()

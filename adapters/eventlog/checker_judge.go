@@ -1,4 +1,4 @@
-package replay
+package eventlog
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 
 // judge decides the current event and leaves the case in the state where the log has it. kind
 // is empty if the event conforms.
-func (k *Checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
+func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 	event := k.resolveEvent()
 	if event == "" {
 		return k.judgeState()
@@ -33,7 +33,7 @@ func (k *Checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 		return "", reason, err
 	}
 	if s := k.event.State; s != "" && k.c.State != s {
-		return Guard, leadsTo(k.c.State), k.force(event)
+		return DeviationGuard, leadsTo(k.c.State), k.force(event)
 	}
 	return "", reason, nil
 }
@@ -49,7 +49,7 @@ var notOpened = i18n.Text{VI: "hồ sơ chưa được tiếp nhận", EN: "the 
 // resolveEvent returns the move that the current event stands for: the first candidate that
 // the current state has, or else the first plausible one. It returns "" if the log names only
 // a state.
-func (k *Checker) resolveEvent() string {
+func (k *checker) resolveEvent() string {
 	for _, e := range k.event.Events {
 		if k.move(k.c.State, e) != nil || e == casefile.EventResume && k.c.Suspended() {
 			return e
@@ -63,19 +63,19 @@ func (k *Checker) resolveEvent() string {
 	return ""
 }
 
-func (k *Checker) hasOpenChildren() bool {
+func (k *checker) hasOpenChildren() bool {
 	return slices.ContainsFunc(k.c.Children, func(c casefile.Child) bool { return c.Open() })
 }
 
 // judgeState is judge for an event that names only the resulting state. The case must be in
 // that state already, or some move must lead there.
-func (k *Checker) judgeState() (kind DeviationKind, reason i18n.Text, err error) {
+func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error) {
 	to := k.event.State
 	if k.c.State == to {
 		return "", reason, nil
 	}
 	if k.c.Ended() {
-		return Closed, i18n.Verbatim(k.c.State), k.force("")
+		return DeviationClosed, i18n.Verbatim(k.c.State), k.force("")
 	}
 	moves := []*procedure.Move{k.m.Open}
 	if k.c.Started() {
@@ -99,22 +99,22 @@ func (k *Checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 			return "", reason, k.apply(&k.scratch)
 		}
 		if moveKind == "" {
-			moveKind, moveReason = Guard, leadsTo(k.scratch.After().State)
+			moveKind, moveReason = DeviationGuard, leadsTo(k.scratch.After().State)
 		}
 		if kind == "" {
 			kind, reason = moveKind, moveReason
 		}
 	}
 	if kind == "" {
-		kind, reason = NoSuchMove, i18n.Verbatim(to)
+		kind, reason = DeviationNoSuchMove, i18n.Verbatim(to)
 	}
 	return kind, reason, k.force("")
 }
 
 // attempt decides event into k.scratch, and returns the deviation if there is one.
-func (k *Checker) attempt(event string) (kind DeviationKind, reason i18n.Text, err error) {
+func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, err error) {
 	if !k.c.Started() && event != procedure.OpenEvent {
-		return NoSuchMove, notOpened, nil
+		return DeviationNoSuchMove, notOpened, nil
 	}
 	if event == casefile.EventResume {
 		return k.resume()
@@ -126,7 +126,7 @@ func (k *Checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 			return "", reason, err
 		}
 		if refused != nil && refused.Code == casefile.CodeNotYours {
-			return NotYours, refused.Reason, nil
+			return DeviationNotYours, refused.Reason, nil
 		}
 	}
 	waive := waiveAll &^ casefile.WaiveNotBy
@@ -139,11 +139,11 @@ func (k *Checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 		return "", reason, err
 	}
 	if refused != nil {
-		kind, reason = kindOf(refused), refused.Reason
+		kind, reason = deviationKindOf(refused), refused.Reason
 	}
-	if kind == "" || kind == Guard || kind == LoopPolicy {
+	if kind == "" || kind == DeviationGuard || kind == DeviationLoopPolicy {
 		if need := k.missingNeed(event, refused == nil); need != "" {
-			return Needs, i18n.Verbatim(need), nil
+			return DeviationNeeds, i18n.Verbatim(need), nil
 		}
 	}
 	return kind, reason, nil
@@ -151,7 +151,7 @@ func (k *Checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 
 // resume tries to end a suspension, in one of the observed roles or, if the log has none, in a
 // role that may.
-func (k *Checker) resume() (DeviationKind, i18n.Text, error) {
+func (k *checker) resume() (DeviationKind, i18n.Text, error) {
 	roles := k.event.Roles
 	if !k.event.HasRoles {
 		roles = k.resumeRoles()
@@ -160,12 +160,12 @@ func (k *Checker) resume() (DeviationKind, i18n.Text, error) {
 	if err != nil || refused == nil {
 		return "", i18n.Text{}, err
 	}
-	return kindOf(refused), refused.Reason, nil
+	return deviationKindOf(refused), refused.Reason, nil
 }
 
 // tryAsAny tries a command in each role until one is entitled to make it, and returns the last
 // refusal. If there are no roles, it tries as an outsider.
-func (k *Checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *casefile.Refusal, err error) {
+func (k *checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *casefile.Refusal, err error) {
 	attempt := *cmd
 	if len(roles) == 0 {
 		roles = []string{outsider}
@@ -180,7 +180,7 @@ func (k *Checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *case
 }
 
 // try decides a command into k.scratch. It returns a refusal separately from other errors.
-func (k *Checker) try(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refusal, error) {
+func (k *checker) try(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refusal, error) {
 	err := k.decide(cmd, w, &k.scratch)
 	if refused, ok := errors.AsType[*casefile.Refusal](err); ok {
 		return refused, nil
@@ -189,7 +189,7 @@ func (k *Checker) try(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refus
 }
 
 // command returns the current event as a command.
-func (k *Checker) command(event string) *casefile.Command {
+func (k *checker) command(event string) *casefile.Command {
 	e := &k.event
 	cmd := &casefile.Command{Event: event, Inputs: e.Given, Documents: e.Documents, Lacks: e.Lacks}
 	if e.Person != "" {
@@ -203,7 +203,7 @@ const personPrefix = "log:"
 
 // tookChildMove reports whether k.scratch used up a move after all children, which happens
 // when there are none.
-func (k *Checker) tookChildMove() bool {
+func (k *checker) tookChildMove() bool {
 	state := k.m.State(k.scratch.After().State)
 	return slices.ContainsFunc(k.scratch.Entries, func(e casefile.Entry) bool {
 		if e.Kind != casefile.NotTaken || state == nil {
@@ -216,7 +216,7 @@ func (k *Checker) tookChildMove() bool {
 
 // missingNeed returns a need that the log records but the current event lacks, or "". If the
 // event was accepted, the needs of the chosen branch count too.
-func (k *Checker) missingNeed(event string, accepted bool) string {
+func (k *checker) missingNeed(event string, accepted bool) string {
 	mv := k.move(k.c.State, event)
 	if mv == nil {
 		return ""
@@ -243,7 +243,7 @@ func branchOf(entries []casefile.Entry, event string) int {
 	return 0
 }
 
-func (k *Checker) carries(name string) bool {
+func (k *checker) carries(name string) bool {
 	e := &k.event
 	return name == procedure.NeedLacks && len(e.Lacks) > 0 ||
 		slices.ContainsFunc(e.Given, func(g casefile.Input) bool { return g.Name == name }) ||

@@ -1,4 +1,4 @@
-package figures_test
+package eventlog_test
 
 import (
 	"fmt"
@@ -9,7 +9,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/procedures"
 )
@@ -28,9 +27,9 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		o := nOptions{missing: word("skip", "break", "own").Draw(t, "missing"), byFile: rapid.Bool().Draw(t, "file"), units: []string{"u"}}
 		windows, cited := 0, 0
-		opts := o.options(func(_ int, row figures.Row) error { windows = row.PingPongs; return nil })
+		opts := o.options(func(_ int, row eventlog.CaseRow) error { windows = row.PingPongs; return nil })
 		opts.Calendar, opts.Indicators = cal, logs
-		opts.Finding = func(f figures.Finding) error {
+		opts.Finding = func(f eventlog.Finding) error {
 			if f.Indicator == "ping-pong" {
 				cited += len(f.Events) - 1
 			}
@@ -39,7 +38,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 			}
 			return nil
 		}
-		a, trace, at := figures.New(opts), &eventlog.Trace{}, time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
+		a, trace, at := eventlog.NewAnalysis(opts), &eventlog.Trace{}, time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 		walk := rapid.SliceOfN(word("A", "B", "A", "B", "C", "-"), 0, 14).Draw(t, "walk")
 		for i, unit := range walk {
 			at = at.Add(time.Duration(rapid.IntRange(0, 90).Draw(t, "minutes")) * time.Minute)

@@ -1,4 +1,4 @@
-package replay
+package eventlog
 
 import (
 	"slices"
@@ -13,22 +13,22 @@ import (
 )
 
 func TestReport(t *testing.T) {
-	k := checker(t, machine(t, permit), nil)
-	by := func(s ObservedEvent, unit string) ObservedEvent { s.Unit = unit; return s }
+	k := mustChecker(t, compileMachine(t, checkedPermit), nil)
+	by := func(s observedEvent, unit string) observedEvent { s.Unit = unit; return s }
 	for _, c := range []struct {
 		id     string
-		events []ObservedEvent
+		events []observedEvent
 	}{
-		{"A", []ObservedEvent{
+		{"A", []observedEvent{
 			did("open", on(2, 9)).floors("3"), by(did("pass", on(2, 11)), "u1"),
 			{Activity: "coffee", At: on(2, 12)}, by(did("sign", on(3, 9)), "u2"),
 		}},
-		{"B", []ObservedEvent{
+		{"B", []observedEvent{
 			did("open", on(2, 9)).floors("3"), by(did("ask", on(2, 10)), "u1"), by(did("supplied", on(3, 10)), "u2"),
 			did("pass", on(24, 9)), did("give", on(25, 9)), did("give", on(25, 10)),
 		}},
-		{"C", []ObservedEvent{{Activity: "coffee", At: on(2, 12)}, {Activity: "tea", At: on(2, 12)}}},
-		{"D", []ObservedEvent{
+		{"C", []observedEvent{{Activity: "coffee", At: on(2, 12)}, {Activity: "tea", At: on(2, 12)}}},
+		{"D", []observedEvent{
 			did("open", on(2, 9)), did("pass", time.Time{}),
 			did("pass", time.Date(2200, 1, 1, 9, 0, 0, 0, time.UTC)), did("pass", on(2, 8)),
 		}},
@@ -42,10 +42,10 @@ func TestReport(t *testing.T) {
 	if r.Cases != 5 || r.Events != 16 || r.Fitting != 2 || r.Unchecked != 2 {
 		t.Errorf("%d cases, %d events, %d fit, %d not checked", r.Cases, r.Events, r.Fitting, r.Unchecked)
 	}
-	if diff := cmp.Diff([]Unmapped{{"coffee", 2, "A"}, {"tea", 1, "C"}}, r.Unmapped); diff != "" {
+	if diff := cmp.Diff([]UnmappedActivity{{"coffee", 2, "A"}, {"tea", 1, "C"}}, r.Unmapped); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff([]Counter{{1, "D"}, {1, "D"}}, []Counter{r.OutsideCalendar, r.Undated}); diff != "" {
+	if diff := cmp.Diff([]EventCount{{1, "D"}, {1, "D"}}, []EventCount{r.OutsideCalendar, r.Undated}); diff != "" {
 		t.Error(diff)
 	}
 	// B: the visit to check from the 3rd 10:00 outlasts two days (the 5th) and
@@ -57,19 +57,19 @@ func TestReport(t *testing.T) {
 			t.Errorf("%+v", d)
 		}
 	}
-	if diff := cmp.Diff(map[DeviationKind]int{NoSuchMove: 1, Closed: 1, TimedMoveMissed: 1}, kinds); diff != "" {
+	if diff := cmp.Diff(map[DeviationKind]int{DeviationNoSuchMove: 1, DeviationClosed: 1, DeviationTimedMoveMissed: 1}, kinds); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff([]OverLimit{{"legal", 1, "B"}}, r.OverLimit); diff != "" {
+	if diff := cmp.Diff([]clockTotal{{"legal", 1, "B"}}, r.OverLimit); diff != "" {
 		t.Error(diff)
 	}
-	state := func(name string) StateTime {
-		i := slices.IndexFunc(r.States, func(s StateTime) bool { return s.State == name })
+	state := func(name string) stateTotal {
+		i := slices.IndexFunc(r.States, func(s stateTotal) bool { return s.State == name })
 		return r.States[i]
 	}
 	// check: A 2 h; B 1 h, then from Tuesday the 3rd 10:00 to Tuesday the 24th
 	// 9:00, 6 h that day, 14 days of 8 h, 1 h; D nothing, as 8:00 is lifted.
-	want := StateTime{State: "check", Cases: 3, Visits: 4, Elapsed: (2 + 1 + 21*24 - 1) * time.Hour, Open: (2 + 1 + 6 + 14*8 + 1) * time.Hour, Overdue: 1}
+	want := stateTotal{State: "check", Cases: 3, Visits: 4, Elapsed: (2 + 1 + 21*24 - 1) * time.Hour, Open: (2 + 1 + 6 + 14*8 + 1) * time.Hour, Overdue: 1}
 	if diff := cmp.Diff(want, state("check")); diff != "" {
 		t.Error(diff)
 	}
@@ -79,7 +79,7 @@ func TestReport(t *testing.T) {
 	if s := state("done"); s.Cases != 1 || s.Ended != 1 {
 		t.Errorf("%+v", s)
 	}
-	held := []HeldTime{
+	held := []heldTotal{
 		{"desk", procedure.WaitsFor("applicant"), 8 * time.Hour},
 		{"expert", "", 122 * time.Hour},
 		{"head", "", (5 + 1 + 8) * time.Hour},
@@ -87,7 +87,7 @@ func TestReport(t *testing.T) {
 	if diff := cmp.Diff(held, r.Holders); diff != "" {
 		t.Error(diff)
 	}
-	units := []UnitTime{{"", (119 + 8) * time.Hour}, {"u1", 3 * time.Hour}, {"u2", (8 + 6) * time.Hour}}
+	units := []unitTotal{{"", (119 + 8) * time.Hour}, {"u1", 3 * time.Hour}, {"u2", (8 + 6) * time.Hour}}
 	if diff := cmp.Diff(units, r.Units); diff != "" {
 		t.Error(diff)
 	}
@@ -147,20 +147,20 @@ func TestChildren(t *testing.T) {
 	if m == nil {
 		t.Fatal(faults)
 	}
-	given := func(v string, s ObservedEvent) ObservedEvent {
+	given := func(v string, s observedEvent) observedEvent {
 		s.Given = append(s.Given, casefile.Input{Name: "ask", Text: v})
 		return s
 	}
 	for _, c := range []struct {
 		name   string
-		events []ObservedEvent
+		events []observedEvent
 		want   []DeviationKind
 	}{
-		{"a child that ended", []ObservedEvent{given("true", did("open", on(2, 9))), did("answered", on(3, 9)), did("finish", on(4, 9))}, nil},
-		{"its end is not in the log", []ObservedEvent{given("true", did("open", on(2, 9))), did("finish", on(4, 9))}, []DeviationKind{NoSuchMove}},
-		{"no child", []ObservedEvent{given("false", did("open", on(2, 9))), did("finish", on(4, 9))}, nil},
+		{"a child that ended", []observedEvent{given("true", did("open", on(2, 9))), did("answered", on(3, 9)), did("finish", on(4, 9))}, nil},
+		{"its end is not in the log", []observedEvent{given("true", did("open", on(2, 9))), did("finish", on(4, 9))}, []DeviationKind{DeviationNoSuchMove}},
+		{"no child", []observedEvent{given("false", did("open", on(2, 9))), did("finish", on(4, 9))}, nil},
 	} {
-		k := checker(t, m, nil)
+		k := mustChecker(t, m, nil)
 		if err := k.CheckCase("A", c.events); err != nil {
 			t.Fatal(err)
 		}
@@ -175,15 +175,15 @@ func TestChildren(t *testing.T) {
 }
 
 func TestUnknownNeed(t *testing.T) {
-	if _, err := NewChecker(machine(t, permit), weekdays(t), []string{"passport"}); err == nil {
+	if _, err := newChecker(compileMachine(t, checkedPermit), weekdays(t), []string{"passport"}); err == nil {
 		t.Error("a need that the procedure does not have was taken")
 	}
 }
 
 // Memory does not grow with the number of cases.
 func TestCheckerMemory(t *testing.T) {
-	k := checker(t, machine(t, permit), nil)
-	events := []ObservedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}
+	k := mustChecker(t, compileMachine(t, checkedPermit), nil)
+	events := []observedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}
 	n := testing.AllocsPerRun(200, func() {
 		if err := k.CheckCase("A", events); err != nil {
 			t.Fatal(err)
@@ -195,8 +195,8 @@ func TestCheckerMemory(t *testing.T) {
 }
 
 func BenchmarkCase(b *testing.B) {
-	k := checker(b, machine(b, permit), nil)
-	events := []ObservedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}
+	k := mustChecker(b, compileMachine(b, checkedPermit), nil)
+	events := []observedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}
 	b.ReportAllocs()
 	for b.Loop() {
 		if err := k.CheckCase("A", events); err != nil {

@@ -1,4 +1,4 @@
-package replay
+package eventlog
 
 import (
 	"cmp"
@@ -17,68 +17,68 @@ type DeviationKind string
 
 // The kinds of deviation. An event has at most one.
 const (
-	NoSuchMove      DeviationKind = "no_such_move" // the state has no such move
-	NotYours        DeviationKind = "not_yours"    // made in the wrong role
-	Separation      DeviationKind = "separation_of_duties"
-	AtMost          DeviationKind = "at_most"     // made too often
-	Needs           DeviationKind = "needs"       // lacks a required input
-	Guard           DeviationKind = "guard"       // a condition was false
-	LoopPolicy      DeviationKind = "loop_policy" // one return too many between two units
-	Closed          DeviationKind = "closed"      // after the end of the case
-	TimedMoveMissed DeviationKind = "timed_move_missed"
+	DeviationNoSuchMove      DeviationKind = "no_such_move" // the state has no such move
+	DeviationNotYours        DeviationKind = "not_yours"    // made in the wrong role
+	DeviationSeparation      DeviationKind = "separation_of_duties"
+	DeviationAtMost          DeviationKind = "at_most"     // made too often
+	DeviationNeeds           DeviationKind = "needs"       // lacks a required input
+	DeviationGuard           DeviationKind = "guard"       // a condition was false
+	DeviationLoopPolicy      DeviationKind = "loop_policy" // one return too many between two units
+	DeviationClosed          DeviationKind = "closed"      // after the end of the case
+	DeviationTimedMoveMissed DeviationKind = "timed_move_missed"
 )
 
 // deviationKinds lists the kinds in report order.
-var deviationKinds = []DeviationKind{NoSuchMove, Guard, AtMost, LoopPolicy, Separation, NotYours, Needs, Closed, TimedMoveMissed}
+var deviationKinds = []DeviationKind{DeviationNoSuchMove, DeviationGuard, DeviationAtMost, DeviationLoopPolicy, DeviationSeparation, DeviationNotYours, DeviationNeeds, DeviationClosed, DeviationTimedMoveMissed}
 
-// kindOf returns the kind of deviation for a refusal.
-func kindOf(r *casefile.Refusal) DeviationKind {
+// deviationKindOf returns the kind of deviation for a refusal.
+func deviationKindOf(r *casefile.Refusal) DeviationKind {
 	switch r.Code {
 	case casefile.CodeClosed:
-		return Closed
+		return DeviationClosed
 	case casefile.CodeNotYours:
-		return NotYours
+		return DeviationNotYours
 	case casefile.CodeSeparation:
-		return Separation
+		return DeviationSeparation
 	case casefile.CodeAtMost:
-		return AtMost
+		return DeviationAtMost
 	case casefile.CodeNeeds, casefile.CodePastDate, casefile.CodeClock:
-		return Needs
+		return DeviationNeeds
 	case casefile.CodeGuard, casefile.CodeGuardError:
-		return Guard
+		return DeviationGuard
 	case casefile.CodeLoopPolicy:
-		return LoopPolicy
+		return DeviationLoopPolicy
 	}
 	// This includes an automatic move made too early, and any move while suspended.
-	return NoSuchMove
+	return DeviationNoSuchMove
 }
 
-// Report is what a Checker has found so far. Deviations are in a fixed order of kinds, and the
+// checkReport is what a Checker has found so far. Deviations are in a fixed order of kinds, and the
 // other lists are sorted by name.
-type Report struct {
+type checkReport struct {
 	Cases           int // all cases
 	Events          int // all events, including those that could not be checked
 	Fitting         int // cases that were opened and have no deviation
 	Unchecked       int // cases of which no event could be checked
 	Deviations      []Deviation
-	Unmapped        []Unmapped
-	OutsideCalendar Counter // events at instants outside the calendar
-	Undated         Counter // events without an instant
-	States          []StateTime
-	Holders         []HeldTime
-	Units           []UnitTime
-	OverLimit       []OverLimit
-	Late            Counter // cases in which some clock ran out
+	Unmapped        []UnmappedActivity
+	OutsideCalendar EventCount // events at instants outside the calendar
+	Undated         EventCount // events without an instant
+	States          []stateTotal
+	Holders         []heldTotal
+	Units           []unitTotal
+	OverLimit       []clockTotal
+	Late            EventCount // cases in which some clock ran out
 }
 
 // Deviation counts the deviations of one kind, and gives the first as an example.
 type Deviation struct {
-	Kind      DeviationKind  `json:"kind"`
-	Count     int            `json:"count"` // events
-	Cases     int            `json:"cases"` // cases with at least one
-	FirstCase string         `json:"first_case"`
-	First     DeviatingEvent `json:"first"`
-	Where     []Location     `json:"where"` // sorted by state and activity
+	Kind      DeviationKind    `json:"kind"`
+	Count     int              `json:"count"` // events
+	Cases     int              `json:"cases"` // cases with at least one
+	FirstCase string           `json:"first_case"`
+	First     DeviatingEvent   `json:"first"`
+	Where     []DeviationPlace `json:"where"` // sorted by state and activity
 }
 
 // DeviatingEvent is one event that deviates.
@@ -90,28 +90,28 @@ type DeviatingEvent struct {
 	Reason   i18n.Text `json:"why"`
 }
 
-// Location counts the deviations of one kind for one state and activity.
-type Location struct {
+// DeviationPlace counts the deviations of one kind for one state and activity.
+type DeviationPlace struct {
 	State    string `json:"state"`
 	Activity string `json:"activity"`
 	Count    int    `json:"count"`
 }
 
-// Unmapped counts an activity that the mapping does not cover.
-type Unmapped struct {
+// UnmappedActivity counts an activity that the mapping does not cover.
+type UnmappedActivity struct {
 	Activity  string `json:"activity"`
 	Count     int    `json:"count"`
 	FirstCase string `json:"first_case"`
 }
 
-// Counter is a count with the first case that contributed to it.
-type Counter struct {
+// EventCount is a count with the first case that contributed to it.
+type EventCount struct {
 	Count     int    `json:"count"`
 	FirstCase string `json:"first_case,omitempty"`
 }
 
-// StateTime is the time that cases spent in a state, up to the last event of each case.
-type StateTime struct {
+// stateTotal is the time that cases spent in a state, up to the last event of each case.
+type stateTotal struct {
 	State   string
 	Cases   int // cases that were ever there
 	Visits  int
@@ -121,22 +121,22 @@ type StateTime struct {
 	Overdue int           // visits that outlasted their limit
 }
 
-// HeldTime is the working time during which a role held cases.
-type HeldTime struct {
+// heldTotal is the working time during which a role held cases.
+type heldTotal struct {
 	Role    string
 	Waiting procedure.WaitsFor // empty if the owner worked
 	Open    time.Duration
 }
 
-// UnitTime is the working time that passed before the events of a unit. Unit is empty for
+// unitTotal is the working time that passed before the events of a unit. Unit is empty for
 // events without one. A report has no UnitTime if the log never names a unit.
-type UnitTime struct {
+type unitTotal struct {
 	Unit string
 	Open time.Duration
 }
 
-// OverLimit counts the cases in which a clock ran out before their last event.
-type OverLimit struct {
+// clockTotal counts the cases in which a clock ran out before their last event.
+type clockTotal struct {
 	Clock     string
 	Cases     int
 	FirstCase string
@@ -152,14 +152,14 @@ const (
 // tally accumulates the report.
 type tally struct {
 	m          *procedure.Machine
-	totals     Report // without its lists
+	totals     checkReport // without its lists
 	kinds      map[DeviationKind]*Deviation
 	locations  map[locationKey]int
-	activities map[string]*Unmapped
-	states     map[string]*StateTime
+	activities map[string]*UnmappedActivity
+	states     map[string]*stateTotal
 	roles      map[heldKey]time.Duration
 	units      map[string]time.Duration
-	clocks     map[string]*OverLimit
+	clocks     map[string]*clockTotal
 
 	// The current case.
 	id         string
@@ -190,15 +190,15 @@ func (a heldKey) compare(b heldKey) int {
 
 func newTally(m *procedure.Machine) *tally {
 	t := &tally{
-		m: m, kinds: map[DeviationKind]*Deviation{}, locations: map[locationKey]int{}, activities: map[string]*Unmapped{},
-		states: map[string]*StateTime{}, roles: map[heldKey]time.Duration{}, units: map[string]time.Duration{},
-		clocks: map[string]*OverLimit{}, seenKinds: map[DeviationKind]bool{}, seenStates: map[string]bool{}, seenClocks: map[string]bool{},
+		m: m, kinds: map[DeviationKind]*Deviation{}, locations: map[locationKey]int{}, activities: map[string]*UnmappedActivity{},
+		states: map[string]*stateTotal{}, roles: map[heldKey]time.Duration{}, units: map[string]time.Duration{},
+		clocks: map[string]*clockTotal{}, seenKinds: map[DeviationKind]bool{}, seenStates: map[string]bool{}, seenClocks: map[string]bool{},
 	}
 	for _, s := range m.States {
-		t.states[s.Name] = &StateTime{State: s.Name}
+		t.states[s.Name] = &stateTotal{State: s.Name}
 	}
 	for _, c := range m.Clocks {
-		t.clocks[c.Name] = &OverLimit{Clock: c.Name}
+		t.clocks[c.Name] = &clockTotal{Clock: c.Name}
 	}
 	return t
 }
@@ -227,7 +227,7 @@ func (t *tally) end(c *casefile.Case) {
 }
 
 // count adds one to a, for the current case.
-func (t *tally) count(a *Counter) {
+func (t *tally) count(a *EventCount) {
 	if a.Count == 0 {
 		a.FirstCase = t.id
 	}
@@ -240,7 +240,7 @@ func (t *tally) countUnmapped(activity string) {
 	}
 	u := t.activities[activity]
 	if u == nil {
-		u = &Unmapped{Activity: activity, FirstCase: t.id}
+		u = &UnmappedActivity{Activity: activity, FirstCase: t.id}
 		t.activities[activity] = u
 	}
 	u.Count++
@@ -308,7 +308,7 @@ func (t *tally) countVisit(state string) {
 }
 
 // Report returns the results so far. They share no memory with the checker.
-func (k *Checker) Report() Report {
+func (k *checker) Report() checkReport {
 	t := k.tally
 	r := t.totals
 	for _, kind := range deviationKinds {
@@ -326,10 +326,10 @@ func (k *Checker) Report() Report {
 		r.OverLimit = append(r.OverLimit, *t.clocks[c.Name])
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(t.roles), heldKey.compare) {
-		r.Holders = append(r.Holders, HeldTime{key.role, key.waiting, t.roles[key]})
+		r.Holders = append(r.Holders, heldTotal{key.role, key.waiting, t.roles[key]})
 	}
 	for _, unit := range slices.Sorted(maps.Keys(t.units)) {
-		r.Units = append(r.Units, UnitTime{unit, t.units[unit]})
+		r.Units = append(r.Units, unitTotal{unit, t.units[unit]})
 	}
 	if len(r.Units) == 1 && r.Units[0].Unit == "" {
 		r.Units = nil
@@ -341,7 +341,7 @@ func (k *Checker) Report() Report {
 func (t *tally) withLocations(d Deviation) Deviation {
 	for _, key := range slices.SortedFunc(maps.Keys(t.locations), locationKey.compare) {
 		if key.kind == d.Kind {
-			d.Where = append(d.Where, Location{key.state, key.activity, t.locations[key]})
+			d.Where = append(d.Where, DeviationPlace{key.state, key.activity, t.locations[key]})
 		}
 	}
 	return d

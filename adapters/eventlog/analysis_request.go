@@ -1,4 +1,4 @@
-package figures
+package eventlog
 
 import (
 	"cmp"
@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,14 +14,14 @@ import (
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
 const defaultUnitKey = "org:group"
 
-// Request is an analysis as the user of `motcua log analyse` asks for it: a mapping file, and flags that override it.
+// AnalysisRequest is an analysis as the user of `motcua log analyse` asks for it: a mapping file, and flags that override it.
 // Unlike an [Analysis], it checks that the log has the attributes that the user named.
-type Request struct {
-	// Options needs a Calendar. The attributes and rules in it are replaced by those of the fields below.
-	Options
-	File    string            // the name of the log, for display
-	Mapping *eventlog.Mapping // nil if there is no mapping file
-	Top     int               // see Page.Top
+type AnalysisRequest struct {
+	// AnalysisOptions needs a Calendar. The attributes and rules in it are replaced by those of the fields below.
+	AnalysisOptions
+	File    string   // the name of the log, for display
+	Mapping *Mapping // nil if there is no mapping file
+	Top     int      // see AnalysisPage.Top
 
 	// UnitNames are rules of the mapping file or, failing that, attribute keys. Empty means all rules of the mapping
 	// file, or org:group if it has none.
@@ -30,17 +29,17 @@ type Request struct {
 	ActorKey, ActivityKey string
 	CaseColumn            string
 	TimeColumn            *string
-	Dates                 *eventlog.DateOrder
+	Dates                 *DateOrder
 }
 
 // UnitRules returns the rules by which units are read, without duplicates.
-func (r *Request) UnitRules() []eventlog.UnitRule {
-	var mapped, rules []eventlog.UnitRule
+func (r *AnalysisRequest) UnitRules() []UnitRule {
+	var mapped, rules []UnitRule
 	if r.Mapping != nil {
 		mapped = r.Mapping.Units
 	}
 	for _, name := range r.UnitNames {
-		hasName := func(rule eventlog.UnitRule) bool { return rule.Name == name }
+		hasName := func(rule UnitRule) bool { return rule.Name == name }
 		if slices.ContainsFunc(rules, hasName) {
 			continue
 		}
@@ -56,12 +55,12 @@ func (r *Request) UnitRules() []eventlog.UnitRule {
 	case len(mapped) > 0:
 		return mapped
 	}
-	return []eventlog.UnitRule{AttributeRule(defaultUnitKey)}
+	return []UnitRule{AttributeRule(defaultUnitKey)}
 }
 
 // options merges the mapping file and the flags.
-func (r *Request) options() Options {
-	o, m := r.Options, cmp.Or(r.Mapping, &eventlog.Mapping{})
+func (r *AnalysisRequest) options() AnalysisOptions {
+	o, m := r.AnalysisOptions, cmp.Or(r.Mapping, &Mapping{})
 	o.Activity, o.Instant, o.Lifecycle, o.Transitions, o.Deadline = m.Activity, m.Instant, m.Lifecycle, m.Transitions, m.Deadline
 	o.Units = r.UnitRules()
 	if m.Offset != nil {
@@ -74,16 +73,16 @@ func (r *Request) options() Options {
 		o.Instant = *r.TimeColumn
 	}
 	if r.ActorKey != "" {
-		o.Actors = []eventlog.UnitRule{AttributeRule(r.ActorKey)}
+		o.Actors = []UnitRule{AttributeRule(r.ActorKey)}
 	}
 	o.setDefaults()
 	return o
 }
 
 // readOptions returns the options with which to open the log.
-func (r *Request) readOptions() eventlog.Options {
-	o, m := r.options(), cmp.Or(r.Mapping, &eventlog.Mapping{})
-	read := eventlog.Options{
+func (r *AnalysisRequest) readOptions() Options {
+	o, m := r.options(), cmp.Or(r.Mapping, &Mapping{})
+	read := Options{
 		SkipTimes: true, Only: o.Attributes(), Deadline: o.Deadline,
 		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
 	}
@@ -97,26 +96,26 @@ func (r *Request) readOptions() eventlog.Options {
 
 // Analyse reads a whole log in any format. It fails if the log lacks a requested attribute or case, or if most of its
 // times are unreadable.
-func (r *Request) Analyse(in io.Reader) (Page, error) {
-	log, format, err := eventlog.Open(in, r.File, r.readOptions())
+func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
+	log, format, err := Open(in, r.File, r.readOptions())
 	if err != nil {
-		return Page{}, err
+		return AnalysisPage{}, err
 	}
-	if format == eventlog.XES && r.CaseColumn != "" {
-		return Page{}, i18n.NewError("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
+	if format == XES && r.CaseColumn != "" {
+		return AnalysisPage{}, i18n.NewError("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
 	}
 	o := r.options()
-	analysis := New(o)
+	analysis := NewAnalysis(o)
 	for trace, err := range log.Traces() {
 		if err != nil {
-			return Page{}, err
+			return AnalysisPage{}, err
 		}
 		if err := analysis.Add(trace); err != nil {
-			return Page{}, err
+			return AnalysisPage{}, err
 		}
 	}
 	if err := r.checkKeys(&o, log, format); err != nil {
-		return Page{}, err
+		return AnalysisPage{}, err
 	}
 	var dropped []string
 	if len(o.Units) == 1 && r.isDefault(o.Units[0]) && !log.Has(defaultUnitKey) {
@@ -125,17 +124,17 @@ func (r *Request) Analyse(in io.Reader) (Page, error) {
 	f := analysis.Figures(r.File, dropped...)
 	f.Orphans, f.Dates = log.Orphans(), log.Dates()
 	if f.Times.Unreadable > f.Times.Read {
-		return Page{}, i18n.NewError("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
+		return AnalysisPage{}, i18n.NewError("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
 			"%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", f.Times.First.Text())
 	}
 	if r.Only != nil && f.Cases == 0 {
-		return Page{}, i18n.NewError("nhật ký không có hồ sơ %q", "the log has no case %q", *r.Only)
+		return AnalysisPage{}, i18n.NewError("nhật ký không có hồ sơ %q", "the log has no case %q", *r.Only)
 	}
-	return Page{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Offset: o.Local, Office: o.Calendar.Offset()}, nil
+	return AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Offset: o.Local, Office: o.Calendar.Offset()}, nil
 }
 
 // DrawThread draws the path of the case r.Only through the units of the first rule. p is the result of Analyse.
-func (r *Request) DrawThread(p Page, lang i18n.Lang) (svg string, err error) {
+func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string, err error) {
 	path := p.Details[0].Thread(r.UnitRules()[0].Name, lang)
 	if len(path.Segments) == 0 {
 		return "", i18n.NewError("hồ sơ %q không có sự kiện nào có cả thời điểm và đơn vị",
@@ -145,12 +144,12 @@ func (r *Request) DrawThread(p Page, lang i18n.Lang) (svg string, err error) {
 }
 
 // isDefault reports whether a rule is org:group and the user did not ask for it, so that the log may lack it.
-func (r *Request) isDefault(rule eventlog.UnitRule) bool {
+func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 	return len(r.UnitNames) == 0 && rule.Name == defaultUnitKey
 }
 
 // checkKeys refuses requested attributes that no event of the log has.
-func (r *Request) checkKeys(o *Options, log eventlog.Log, format eventlog.Format) error {
+func (r *AnalysisRequest) checkKeys(o *AnalysisOptions, log Log, format Format) error {
 	has := func(key string) bool { return log.Has(key) || r.Mapping != nil && strings.HasPrefix(key, "case:") }
 	var unknown []string
 	for _, rule := range o.Units {
@@ -164,7 +163,7 @@ func (r *Request) checkKeys(o *Options, log eventlog.Log, format eventlog.Format
 			unknown = append(unknown, key)
 		}
 	}
-	if format == eventlog.CSV && timeColumn == "" && !o.FileOrder && !has(o.Instant) {
+	if format == CSV && timeColumn == "" && !o.FileOrder && !has(o.Instant) {
 		unknown = append(unknown, o.Instant) // without times, any order of events would be made up
 	}
 	if len(unknown) == 0 {

@@ -1,4 +1,4 @@
-package figures
+package eventlog
 
 import (
 	"fmt"
@@ -11,25 +11,25 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Page presents the figures of a log as text.
-type Page struct {
+// AnalysisPage presents the figures of a log as text.
+type AnalysisPage struct {
 	*Figures
 	Top       int           `json:"-"` // the most lines of a list
-	Missing   MissingPolicy `json:"-"` // as in Options
+	Missing   MissingPolicy `json:"-"` // as in AnalysisOptions
 	FileOrder bool          `json:"-"`
 	// Offset was assumed for times without one. Office is the calendar's offset.
 	Offset, Office calendar.Offset `json:"-"`
 }
 
-// printer writes figures in one language.
-type printer struct {
+// figuresPrinter writes figures in one language.
+type figuresPrinter struct {
 	view.Printer
-	Page
+	AnalysisPage
 }
 
 // Text describes the whole log, then each perspective.
-func (p Page) Text(lang i18n.Lang) string {
-	f, t := p.Figures, &printer{Printer: view.Printer{Lang: lang}, Page: p}
+func (p AnalysisPage) Text(lang i18n.Lang) string {
+	f, t := p.Figures, &figuresPrinter{Printer: view.Printer{Lang: lang}, AnalysisPage: p}
 	t.log()
 	t.repetition()
 	for _, u := range f.Units {
@@ -48,7 +48,7 @@ func (p Page) Text(lang i18n.Lang) string {
 	return t.String()
 }
 
-func (t *printer) log() {
+func (t *figuresPrinter) log() {
 	f := t.Figures
 	t.Line("%s: %s, %s", f.Log, t.Cases(f.Cases), t.Count(f.Events, "sự kiện", "event", "events"))
 	note := func(n int, vi, en string) {
@@ -91,19 +91,19 @@ func (t *printer) log() {
 }
 
 // summary prints a sample with its values divided by per.
-func (t *printer) summary(name string, s Summary, per float64) {
+func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
 	if s.N == 0 {
 		t.Line("%s: %s", name, t.Say("không có số liệu", "nothing to measure"))
 		return
 	}
-	v := func(f Float) string { return t.number(float64(f) / per) }
+	v := func(f Decimal) string { return t.number(float64(f) / per) }
 	t.Line("%s: %s %s · %s %s · 90%% ≤ %s · 99%% ≤ %s · %s %s · %s %s (n=%d)", name,
 		t.Say("trung vị", "median"), v(s.P50), t.Say("giữa 50%", "middle half"), v(s.P25)+"–"+v(s.P75), v(s.P90), v(s.P99),
 		t.Say("dài nhất", "longest"), v(s.Max), t.Say("trung bình", "mean"), v(s.Mean), s.N)
 }
 
 // number formats with two decimals, or with none from 100 up.
-func (t *printer) number(f float64) string {
+func (t *figuresPrinter) number(f float64) string {
 	s := fmt.Sprintf("%.2f", f)
 	if f >= 100 || f <= -100 {
 		s = fmt.Sprintf("%.0f", f)
@@ -111,7 +111,7 @@ func (t *printer) number(f float64) string {
 	return strings.Replace(s, ".", t.Say(",", "."), 1)
 }
 
-func (t *printer) repetition() {
+func (t *figuresPrinter) repetition() {
 	f := t.Figures
 	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "Repeated activities"),
 		t.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
@@ -134,7 +134,7 @@ func textIf(holds bool, text string) string {
 }
 
 // printTop prints the first t.Top items of a list, then how many were left out.
-func printTop[T any](t *printer, list []T, printItem func(T)) {
+func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
 			t.Line(t.Say("          … còn %d dòng; --top N để xem thêm", "          … %d more; --top N shows more"), len(list)-i)
@@ -144,7 +144,7 @@ func printTop[T any](t *printer, list []T, printItem func(T)) {
 	}
 }
 
-func (t *printer) perspective(what string, u *Perspective) {
+func (t *figuresPrinter) perspective(what string, u *Perspective) {
 	cases := 0
 	for _, n := range u.PerCase {
 		cases += n
@@ -153,9 +153,9 @@ func (t *printer) perspective(what string, u *Perspective) {
 	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
 	if u.Missing > 0 {
 		policy := map[MissingPolicy]string{
-			Skip:  t.Say("bỏ qua", "skipped"),
-			Break: t.Say("ngắt chuỗi", "treated as a break in the sequence"),
-			Own:   t.Say("tính là một đơn vị riêng", "counted as a separate unit"),
+			SkipMissing:    t.Say("bỏ qua", "skipped"),
+			BreakAtMissing: t.Say("ngắt chuỗi", "treated as a break in the sequence"),
+			MissingAsUnit:  t.Say("tính là một đơn vị riêng", "counted as a separate unit"),
 		}[t.Missing]
 		t.Line("  %s: %d (%s), %s", t.Say("sự kiện không ghi đơn vị", "events without a unit"), u.Missing,
 			t.Percent(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
@@ -184,7 +184,7 @@ func (t *printer) perspective(what string, u *Perspective) {
 }
 
 // components prints the groups of units in which work can circulate.
-func (t *printer) components(u *Perspective) {
+func (t *figuresPrinter) components(u *Perspective) {
 	if len(u.SCC.Components) == 0 {
 		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "There is no group of units in which work can go in circles."))
 		return
@@ -201,7 +201,7 @@ func (t *printer) components(u *Perspective) {
 }
 
 // name returns the display name of a unit, which for the empty unit is "(none)".
-func (t *printer) name(unit string) string {
+func (t *figuresPrinter) name(unit string) string {
 	if unit == "" {
 		return t.Say("(không ghi)", "(none)")
 	}
@@ -212,7 +212,7 @@ func (t *printer) name(unit string) string {
 const barWidth = 30
 
 // histogram draws a bar chart. Keys beyond the first t.Top share one bar.
-func (t *printer) histogram(what string, c Histogram) {
+func (t *figuresPrinter) histogram(what string, c Histogram) {
 	keys := c.Keys()
 	lines := max(t.Top, 1)
 	highest, whole := 0, 0
@@ -243,7 +243,7 @@ func (t *printer) histogram(what string, c Histogram) {
 }
 
 // detail prints the events and visits of one case.
-func (t *printer) detail(c CaseDetail) {
+func (t *figuresPrinter) detail(c CaseDetail) {
 	t.Line("\n%s %s", t.Say("Hồ sơ", "Case"), c.Case)
 	for _, e := range c.Events {
 		t.Line("  %4d  %-27s %s", e.Event, t.instant(e.At), e.Activity)
@@ -267,7 +267,7 @@ func (t *printer) detail(c CaseDetail) {
 	}
 }
 
-func (t *printer) instant(at string) string {
+func (t *figuresPrinter) instant(at string) string {
 	if at == "" {
 		return t.Say("(không rõ)", "(no time)")
 	}

@@ -1,4 +1,4 @@
-package figures
+package eventlog
 
 import (
 	"bytes"
@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -23,8 +22,8 @@ type Figures struct {
 	Ties              int             `json:"timestamp_ties"` // n consecutive timed events at one instant count n-1
 	CasesWithTies     int             `json:"cases_with_ties"`
 	OutOfOrder        int             `json:"cases_file_order_not_time_order"`
-	Duration          Summary         `json:"duration_days"`     // last minus first timed event of each case
-	Idle              Summary         `json:"max_idle_gap_days"` // largest gap between timed events of each case with two
+	Duration          SampleSummary   `json:"duration_days"`     // last minus first timed event of each case
+	Idle              SampleSummary   `json:"max_idle_gap_days"` // largest gap between timed events of each case with two
 	RepeatedCases     int             `json:"cases_with_repeated_activity"`
 	RepeatedActivity  []ActivityCases `json:"repeated_activity_cases"`
 	ImmediateSelfLoop []ActivityCases `json:"immediate_self_loop_cases"`
@@ -37,8 +36,8 @@ type Figures struct {
 	Due             *Deadline    `json:"deadline,omitempty"`
 	Details         []CaseDetail `json:"case,omitempty"`
 	// Dates is how the log writes dates, unless it follows RFC 3339.
-	Dates eventlog.DateOrder `json:"dates,omitempty"`
-	Times TimeStats          `json:"-"`
+	Dates DateOrder `json:"dates,omitempty"`
+	Times TimeStats `json:"-"`
 }
 
 // TimeStats describes how well the times of a log could be parsed.
@@ -75,10 +74,10 @@ type ActivityCases struct {
 
 // Deadline compares the last event of each case with the attribute that holds its due.
 type Deadline struct {
-	Attribute string  `json:"attribute"`
-	Cases     int     `json:"cases"` // with a deadline and a timed event
-	Late      int     `json:"late"`  // whose last event is after the deadline
-	Margin    Summary `json:"margin_days"`
+	Attribute string        `json:"attribute"`
+	Cases     int           `json:"cases"` // with a deadline and a timed event
+	Late      int           `json:"late"`  // whose last event is after the deadline
+	Margin    SampleSummary `json:"margin_days"`
 }
 
 // Perspective holds the handover figures under one rule for who held the cases.
@@ -101,12 +100,12 @@ type Perspective struct {
 	PingPongPairs    []PingPongPair `json:"strict_pingpong_pairs"`
 	Longest          Histogram      `json:"longest_alternation_histogram"`
 	Pairs            []HandoverPair `json:"handover_pairs"`
-	Reciprocal       Float          `json:"reciprocated_pairs_fraction"`
+	Reciprocal       Decimal        `json:"reciprocated_pairs_fraction"`
 	SCC              SCC            `json:"scc"`
 	// Holding is the time from the first event of a visit to that of the next.
-	Holding Summary `json:"holding_seconds"`
+	Holding SampleSummary `json:"holding_seconds"`
 	// Working is the same in working time.
-	Working *Summary `json:"holding_working_seconds,omitempty"`
+	Working *SampleSummary `json:"holding_working_seconds,omitempty"`
 }
 
 // PingPongPair counts the A-B-A windows between two units, with A < B.
@@ -130,8 +129,8 @@ type SCC struct {
 	Components [][]string `json:"components"`
 }
 
-// Row holds the figures of one case in one perspective.
-type Row struct {
+// CaseRow holds the figures of one case in one perspective.
+type CaseRow struct {
 	Case     string
 	Events   int
 	WithUnit int // events that name a unit
@@ -145,7 +144,7 @@ type CaseDetail struct {
 	Visits map[string][]CaseVisit `json:"visits"` // by perspective
 }
 
-// CaseEvent is an event of a CaseDetail. Events are in the order that Options ask for.
+// CaseEvent is an event of a CaseDetail. Events are in the order that AnalysisOptions ask for.
 type CaseEvent struct {
 	Event    int    `json:"event"` // position in the trace in file order, from 0
 	At       string `json:"at,omitempty"`
@@ -154,19 +153,19 @@ type CaseEvent struct {
 
 // CaseVisit is a visit of a CaseDetail.
 type CaseVisit struct {
-	Unit     string `json:"unit"`
-	Event    int    `json:"event"` // the event that begins it
-	At       string `json:"at,omitempty"`
-	Distance int    `json:"return_distance,omitempty"`
-	PingPong bool   `json:"strict_pingpong,omitempty"`
-	Holding  *Float `json:"holding_seconds,omitempty"` // nil for the last visit, or if unknown
+	Unit     string   `json:"unit"`
+	Event    int      `json:"event"` // the event that begins it
+	At       string   `json:"at,omitempty"`
+	Distance int      `json:"return_distance,omitempty"`
+	PingPong bool     `json:"strict_pingpong,omitempty"`
+	Holding  *Decimal `json:"holding_seconds,omitempty"` // nil for the last visit, or if unknown
 }
 
-// Float is a float64 whose JSON always looks like a floating-point number.
-type Float float64
+// Decimal is a float64 whose JSON always looks like a floating-point number.
+type Decimal float64
 
 // MarshalJSON writes 0 as 0.0.
-func (f Float) MarshalJSON() ([]byte, error) {
+func (f Decimal) MarshalJSON() ([]byte, error) {
 	b, err := json.Marshal(float64(f))
 	if err == nil && !bytes.ContainsAny(b, ".e") {
 		b = append(b, ".0"...)
@@ -218,20 +217,20 @@ func (u Perspectives) MarshalJSON() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// Summary describes a sample. Quantiles use the nearest rank: the smallest value with at
+// SampleSummary describes a sample. Quantiles use the nearest rank: the smallest value with at
 // least that share of the sample at or below it.
-type Summary struct {
-	N    int   `json:"n"`
-	Min  Float `json:"min"`
-	Max  Float `json:"max"`
-	Mean Float `json:"mean"`
-	P05  Float `json:"p05"`
-	P25  Float `json:"p25"`
-	P50  Float `json:"p50"`
-	P75  Float `json:"p75"`
-	P90  Float `json:"p90"`
-	P95  Float `json:"p95"`
-	P99  Float `json:"p99"`
+type SampleSummary struct {
+	N    int     `json:"n"`
+	Min  Decimal `json:"min"`
+	Max  Decimal `json:"max"`
+	Mean Decimal `json:"mean"`
+	P05  Decimal `json:"p05"`
+	P25  Decimal `json:"p25"`
+	P50  Decimal `json:"p50"`
+	P75  Decimal `json:"p75"`
+	P90  Decimal `json:"p90"`
+	P95  Decimal `json:"p95"`
+	P99  Decimal `json:"p99"`
 }
 
 // sample is a list of durations in microseconds.
@@ -244,16 +243,16 @@ const (
 )
 
 // summary sorts the sample and describes it in the given unit.
-func (s sample) summary(unit int64) Summary {
+func (s sample) summary(unit int64) SampleSummary {
 	if len(s) == 0 {
-		return Summary{}
+		return SampleSummary{}
 	}
 	slices.Sort(s)
 	of := big.NewInt(unit)
-	rank := func(p int) Float {
+	rank := func(p int) Decimal {
 		return ratio(big.NewInt(s[(p*len(s)+99)/100-1]), of)
 	}
-	return Summary{
+	return SampleSummary{
 		N: len(s), Min: ratio(big.NewInt(s[0]), of), Max: rank(100), Mean: ratio(s.sum(), new(big.Int).Mul(of, big.NewInt(int64(len(s))))),
 		P05: rank(5), P25: rank(25), P50: rank(50), P75: rank(75), P90: rank(90), P95: rank(95), P99: rank(99),
 	}
@@ -271,16 +270,16 @@ func (s sample) sum() *big.Int {
 }
 
 // ratio returns the float nearest to a/b.
-func ratio(a, b *big.Int) Float {
+func ratio(a, b *big.Int) Decimal {
 	f, _ := new(big.Rat).SetFrac(a, b).Float64()
-	return Float(f)
+	return Decimal(f)
 }
 
 // MarshalJSON writes only the size of an empty sample, which has no quantiles.
-func (s Summary) MarshalJSON() ([]byte, error) {
+func (s SampleSummary) MarshalJSON() ([]byte, error) {
 	if s.N == 0 {
 		return []byte(`{"n":0}`), nil
 	}
-	type plain Summary
+	type plain SampleSummary
 	return json.Marshal(plain(s))
 }
