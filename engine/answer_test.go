@@ -4,9 +4,11 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // An officer who must answer a finding sees that among their options, and its form is
@@ -19,45 +21,41 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if err := c.Advance(t.Context(), friday); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(actor string) *engine.Option {
+	ask := func(actor string) *view.Option {
 		t.Helper()
-		options, err := c.Options(t.Context(), engine.Opening{Command: engine.Command{District: "ward", Case: id, Actor: actor}})
+		doc, err := c.Options(t.Context(), id, engine.Opening{Command: engine.Command{Actor: actor}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if i := slices.IndexFunc(options, func(n engine.Option) bool { return n.Event == engine.AnswerFinding }); i >= 0 {
-			return &options[i]
+		if i := slices.IndexFunc(doc.Options, func(n view.Option) bool { return n.Event == engine.AnswerFinding }); i >= 0 {
+			return &doc.Options[i]
 		}
 		return nil
 	}
 	if n := ask("chi"); n != nil {
 		t.Errorf("another unit is asked: %+v", n)
 	}
-	district, err := c.District(t.Context(), "ward")
-	if err != nil {
-		t.Fatal(err)
-	}
-	mine := func(actor string) (why engine.Why, asked bool) {
+	mine := func(actor string) (why view.Why, asked bool) {
 		t.Helper()
-		work, err := c.Page(t.Context(), engine.Query{District: "ward", Mine: actor})
+		work, err := c.Cases(t.Context(), engine.Query{Mine: actor})
 		if err != nil || len(work.Cases) > 1 {
 			t.Fatalf("%+v, %v", work, err)
 		}
 		for _, v := range work.Cases {
-			return v.Why, v.NeedsAnswer
+			return *v.Why, v.Asked
 		}
 		return "", false
 	}
-	if why, asked := mine("an"); why != engine.WhyUnclaimed || !asked {
+	if why, asked := mine("an"); why != view.WhyUnclaimed || !asked {
 		t.Errorf("%s, asked %v", why, asked)
 	}
 	c.do(id, "withdraw", "an", friday)
-	if why, asked := mine("an"); why != engine.WhyAsked || !asked {
+	if why, asked := mine("an"); why != view.WhyAsked || !asked {
 		t.Errorf("once the case has ended: %s, asked %v", why, asked)
 	}
 	answered := 0
 	for n := ask("an"); n != nil; n = ask("an") {
-		cmd := engine.Command{District: "ward", Case: id, Actor: "an", Event: n.Event, Values: map[string]string{}}
+		cmd := engine.Command{Actor: "an", Event: n.Event, Values: map[string]string{}}
 		for _, f := range n.Fields {
 			switch f.Kind {
 			case casefile.FindingField:
@@ -68,32 +66,51 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 				t.Fatalf("%+v is asked for", f)
 			}
 		}
-		if _, err := c.Do(t.Context(), cmd); n.Refusal != nil || err != nil {
+		if _, err := c.Do(t.Context(), id, cmd); n.Refusal != nil || err != nil {
 			t.Fatalf("%+v: %v", n, err)
 		}
 		answered++
 	}
-	found, err := c.Findings(t.Context(), "ward", id)
-	if err != nil || answered == 0 || answered != len(found) {
-		t.Fatalf("%d of %d findings were answered: %v", answered, len(found), err)
+	found := c.caseOf("ward", id).Findings
+	if answered == 0 || answered != len(found) {
+		t.Fatalf("%d of %d findings were answered", answered, len(found))
 	}
 	if why, asked := mine("an"); why != "" || asked {
 		t.Errorf("everything is answered: %s, asked %v", why, asked)
 	}
-	f := found[0]
-	if !f.Ready(district.Calendar, f.Since) {
+	isReady := func(at time.Time) bool {
+		t.Helper()
+		findings := c.asOf(at).report(view.ReportQuery{}).Findings
+		i := slices.IndexFunc(findings, func(f view.CaseFinding) bool { return f.ID == found[0].ID })
+		if i < 0 {
+			t.Fatalf("as of %s: %+v", at, findings)
+		}
+		return findings[i].Ready
+	}
+	if !isReady(friday) {
 		t.Error("answered, and still hidden")
 	}
-	f.Answers = nil
-	if f.Ready(district.Calendar, f.Since.AddDate(0, 0, 2)) || !f.Ready(district.Calendar, f.Since.AddDate(0, 0, 7)) {
-		t.Errorf("since %v", f.Since)
+	if isReady(friday.Add(-time.Second)) {
+		t.Errorf("shown without an answer, since %v", found[0].Since)
 	}
 	if c.journal("ward", id)[len(c.journal("ward", id))-1].Kind != casefile.Answered {
 		t.Error("the answer is not the last entry")
 	}
 	var refused *engine.RefusedError
-	_, err = c.Do(t.Context(), engine.Command{District: "ward", Case: id, Actor: "an", Event: engine.AnswerFinding, Finding: "idle:99", Values: map[string]string{"reason": "x"}})
+	_, err := c.Do(t.Context(), id, engine.Command{Actor: "an", Event: engine.AnswerFinding, Finding: "idle:99", Values: map[string]string{"reason": "x"}})
 	if !errors.As(err, &refused) || refused.Refusal.Code != casefile.CodeNoFinding {
 		t.Errorf("an answer to nothing: %v", err)
+	}
+}
+
+func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
+	c := virtualCity(t)
+	c.open("")
+	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 20)))
+	first := c.report(view.ReportQuery{}).Findings[0]
+	for days, want := range map[int]bool{2: false, 7: true} {
+		if f := c.asOf(first.Since.AddDate(0, 0, days)).report(view.ReportQuery{}).Findings[0]; f.ID != first.ID || f.Ready != want {
+			t.Errorf("after %d days: %+v", days, f)
+		}
 	}
 }

@@ -2,9 +2,6 @@ package engine
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"slices"
 	"time"
@@ -38,7 +35,7 @@ func (e *Engine) recognise(ctx context.Context, r *request, c *casefile.Case) er
 	if c.Follows != "" {
 		return nil
 	}
-	logs, err := e.Logs(ctx, c.District)
+	logs, err := e.logs(ctx, c.District)
 	if err != nil {
 		return err
 	}
@@ -110,73 +107,4 @@ func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
 		e.secrets.Store(district, s)
 	}
 	return s, err
-}
-
-// ApplicantName returns the name of a case's applicant: the first personal text field that
-// the opening asks for, in the order of the procedure's file. It returns "" if there is
-// none, if it was erased, or if person may not read it. An empty person is the operator of
-// the store, who may read everything.
-func (e *Engine) ApplicantName(ctx context.Context, district, id, person string) (string, error) {
-	c, m, err := e.loadCase(ctx, district, id)
-	if err != nil {
-		return "", err
-	}
-	field, err := e.applicantField(ctx, m)
-	if err != nil || field == "" {
-		return "", err
-	}
-	if person != "" {
-		if may, err := e.MayRead(ctx, district, id, person); err != nil || !may {
-			return "", err
-		}
-	}
-	private, err := e.privateValues(ctx, c)
-	name := ""
-	for _, p := range private {
-		if p.Name == field && len(p.Value) > 0 {
-			name = string(p.Value)
-		}
-	}
-	return name, err
-}
-
-// applicantField returns the field that holds the applicant's name, or "".
-func (e *Engine) applicantField(ctx context.Context, m *procedure.Machine) (string, error) {
-	published, err := e.node.Machines.Find(ctx, m.Name, m.Version)
-	if err != nil {
-		return "", wrap(err)
-	}
-	for _, n := range published.Definition.Open.Needs {
-		if f := m.Field(n.Name); f != nil && f.Personal && f.Type == procedure.String {
-			return f.Name, nil
-		}
-	}
-	return "", nil
-}
-
-// receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks
-// like a digit or another letter.
-const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
-
-// ReceiptCode returns the eight letters that are printed with a case's number on its
-// receipt. With both, anyone may look up the case without signing in. The code is derived
-// from the district's secret, so one receipt does not reveal the code of another.
-func (e *Engine) ReceiptCode(ctx context.Context, district, id string) (string, error) {
-	c, _, err := e.loadCase(ctx, district, id)
-	if err != nil {
-		return "", err
-	}
-	secret, err := e.secret(ctx, c.District)
-	if err != nil {
-		return "", wrap(err)
-	}
-	mac := hmac.New(sha256.New, secret)
-	mac.Write([]byte("receipt " + c.ID))
-	n := binary.BigEndian.Uint64(mac.Sum(nil))
-	letters := make([]byte, 8)
-	for i := range letters {
-		letters[i] = receiptAlphabet[n%uint64(len(receiptAlphabet))]
-		n /= uint64(len(receiptAlphabet))
-	}
-	return string(letters), nil
 }

@@ -10,87 +10,79 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// snapshot returns every case of the city at its present instant, without the last entry's
-// sequence and instant, which depend on when sweeps ran.
-func (c *city) snapshot() map[string]engine.Case {
+// standing is how a case stands, without the last entry's sequence and instant, which depend on
+// when sweeps ran.
+type standing struct {
+	Case     view.Case
+	Values   map[string]string
+	Clocks   []view.Clock
+	Children []view.Child
+	Next     []string
+}
+
+// snapshot returns every case of the city at the instant of its client.
+func (c *city) snapshot() map[string]standing {
 	c.t.Helper()
-	all := map[string]engine.Case{}
-	for v, err := range c.List(c.t.Context(), engine.Query{}) {
-		if err != nil {
-			c.t.Fatal(err)
-		}
-		if one := c.caseOf(v.District, v.ID); !reflect.DeepEqual(one, v) {
-			c.t.Errorf("case %s is listed otherwise than shown:\n%+v\n%+v", v.ID, v, one)
+	all := map[string]standing{}
+	for _, listed := range c.cases("", engine.Query{}) {
+		v := c.caseOf(listed.District, listed.ID)
+		if !reflect.DeepEqual(listed.Case, v.Case) {
+			c.t.Errorf("case %s is listed otherwise than shown: %s", v.ID, cmp.Diff(listed.Case, v.Case))
 		}
 		c.checkProofs(&v)
 		c.checkHolderTimes(&v)
 		v.Seq, v.At = 0, time.Time{}
-		for i := range v.Children {
-			v.Children[i].EndedSeq = 0
-		}
-		all[v.ID] = v
+		all[v.ID] = standing{v.Case, v.Values, v.Clocks, v.Children, events(v.Next)}
+	}
+	return all
+}
+
+func events(options []view.Option) (all []string) {
+	for i := range options {
+		all = append(all, options[i].Event)
 	}
 	return all
 }
 
 // checkProofs checks that the proof of every due arrives at that due.
-func (c *city) checkProofs(v *engine.Case) {
+func (c *city) checkProofs(v *view.CaseDetail) {
 	c.t.Helper()
-	dues, err := c.Dues(c.t.Context(), v.District, v.ID, "")
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	for _, d := range dues {
-		for what, x := range map[time.Time]*calendar.Proof{d.Clock.Due: d.Proof, d.Target: d.TargetProof} {
-			if x != nil && (x.Due == nil) != what.IsZero() || x != nil && x.Due != nil && !x.Due.Equal(what) {
-				c.t.Errorf("case %s, %s: due %s, proven %v", v.ID, d.Name, what, x.Due)
-			}
+	for _, d := range v.Dues {
+		if d.Proof != nil && !deref(d.Proof.Due).Equal(deref(d.Due)) {
+			c.t.Errorf("case %s, %s: due %v, proven %v", v.ID, d.Name, d.Due, d.Proof.Due)
+		}
+		if d.District != nil && !deref(d.District.Due).Equal(deref(d.Target)) {
+			c.t.Errorf("case %s, %s: target %v, proven %v", v.ID, d.Name, d.Target, d.District.Due)
 		}
 	}
 }
 
 // checkHolderTimes checks that the holders' times add up to the case's total.
-func (c *city) checkHolderTimes(v *engine.Case) {
+func (c *city) checkHolderTimes(v *view.CaseDetail) {
 	c.t.Helper()
-	parts, whole, err := c.HolderTimes(c.t.Context(), v.District, v.ID)
-	if err != nil {
-		c.t.Fatal(err)
+	left := v.Time
+	for _, p := range v.Holders {
+		left -= p.Worked + p.Waited
 	}
-	for _, p := range parts {
-		whole -= p.Worked + p.Waited
-	}
-	if whole != 0 || len(parts) == 0 {
-		c.t.Errorf("case %s: %d holders leave %s", v.ID, len(parts), whole)
+	if left != 0 || len(v.Holders) == 0 {
+		c.t.Errorf("case %s: %d holders leave %d µs", v.ID, len(v.Holders), left)
 	}
 }
 
-// asOf returns the city as of an instant.
+// asOf returns the city with a client for an instant.
 func (c *city) asOf(at time.Time) *city {
-	c.t.Helper()
-	e, err := c.AsOf(c.t.Context(), at)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return &city{Engine: e, t: c.t, store: c.store}
-}
-
-// firstDifference names the first field in which two cases differ.
-func firstDifference(a, b engine.Case) string {
-	x, y := reflect.ValueOf(a), reflect.ValueOf(b)
-	for i := range x.NumField() {
-		if !reflect.DeepEqual(x.Field(i).Interface(), y.Field(i).Interface()) {
-			return fmt.Sprintf("%s: %+v, not %+v", x.Type().Field(i).Name, x.Field(i), y.Field(i))
-		}
-	}
-	return ""
+	then := *c
+	then.Client = c.At(at)
+	return &then
 }
 
 // Two cities run the same scenario. One is swept all the time, the other hardly ever.
@@ -103,7 +95,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 		both := []*city{prompt, lazy}
 		type moment struct {
 			at    time.Time
-			stood map[string]engine.Case
+			stood map[string]standing
 		}
 		var past []moment
 		var cases []string
@@ -117,6 +109,11 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 			}
 			if err := prompt.Advance(t.Context(), now); err != nil {
 				r.Fatal(err)
+			}
+			for _, v := range prompt.cases("", engine.Query{}) {
+				if written := prompt.row(v.District, v.ID); written.Seq != v.Seq {
+					r.Fatalf("case %s is swept up to entry %d, and shown with %d", v.ID, written.Seq, v.Seq)
+				}
 			}
 			past = append(past, moment{now, prompt.snapshot()})
 			now = now.Add(time.Second)
@@ -135,9 +132,9 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 					}
 				}
 			default:
-				id := rapid.SampledFrom(cases).Draw(r, "case")
+				district, id := "ward", rapid.SampledFrom(cases).Draw(r, "case")
 				cmd := engine.Command{
-					ID: fmt.Sprintf("move %d", n), District: "ward", Case: id, At: now,
+					ID: fmt.Sprintf("move %d", n), At: now,
 					Event: rapid.SampledFrom(moves).Draw(r, "event"), Actor: rapid.SampledFrom([]string{"an", "binh", "chi", "dung"}).Draw(r, "actor"),
 				}
 				if cmd.Actor == "dung" {
@@ -145,7 +142,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 					if len(v.Children) == 0 {
 						break
 					}
-					cmd.District, cmd.Case = "police", v.Children[len(v.Children)-1].ID
+					district, id = "police", v.Children[len(v.Children)-1].ID
 					if err := lazy.Settle(t.Context()); err != nil { // which opens the child
 						r.Fatal(err)
 					}
@@ -156,7 +153,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 				withdrawn = cmd.Event == "withdraw"
 				var said []string
 				for _, c := range both {
-					_, err := c.Do(t.Context(), cmd)
+					_, err := c.Within(district).Do(t.Context(), id, cmd)
 					said = append(said, refusal(err))
 				}
 				if said[0] != said[1] {
@@ -178,13 +175,9 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 		}
 		for _, m := range past {
 			for i, c := range both {
-				then := c.asOf(m.at)
-				stood := then.snapshot()
-				if err := then.ProjectionErr(); err != nil {
-					r.Fatal(err)
-				}
+				stood := c.asOf(m.at).snapshot()
 				for id, want := range m.stood {
-					if d := firstDifference(stood[id], want); d != "" {
+					if d := cmp.Diff(want, stood[id]); d != "" {
 						r.Errorf("city %d, as of %s, case %s: %s", i, m.at, id, d)
 					}
 				}
@@ -239,6 +232,7 @@ func (f readOnlyStore) Lease(context.Context, string, uuid.UUID, time.Duration) 
 
 func (f readOnlyStore) Advance(context.Context, time.Time) error { return f.write("an instant") }
 
+// TestQueriesWriteNothing asks this of every method. Here the answers must be right, too.
 func TestAskingWritesNothing(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("a").Case
@@ -250,30 +244,15 @@ func TestAskingWritesNothing(t *testing.T) {
 	for name, at := range map[string]time.Time{"now": {}, "then": monday.AddDate(0, 0, 3)} {
 		e := asked.asOf(at)
 		v := e.caseOf("ward", id)
-		if want := map[string]string{"now": "sign", "then": "sign"}[name]; v.State != want || !v.Overdue && name == "now" {
+		if v.State != "sign" || !v.Overdue && name == "now" {
 			t.Errorf("%s: in %s, overdue %v", name, v.State, v.Overdue)
 		}
 		if got := e.listed(engine.Query{Overdue: true}); len(got) == 0 != !v.Overdue {
 			t.Errorf("%s: listed %q", name, got)
 		}
-		if _, err := e.Findings(t.Context(), "ward", id); err != nil {
-			t.Error(err)
-		}
-		if _, err := e.Report(t.Context(), engine.ReportOptions{District: "ward"}); err != nil {
-			t.Error(err)
-		}
-		if _, err := e.District(t.Context(), "ward"); err != nil {
-			t.Error(err)
-		}
-		// A command to this engine is a dry run.
-		if _, err := e.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "withdraw", Actor: "an"}); err != nil {
-			t.Error(err)
-		}
-		if v := e.caseOf("ward", id); v.Outcome != "withdrawn" {
-			t.Errorf("%s: tried in vain: %+v", name, v)
-		}
+		e.report(view.ReportQuery{})
 	}
-	if v := c.caseOf("ward", id); v.State != "ask" {
+	if v := c.row("ward", id); v.State != "ask" {
 		t.Errorf("the case itself went to %s", v.State)
 	}
 }
@@ -288,20 +267,14 @@ func TestQuestionsDisturbNobody(t *testing.T) {
 	for range 4 {
 		others.Go(func() {
 			for n := put.Add(1); n <= questions; n = put.Add(1) {
-				e, err := asked.AsOf(t.Context(), monday.Add(time.Duration(n%7)*time.Minute))
+				then := asked.At(monday.Add(time.Duration(n%7) * time.Minute))
+				first, err := then.Cases(t.Context(), engine.Query{Overdue: n%2 == 0, Limit: 1})
+				if err == nil && len(first.Cases) > 0 {
+					_, err = then.Case(t.Context(), first.Cases[0].ID)
+				}
 				if err != nil {
 					t.Error(err)
 					return
-				}
-				for c, err := range e.List(t.Context(), engine.Query{District: "ward", Overdue: n%2 == 0}) {
-					if err != nil {
-						t.Error(err)
-						return
-					}
-					if _, err := e.Case(t.Context(), c.District, c.ID); err != nil {
-						t.Error(err)
-					}
-					break
 				}
 			}
 		})
@@ -323,7 +296,7 @@ func TestQuestionsDisturbNobody(t *testing.T) {
 	others.Wait()
 	want, got := quiet.snapshot(), asked.snapshot()
 	for id := range want {
-		if d := firstDifference(got[id], want[id]); d != "" {
+		if d := cmp.Diff(want[id], got[id]); d != "" {
 			t.Fatalf("case %s: %s", id, d)
 		}
 	}
@@ -331,4 +304,15 @@ func TestQuestionsDisturbNobody(t *testing.T) {
 		t.Errorf("%d and %d cases", len(want), len(got))
 	}
 	asked.checkAudit()
+}
+
+func TestALimitStoppedWhilePausedProvesNoDue(t *testing.T) {
+	c := virtualCity(t)
+	id := c.open("").Case
+	c.do(id, "consult", "an", monday.Add(time.Hour))
+	c.do(id, "withdraw", "an", monday.AddDate(0, 0, 1))
+	v := c.caseOf("ward", id)
+	if c.checkProofs(&v); len(v.Dues) != 1 || v.Dues[0].Proof == nil {
+		t.Errorf("dues: %+v", v.Dues)
+	}
 }

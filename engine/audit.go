@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"io"
 	"iter"
@@ -10,71 +11,76 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/replay"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // AuditStore recomputes everything in a store from the bytes of its journals and registers,
-// and names the first discrepancy; see [replay.Audit] for what it checks. It only reads, and
+// and names the first discrepancy. It decides every entry again. It only reads, and
 // nobody may write meanwhile. If papers is not nil, the files that it holds are compared
 // with what was handed in. The error reports a failure of the store, not a discrepancy.
-func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (replay.Verdict, error) {
+func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (view.Audit, error) {
 	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers})
 	return v, wrap(err)
 }
 
-// AuditDistrict audits a ward like [AuditStore], but while others go on working, up to
-// where its logs ended at the start. It takes as long as deciding every entry again.
-func (e *Engine) AuditDistrict(ctx context.Context, district string) (replay.Verdict, error) {
-	logs, err := e.Logs(ctx, district)
+// Audit checks that each entry of a case was decided by the rules, and that its journal, row and
+// values agree. If ref is empty, it checks the client's ward like [AuditStore], but while others go
+// on working, up to where its logs ended at the start; that takes as long as deciding every entry
+// again. It audits what is written, whatever the client's instant. A discrepancy is no error.
+func (c *Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
+	ctx, q, err := c.begin(ctx)
 	if err != nil {
-		return replay.Verdict{}, err
+		return doc, err
 	}
-	s, err := e.newAuditSource(ctx, logs)
+	if ref != "" {
+		return q.auditCase(ctx, ref)
+	}
+	district, err := q.districtFor(ctx, OpAudit)
 	if err != nil {
-		return replay.Verdict{}, err
+		return doc, err
 	}
-	v, err := replay.Audit(s)
-	return v, wrap(err)
+	logs, err := q.logs(ctx, district)
+	if err != nil {
+		return doc, err
+	}
+	s, err := q.newAuditSource(ctx, logs)
+	if err != nil {
+		return doc, err
+	}
+	doc.Audit, err = replay.Audit(s)
+	return doc, wrap(err)
 }
 
-// AuditCase checks that each entry of one case was decided by the rules, and that nothing
-// was altered since.
-func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.Verdict, err error) {
-	c, _, err := e.loadCase(ctx, district, id)
+func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
+	k, err := c.findOwnCase(ctx, ref, OpAudit)
 	if err != nil {
-		return v, err
+		return doc, err
 	}
-	s, err := e.newAuditSource(ctx, []string{c.District})
+	s, err := c.newAuditSource(ctx, []string{k.District})
 	if err != nil {
-		return v, err
+		return doc, err
 	}
-	s.machines = e.node.Machines
-	row, err := e.node.CaseRow(ctx, store.Key{District: c.District, Case: uuid.MustParse(c.ID)})
-	if err == nil {
-		v, err = replay.AuditCase(s, s.live[0], &row)
-	}
-	return v, wrap(err)
-}
-
-// EntryHashes returns the hashes of a case's entries in order. Each covers all earlier entries.
-func (e *Engine) EntryHashes(ctx context.Context, district, id string) (all [][32]byte, err error) {
-	c, _, err := e.loadCase(ctx, district, id)
+	s.machines = c.node.Machines
+	row, err := c.node.CaseRow(ctx, k)
 	if err != nil {
-		return nil, err
+		return doc, notFound(err, noCase(ref))
 	}
-	for rec, err := range e.store.Journal(ctx, c.District, uuid.MustParse(c.ID), 0) {
+	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
+		return doc, wrap(err)
+	}
+	for rec, err := range c.store.Journal(ctx, k.District, k.Case, 0) {
 		if err != nil {
-			return nil, wrap(err)
+			return doc, wrap(err)
 		}
-		all = append(all, rec.Hash)
+		doc.Hashes = append(doc.Hashes, hex.EncodeToString(rec.Hash[:]))
 	}
-	return all, nil
+	doc.Case = k.Case.String()
+	return doc, nil
 }
 
 // auditSource adapts a store for one audit. It holds the context because package replay is
@@ -209,7 +215,7 @@ func (s *auditSource) PaperDigest(commitment casefile.Commitment) (digest []byte
 }
 
 func (s *auditSource) IsAuditCopy() (bool, error) {
-	c, err := backupInfo(s.ctx, s.store)
+	c, err := copyInfo(s.ctx, s.store)
 	return c.ForAudit, err
 }
 

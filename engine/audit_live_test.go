@@ -34,14 +34,14 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	c.open("")
 	sound := func(cases, entries int64) (fingerprint string) {
 		t.Helper()
-		v, err := c.AuditDistrict(t.Context(), "ward")
+		v, err := c.Audit(t.Context(), "")
 		if err != nil || !v.OK || v.Cases != cases || v.Entries != entries {
 			t.Fatalf("%+v, %v", v, err)
 		}
 		return v.Fingerprint
 	}
 	before := sound(2, 2)
-	one, err := c.AuditCase(t.Context(), "ward", id)
+	one, err := c.Audit(t.Context(), id)
 	if err != nil || !one.OK || one.Entries != 1 {
 		t.Fatalf("%+v, %v", one, err)
 	}
@@ -58,18 +58,10 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatal(n, err)
 	}
-	for _, audit := range []func() (string, int64){
-		func() (string, int64) {
-			v, _ := c.AuditDistrict(t.Context(), "ward")
-			return v.FirstDiscrepancy.Case, v.FirstDiscrepancy.Seq
-		},
-		func() (string, int64) {
-			v, _ := c.AuditCase(t.Context(), "ward", id)
-			return v.FirstDiscrepancy.Case, v.FirstDiscrepancy.Seq
-		},
-	} {
-		if bad, seq := audit(); bad != id || seq != 1 {
-			t.Errorf("%s, entry %d is to blame", bad, seq)
+	for _, ref := range []string{"", id} {
+		v, err := c.Audit(t.Context(), ref)
+		if bad := deref(v.FirstDiscrepancy); err != nil || bad.Case != id || bad.Seq != 1 {
+			t.Errorf("%s, entry %d is to blame: %v", bad.Case, bad.Seq, err)
 		}
 	}
 }

@@ -2,16 +2,34 @@ package engine
 
 import (
 	"context"
+	"crypto/sha256"
 
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// BackupOptions says how a store is copied, and BackupResult describes the copy.
-type (
-	BackupOptions = node.BackupOptions
-	BackupResult  = node.BackupResult
-)
+// BackupOptions says how a store is copied.
+type BackupOptions struct {
+	// ForAudit leaves out personal values, papers and secrets.
+	ForAudit bool
+	// Papers receives the papers that it does not have yet, and loses those that the log
+	// says were erased. If it is nil, no papers are copied.
+	Papers store.Papers
+	// Progress, if set, is called from time to time with the number of entries copied and the total.
+	Progress func(done, all int64)
+}
+
+// BackupResult describes a finished copy.
+type BackupResult struct {
+	store.Copy
+	Districts, Cases, Entries int64
+	// Papers is how many papers were copied, not counting those that were there already.
+	Papers int64
+	// Missing is how many papers of cases have no file in either the original or the copy.
+	Missing int64
+	// Sum is the digest by which [VerifyBackup] knows the copy.
+	Sum [sha256.Size]byte
+}
 
 // Backup copies the whole store as of one instant into an empty store of any kind:
 // journals, registers, procedures and, unless the copy is for an audit, personal values
@@ -22,23 +40,17 @@ type (
 // interrupted copy is useless; see sqlite.WriteAtomically for a file that is complete or
 // absent. A copy of an audit copy is an audit copy, too.
 func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
-	source, err := e.BackupInfo(ctx)
+	source, err := copyInfo(ctx, e.store)
 	if err != nil {
-		return BackupResult{}, err
+		return BackupResult{}, wrap(err)
 	}
 	opts.ForAudit = opts.ForAudit || source.ForAudit
-	c, err := e.node.Backup(ctx, to, opts)
-	return c, wrap(err)
+	c, err := e.node.Backup(ctx, to, node.BackupOptions(opts))
+	return BackupResult(c), wrap(err)
 }
 
-// BackupInfo describes the store if it is a backup that nobody has written to since.
-// Otherwise it returns the zero value.
-func (e *Engine) BackupInfo(ctx context.Context) (store.Copy, error) {
-	c, err := backupInfo(ctx, e.config.Store)
-	return c, wrap(err)
-}
-
-func backupInfo(ctx context.Context, s store.Store) (store.Copy, error) {
+// copyInfo describes a store if it is a backup that nobody has written to since.
+func copyInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 	if d, ok := s.(store.CopyMarker); ok {
 		return d.CopyInfo(ctx)
 	}

@@ -42,19 +42,18 @@ func TestABackupAmongCommands(t *testing.T) {
 	done, copying := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
-		_, errs := together(callers, func(i int) (engine.Answer, error) {
+		_, errs := together(callers, func(i int) (engine.Result, error) {
 			for n := range each {
 				if n == each/2 {
 					<-copying // so that some copies begin amid the work, however quick that is
 				}
 				a, err := c.OpenCase(t.Context(), opening(fmt.Sprint(i, " ", n)))
-				cmd := engine.Command{District: "ward", Case: a.Case, Event: "consult", Actor: "an", At: monday.Add(time.Hour)}
 				if err == nil && n%2 > 0 {
-					_, err = c.Do(t.Context(), cmd)
+					_, err = c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)})
 				}
-				cmd.Values = map[string]string{"reason": "so"}
-				if err == nil && n%3 == 0 {
-					_, err = c.Erase(t.Context(), cmd, "name")
+				if erase := erasure("name"); err == nil && n%3 == 0 {
+					erase.At = monday.Add(time.Hour)
+					_, err = c.Do(t.Context(), a.Case, erase)
 				}
 				if err == nil {
 					err = c.Settle(t.Context())
@@ -63,7 +62,7 @@ func TestABackupAmongCommands(t *testing.T) {
 					return a, err
 				}
 			}
-			return engine.Answer{}, nil
+			return engine.Result{}, nil
 		})
 		if err := errors.Join(errs...); err != nil {
 			t.Error(err)
@@ -135,16 +134,15 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 	cases := []string{c.open("").Case, c.open("").Case}
 	from := reopen(t, &meddlingStore{Store: c.store, happen: func() {
 		for _, id := range cases {
-			cmd := engine.Command{District: "ward", Case: id, Actor: "an", Values: map[string]string{"reason": "asked to"}}
-			if _, err := c.Erase(t.Context(), cmd, "name"); err != nil {
+			if _, err := c.Do(t.Context(), id, erasure("name")); err != nil {
 				t.Error(err)
 			}
 		}
 	}}, nil)
 	is := from.backup(engine.BackupOptions{})
 	for _, id := range cases {
-		if v, err := is.PersonalValues(t.Context(), "ward", id); err != nil || v["name"] != "" {
-			t.Errorf("the copy knows %v, %v", v, err)
+		if v := is.caseOf("ward", id); !v.IsReadable || v.Values["name"] != "" {
+			t.Errorf("the copy knows %v", v.Values)
 		}
 	}
 }
@@ -157,13 +155,13 @@ func TestWorkGoesOnFromACopy(t *testing.T) {
 	parent, child := c.consult(monday.Add(time.Hour))
 	is := c.backup(engine.BackupOptions{})
 	for _, x := range []*city{c, is} {
-		if _, err := x.Do(t.Context(), engine.Command{District: "police", Case: child, Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
+		if _, err := x.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
 			t.Fatal(err)
 		}
 		if err := x.Advance(t.Context(), monday.AddDate(0, 0, 9)); err != nil {
 			t.Fatal(err)
 		}
-		if v := x.caseOf("ward", parent); v.State != "sign" {
+		if v := x.row("ward", parent); v.State != "sign" {
 			t.Errorf("the parent stands at %s", v.State)
 		}
 		if found := x.listed(engine.Query{Text: "tran thi b"}); len(found) != 2 {
@@ -181,7 +179,7 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	is := c.backup(engine.BackupOptions{ForAudit: true})
-	if v, err := is.PersonalValues(t.Context(), "ward", id); err != nil || len(v) > 0 {
+	if v, err := is.store.Private(t.Context(), "ward", uuid.MustParse(id)); err != nil || len(v) > 0 {
 		t.Errorf("it knows %v, %v", v, err)
 	}
 	ours, _ := c.store.Secret(t.Context(), "ward")

@@ -36,7 +36,7 @@ func BenchmarkDo(b *testing.B) {
 						if n/len(cases)%2 == 1 {
 							event = engine.Release
 						}
-						if _, err := c.Do(b.Context(), engine.Command{District: "ward", Case: cases[n%len(cases)], Event: event, Actor: "an"}); err != nil {
+						if _, err := c.Do(b.Context(), cases[n%len(cases)], engine.Command{Event: event, Actor: "an"}); err != nil {
 							b.Error(err)
 							return
 						}

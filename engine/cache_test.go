@@ -23,7 +23,7 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 		do := func(who *city, event, actor string, want ...string) {
 			t.Helper()
 			seen.Inject(storetest.Fault{})
-			if _, err := who.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: event, Actor: actor}); err != nil {
+			if _, err := who.Do(t.Context(), id, engine.Command{Event: event, Actor: actor}); err != nil {
 				t.Fatalf("%s: %v", event, err)
 			}
 			if got := seen.Calls(); !slices.Equal(got, want) {

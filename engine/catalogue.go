@@ -3,142 +3,192 @@ package engine
 import (
 	"context"
 	"errors"
-	"io/fs"
-	"iter"
 	"slices"
-	"strconv"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// CatalogueVersion is a published version of a procedure.
-type CatalogueVersion struct {
-	Published
-	// Runs are the districts that open new cases under it, sorted by name.
-	Runs []Adoption
-}
-
-// Adoption says how a district runs a version of a procedure.
-type Adoption struct {
-	District string
-	// Since is when the district recorded the version. It is zero if that was before a
-	// virtual clock started.
-	Since time.Time
-	// Within are the limits that the district has tightened.
-	Within []TightenedLimit
-}
-
-// Catalogue returns every published version in its latest wording, sorted by procedure and version.
-func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
-	published, err := e.node.Machines.All(ctx)
-	if err != nil {
-		return nil, wrap(err)
+// Procedures returns every published version in its latest wording, sorted by procedure and
+// version, with the districts that open new cases under it.
+func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
+	ctx, q, err := c.beginRegisterQuery(ctx)
+	if err == nil {
+		err = q.check(ctx, OpProcedureShow, "", "")
 	}
-	all := make([]CatalogueVersion, len(published))
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+	return q.catalogue(ctx)
+}
+
+func (c *call) catalogue(ctx context.Context) (view.Catalogue, error) {
+	published, wards, err := c.publishedAndWards(ctx)
+	doc := view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published))}
 	for i, p := range published {
-		all[i] = CatalogueVersion{Published: p}
-	}
-	districts, err := e.Districts(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range districts {
-		state, err := e.node.Districts.Recent(ctx, name)
-		if errors.Is(err, node.ErrNoDistrict) {
-			continue
-		}
-		if err != nil {
-			return nil, wrap(err)
-		}
-		org := state.Timeline.Latest()
-		for i := range all {
-			if v := &all[i]; org.Version(v.Name) == v.Version {
-				since := state.Timeline.InForceSince(v.Name)
-				if since.Truncate(time.Second).Equal(virtualEpoch) {
-					since = time.Time{}
-				}
-				v.Runs = append(v.Runs, Adoption{name, since, tightenedLimits(org, v.Machine)})
+		v := &doc.Procedures[i]
+		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
+		v.Title, v.Code, v.Districts = p.Title.In(c.client.lang), p.Code, []string{}
+		for _, d := range wards {
+			if d.Organisation().Version(p.Name) == p.Version {
+				v.Districts = append(v.Districts, d.Register.District)
+				v.Adoptions = append(v.Adoptions, view.Adoption{DistrictTitle: d.Title(), Since: adopted(d, p.Name), Tightened: d.Tightened(p.Machine)})
 			}
 		}
 	}
-	return all, nil
+	return doc, err
 }
 
-// Procedure returns a published version of a procedure, or ErrNotFound. Version 0 means the highest.
-func (e *Engine) Procedure(ctx context.Context, name string, version int) (*procedure.Machine, *procedure.Definition, error) {
+// adopted returns since when a district has run its version of a procedure, or the zero time if
+// it has from the beginning.
+func adopted(d *describe.District, procedure string) time.Time {
+	if since := d.Register.Timeline.InForceSince(procedure); !since.Truncate(time.Second).Equal(virtualEpoch) {
+		return since
+	}
+	return time.Time{}
+}
+
+// publishedAndWards returns all published versions, sorted by procedure and version, and all
+// wards, sorted by id.
+func (c *call) publishedAndWards(ctx context.Context) (published []node.Published, wards []*describe.District, err error) {
+	names, err := c.wards(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, name := range names {
+		if d, err := c.district(ctx, name); err == nil {
+			wards = append(wards, d)
+		} else if !errors.Is(err, ErrNotFound) {
+			return nil, nil, err
+		}
+	}
+	published, err = c.node.Machines.All(ctx)
+	return published, wards, wrap(err)
+}
+
+// Procedure returns a published version of a procedure in its latest wording, with its file, or
+// ErrNotFound. Version 0 means the highest.
+func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
+	ctx, q, err := c.begin(ctx)
+	if err == nil {
+		err = q.check(ctx, OpProcedureShow, "", "")
+	}
+	if err != nil {
+		return doc, err
+	}
+	p, err := q.published(ctx, name, version)
+	if err != nil {
+		return doc, err
+	}
+	doc = view.NewProcedure(p.Machine, p.Definition)
+	file, err := q.node.Machines.Source(ctx, p.Identity)
+	doc.File = slices.Clone(file)
+	return doc, wrap(err)
+}
+
+// published returns a version of a procedure, the highest for 0.
+func (e *Engine) published(ctx context.Context, name string, version int) (node.Published, error) {
 	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
 		missing = bilingual("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
-		versions, err := e.Versions(ctx, name)
+		versions, err := e.node.Machines.Versions(ctx, name)
 		if err != nil {
-			return nil, nil, err
+			return node.Published{}, wrap(err)
 		}
 		if len(versions) > 0 {
 			version = versions[len(versions)-1]
 		}
 	}
 	p, err := e.node.Machines.Find(ctx, name, version)
-	return p.Machine, p.Definition, notFound(err, missing)
+	return p, notFound(err, &Error{Kind: ErrNotFound, Message: missing, Noun: NounProcedure})
 }
 
-// Versions returns the published versions of a procedure in ascending order.
-func (e *Engine) Versions(ctx context.Context, name string) ([]int, error) {
-	versions, err := e.node.Machines.Versions(ctx, name)
-	return versions, wrap(err)
-}
+// minSettled is the number of settled cases that a district needs to be compared.
+const minSettled = 20
 
-// ProcedureFile returns the file of a published version in its latest wording, or
-// ErrNotFound. Version 0 means the highest.
-func (e *Engine) ProcedureFile(ctx context.Context, name string, version int) ([]byte, error) {
-	m, _, err := e.Procedure(ctx, name, version)
+// Coverage says which district runs which version of each procedure, and how punctually. It covers
+// all districts, whatever the client's, but has figures only for those whose reports the caller
+// may see.
+func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
+	ctx, q, err := c.beginQuery(ctx)
+	if err == nil {
+		err = q.check(ctx, OpProcedureShow, "", "")
+	}
 	if err != nil {
-		return nil, err
+		return view.Coverage{}, err
 	}
-	text, err := e.node.Machines.Source(ctx, m.Identity)
-	return text, wrap(err)
-}
-
-// DuplicateError reports that two files declare the same procedure and version.
-type DuplicateError = node.DuplicateError
-
-// PublishCatalogue is [Engine.Publish] for the catalogue that all districts share. It also
-// requires every state to have the status code that the national portal shows (C44).
-func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Published, error) {
-	var codes []i18n.Text
-	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
-		codes = append(codes, i18n.Textf("%d %s", "%d %s", c, c.Text()))
+	published, wards, err := q.publishedAndWards(ctx)
+	if err != nil {
+		return view.Coverage{}, err
 	}
-	var faults source.Faults
-	for _, f := range files {
-		d, at, _ := source.Parse(f.Name, f.Text)
-		var missing []string
-		for _, s := range d.States {
-			if s.NationalStatus == 0 {
-				missing = append(missing, s.Name)
+	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
+	for _, d := range wards {
+		doc.Districts, doc.Titles[d.Register.District] = append(doc.Districts, d.Register.District), d.Title()
+	}
+	counts, err := q.countCases(ctx, doc.Districts, store.Grouping{Procedure: true}, nil)
+	if err != nil {
+		return view.Coverage{}, err
+	}
+	reportable, err := q.allowed(ctx, OpReport, doc.Districts)
+	if err != nil {
+		return view.Coverage{}, err
+	}
+	for len(published) > 0 {
+		n := 1
+		for n < len(published) && published[n].Name == published[0].Name {
+			n++
+		}
+		p := coverageOf(published[:n], wards, counts, c.lang)
+		if len(p.Lacking) == 0 && len(wards) > 0 &&
+			!slices.ContainsFunc(p.Districts, func(d view.DistrictCoverage) bool { return d.Identity != p.Districts[0].Identity }) {
+			doc.Common = append(doc.Common, p.Procedure)
+		}
+		for i := range p.Districts {
+			if d := &p.Districts[i]; !slices.Contains(reportable, d.District) {
+				d.CaseCounts, d.OnTime = view.CaseCounts{}, nil
 			}
 		}
-		if missing == nil {
+		doc.Procedures, published = append(doc.Procedures, p), published[n:]
+	}
+	return doc, nil
+}
+
+// coverageOf returns the coverage of one procedure, given its versions in ascending order.
+func coverageOf(versions []node.Published, wards []*describe.District, counts map[string][]store.Count, lang i18n.Lang) view.ProcedureCoverage {
+	latest := versions[len(versions)-1]
+	doc := view.ProcedureCoverage{Procedure: latest.Name, Title: latest.Title.In(lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
+	bestShare := -1.0
+	for _, d := range wards {
+		name := d.Register.District
+		i := slices.IndexFunc(versions, func(v node.Published) bool { return v.Version == d.Organisation().Version(v.Name) })
+		if i < 0 {
+			doc.Lacking = append(doc.Lacking, name)
 			continue
 		}
-		path, names := "states."+missing[0], "«"+strings.Join(missing, "», «")+"»"
-		pos := at.At(path)
-		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
-			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
-			Message: i18n.Textf(
-				"trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); "+
-					"còn thiếu ở %s; các mã: %s",
-				"every state in the catalogue needs a status code for the national portal (national_status); "+
-					"it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
+		x := view.DistrictCoverage{District: name, Version: versions[i].Version, Identity: versions[i].Identity, Allowances: d.Allowances(versions[i].Machine)}
+		if since := adopted(d, latest.Name); !since.IsZero() {
+			x.Since = &since
+		}
+		for _, n := range counts[name] {
+			if n.Procedure == latest.Name {
+				x.CaseCounts = x.Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
+			}
+		}
+		if x.Settled > 0 {
+			x.OnTime = new(float64(x.Settled-x.SettledLate) / float64(x.Settled))
+		}
+		if x.Settled >= minSettled && *x.OnTime > bestShare {
+			doc.Best, bestShare = &name, *x.OnTime
+		}
+		doc.Districts = append(doc.Districts, x)
 	}
-	return e.publish(ctx, nil, files, faults...)
+	return doc
 }
 
 // latestVersions finds the highest published version of procedures that a district does
@@ -185,112 +235,4 @@ func (e *Engine) findCycles(ctx context.Context, org *organisation.View, m *proc
 		return own.Machine
 	})
 	return found, wrap(latest.err)
-}
-
-// DependencyCycles finds the documents that an open case lacks and that its applicant
-// cannot obtain, because the procedures that issue them need this case's result first. It
-// rests on what the journal shows as requested and not supplied, and on the procedures in
-// force now. No journal shows whether the same person has those other cases, too.
-func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]procedure.DependencyCycle, error) {
-	c, m, err := e.loadCase(ctx, district, id)
-	if err != nil || c.Ended() {
-		return nil, err
-	}
-	state, err := e.register(ctx, c.District)
-	if err != nil {
-		return nil, err
-	}
-	found, err := e.findCycles(ctx, state.Timeline.Latest(), m)
-	if err != nil || len(found) == 0 {
-		return nil, err
-	}
-	lacks := map[string]bool{}
-	for entry, err := range e.Journal(ctx, district, id, 0) {
-		if err != nil {
-			return nil, err
-		}
-		for _, d := range entry.Documents {
-			delete(lacks, d.Name)
-		}
-		for _, name := range entry.Lacks {
-			lacks[name] = true
-		}
-	}
-	return slices.DeleteFunc(found, func(cycle procedure.DependencyCycle) bool { return !lacks[cycle.Document] }), nil
-}
-
-type (
-	// Lookup returns the file of a procedure by name, and nil bytes or an error if there is
-	// none. It may be called concurrently. For a district file it is first called with
-	// NAME@VERSION, which it may answer with a *DuplicateError.
-	Lookup = node.Lookup
-	// Published is a compiled procedure with the definition and warnings of its file.
-	Published = node.Published
-	// File is the file of a procedure. Name identifies it in faults.
-	File = node.File
-)
-
-// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
-// declares it. The files are read once, on first use, because a folder may hold those of a
-// whole province.
-func LookupIn(files iter.Seq[File]) Lookup {
-	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
-	read := sync.OnceFunc(func() {
-		for f := range files {
-			if source.KindOf(f.Text) != source.KindProcedure {
-				continue
-			}
-			d := source.Read(f.Text).Definition
-			version := d.Name + "@" + strconv.Itoa(d.Version)
-			if other, exists := found[version]; exists {
-				duplicates[version] = &DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
-			}
-			found[version] = f
-			if _, exists := found[d.Name]; !exists {
-				found[d.Name] = f
-			}
-		}
-	})
-	return func(name string) ([]byte, error) {
-		if read(); found[name].Text == nil {
-			return nil, fs.ErrNotExist
-		}
-		return found[name].Text, duplicates[name]
-	}
-}
-
-// Publish stores files of procedures and of their children, all or none. Children are looked
-// up among the files, with local, in the store, and with Config.Procedures, in that order.
-//
-// Faulty files give an ErrInvalid that carries all faults. So does a version that is in
-// two files, or in the store with another identity (C40), because a procedure must not
-// change under its cases. A new wording of the same identity is accepted.
-func (e *Engine) Publish(ctx context.Context, local Lookup, files ...File) ([]Published, error) {
-	return e.publish(ctx, local, files)
-}
-
-func (e *Engine) publish(ctx context.Context, local Lookup, files []File, faults ...source.Fault) ([]Published, error) {
-	compiled, put, err := e.node.Machines.Prepare(ctx, files, local, e.config.Procedures, faults...)
-	if err == nil {
-		err = put(ctx)
-	}
-	if err != nil {
-		return nil, publishError(err)
-	}
-	return compiled, nil
-}
-
-// Lint checks the file of a procedure as Publish does, but stores nothing. It returns all
-// faults; the machine is nil if any of them is an error.
-func (e *Engine) Lint(ctx context.Context, f File) (*procedure.Machine, *procedure.Definition, source.Faults, error) {
-	found, err := e.node.Machines.Check(ctx, f, e.config.Procedures)
-	return found.Machine, found.Definition, found.Warnings, wrap(err)
-}
-
-// publishError turns an error about the files into an ErrInvalid, and wraps any other.
-func publishError(err error) error {
-	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
-		return wrap(err)
-	}
-	return invalid(err)
 }

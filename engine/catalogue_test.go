@@ -37,14 +37,14 @@ func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Eng
 			b.Fatal(err)
 		}
 		name := fmt.Sprintf("%s-%d", names[at%len(names)], at/len(names))
-		files = append(files, engine.File{Name: name, Text: renamed.ReplaceAll(text, []byte("procedure: "+name))})
+		files = append(files, engine.File{Name: name, Text: renamed.ReplaceAll(text, []byte("procedure: "+name)), Beside: procedures.Load})
 		head += fmt.Sprintf("  %s: {version: %s}\n", name, version.FindSubmatch(text)[1])
 	}
 	e, err := engine.Open(b.Context(), s)
 	if err != nil {
 		b.Fatal(err)
 	}
-	if _, err := e.Publish(b.Context(), procedures.Load, files...); err != nil {
+	if _, err := e.Operator().Publish(b.Context(), files...); err != nil {
 		b.Fatal(err)
 	}
 	var loading sync.WaitGroup
@@ -53,7 +53,8 @@ func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Eng
 		loading.Go(func() {
 			for i := first; i < districts; i += callers {
 				name := fmt.Sprintf("xa-%d", i)
-				if _, err := e.Load(b.Context(), name, []byte(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1)), nil); err != nil {
+				f := districtFile(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1))
+				if _, err := e.Operator().LoadDistrict(b.Context(), f, engine.LoadOptions{}); err != nil {
 					b.Error(err)
 				}
 			}
@@ -92,8 +93,8 @@ func BenchmarkProvince(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			if all, err := next.Catalogue(b.Context()); err != nil || len(all) < 100 || len(all[0].Runs) != 500 {
-				b.Fatal(len(all), err)
+			if all, err := next.Operator().Procedures(b.Context()); err != nil || len(all.Procedures) < 100 || len(all.Procedures[0].Districts) != 500 {
+				b.Fatal(len(all.Procedures), err)
 			}
 		}
 	})
@@ -105,8 +106,8 @@ func BenchmarkProvince(b *testing.B) {
 			}
 			for b.Loop() {
 				at = at.Add(10 * time.Second) // a day has 9,999 numbers
-				_, err := e.OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
-					District: "xa-0", Actor: "kieu", At: at, Values: map[string]string{"requester": "A", "copies": "2"},
+				_, err := e.Operator().Within("xa-0").OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
+					Actor: "kieu", At: at, Values: map[string]string{"requester": "A", "copies": "2"},
 					Documents: map[string]string{"original": scan, "copy": scan},
 				}})
 				if err != nil {
@@ -120,11 +121,11 @@ func BenchmarkProvince(b *testing.B) {
 	b.Run("diff", func(b *testing.B) {
 		var two [2]view.Procedure
 		for i, name := range []string{"land-transfer-0", "house-construction-permit-0"} {
-			m, d, err := e.Procedure(b.Context(), name, 0)
+			p, err := e.Operator().Procedure(b.Context(), name, 0)
 			if err != nil {
 				b.Fatal(err)
 			}
-			two[i] = view.NewProcedure(m, d)
+			two[i] = p
 		}
 		for b.Loop() {
 			if d := view.NewProcedureDiff(two[0], two[1], i18n.EN); len(d.Differences) == 0 {
@@ -141,7 +142,7 @@ func TestAPublishedFileCanBeOverwrittenAtOnce(t *testing.T) {
 	for i := range 20 {
 		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)
 		files := []engine.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}
-		if _, err := c.Publish(t.Context(), nil, files...); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.Publish(t.Context(), files...); !errors.Is(err, engine.ErrInvalid) {
 			t.Fatal(err)
 		}
 		copy(text, "overwritten")

@@ -11,16 +11,18 @@ import (
 func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	cmd := engine.Command{ID: "1", District: "ward", Case: id, Event: "pass", Actor: "an", Channel: engine.WithToken, At: monday.Add(time.Hour)}
-	if _, err := c.Do(t.Context(), cmd); err != nil {
+	cmd := engine.Command{ID: "1", Event: "pass", At: monday.Add(time.Hour)}
+	through := func(channel engine.Channel) (engine.Result, error) {
+		return c.As(engine.Identity{District: "ward", Officer: "an", Channel: channel}).Do(t.Context(), id, cmd)
+	}
+	if _, err := through(engine.WithToken); err != nil {
 		t.Fatal(err)
 	}
-	cmd.Channel = engine.SignedIn // the same command, sent again from elsewhere
-	if a, err := c.Do(t.Context(), cmd); err != nil || !a.Replayed || a.Entry.Channel != engine.WithToken {
-		t.Errorf("%+v, %v", a, err)
+	if a, err := through(engine.SignedIn); err != nil || !a.Replayed || a.Entry.Channel != engine.WithToken {
+		t.Errorf("the same command, sent again from elsewhere: %+v, %v", a, err)
 	}
-	cmd.ID, cmd.Channel = "2", "window"
-	if _, err := c.Do(t.Context(), cmd); !errors.Is(err, engine.ErrInvalid) {
+	cmd.ID = "2"
+	if _, err := through("window"); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("an unknown door:", err)
 	}
 	if j := c.journal("ward", id); j[0].Channel != "" || j[1].Channel != engine.WithToken {

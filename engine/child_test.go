@@ -23,7 +23,7 @@ func (c *city) consult(at time.Time) (parent, child string) {
 	if err := c.Settle(c.t.Context()); err != nil {
 		c.t.Fatal(err)
 	}
-	children := c.caseOf("ward", parent).Children
+	children := c.row("ward", parent).Children
 	if len(children) != 1 {
 		c.t.Fatalf("children: %+v", children)
 	}
@@ -46,12 +46,12 @@ func openedAndJoined(t *testing.T, s store.Store) {
 	c := newCity(t, s, nil)
 	at := monday.Add(time.Hour)
 	parent, child := c.consult(at)
-	v := c.caseOf("police", child)
+	v := c.row("police", child)
 	if v.Holder.Unit != "hq" || !v.Opened.Equal(at) || v.Parent.Case != parent || v.Parent.District != "ward" {
 		t.Fatalf("child: %+v", v)
 	}
 	answered := monday.Add(26 * time.Hour)
-	if _, err := c.Do(t.Context(), engine.Command{District: "police", Case: child, Event: "agree", Actor: "dung", At: answered}); err != nil {
+	if _, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: answered}); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Advance(t.Context(), answered.Add(5*time.Hour)); err != nil { // delivered late
@@ -81,9 +81,8 @@ func TestAChildInheritsPersonalValues(t *testing.T) {
 	c := virtualCity(t)
 	_, child := c.consult(monday.Add(time.Hour))
 	id := c.journal("police", child)[0]
-	v, err := c.PersonalValues(t.Context(), "police", child)
-	if err != nil || v["about"] != "Trần Thị B" {
-		t.Fatalf("beside the child: %v, %v", v, err)
+	if v := c.caseOf("police", child).Values; v["about"] != "Trần Thị B" {
+		t.Fatalf("beside the child: %v", v)
 	}
 	for _, d := range id.Data {
 		if d.Commitment.IsZero() || d.Value != (procedure.Value{}) {
@@ -97,7 +96,7 @@ func TestACommandComesAfterWhatItsChildrenDid(t *testing.T) {
 	parent, child := c.consult(monday.Add(time.Hour))
 	// Silence counts after two working days, and no sweep has run. The head signs on Friday.
 	c.do(parent, "sign", "chi", monday.AddDate(0, 0, 4))
-	if v := c.caseOf("police", child); v.State != "silent" {
+	if v := c.row("police", child); v.State != "silent" {
 		t.Errorf("child: %s", v.State)
 	}
 	if got := kinds(c.journal("ward", parent)); got != "opened moved child_ended moved expired moved" {
@@ -113,7 +112,7 @@ func TestAnEndedParentTellsItsChildren(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.caseOf("police", child); v.State != "stopped" || v.Outcome != "withdrawn" {
+	if v := c.row("police", child); v.State != "stopped" || v.Outcome != "withdrawn" {
 		t.Errorf("child: %s %s", v.State, v.Outcome)
 	}
 	if got := kinds(c.journal("police", child)); got != "opened told moved" {
@@ -131,35 +130,31 @@ func TestAnEndedParentTellsItsChildren(t *testing.T) {
 func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 	c := virtualCity(t)
 	elsewhere := strings.Replace(ward, "police:hq", "county:hq", 1)
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(elsewhere), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(elsewhere)
 	parent := c.open("").Case
 	c.do(parent, "consult", "an", monday.Add(time.Hour))
 	if err := c.Advance(t.Context(), monday.Add(2*time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	v := c.caseOf("ward", parent)
+	v := c.row("ward", parent)
 	if v.State != "ask" || !v.Children[0].Open() {
 		t.Errorf("parent: %s, %+v", v.State, v.Children)
 	}
 	c.checkAudit()
 	county := strings.Replace(police, "district: police", "district: county", 1)
-	if _, err := c.Load(t.Context(), "county.yaml", []byte(county), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(county)
 	began := monday.Add(2 * time.Hour).Add(time.Microsecond)
-	if x := c.caseOf("county", v.Children[0].ID); x.Holder.Unit != "hq" || x.Opened.Before(began) || x.Opened.After(began.Add(time.Millisecond)) {
+	if x := c.row("county", v.Children[0].ID); x.Holder.Unit != "hq" || x.Opened.Before(began) || x.Opened.After(began.Add(time.Millisecond)) {
 		t.Errorf("child: %+v", x)
 	}
-	cmd := engine.Command{District: "county", Case: v.Children[0].ID, Event: "agree", Actor: "dung", At: monday.Add(3 * time.Hour)}
-	if _, err := c.Do(t.Context(), cmd); err != nil {
+	cmd := engine.Command{Event: "agree", Actor: "dung", At: monday.Add(3 * time.Hour)}
+	if _, err := c.Within("county").Do(t.Context(), v.Children[0].ID, cmd); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.caseOf("ward", parent); v.State != "sign" {
+	if v := c.row("ward", parent); v.State != "sign" {
 		t.Errorf("parent: %s", v.State)
 	}
 	c.checkAudit()
@@ -214,5 +209,5 @@ func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	c.caseOf("police", c.caseOf("ward", parent).Children[0].ID)
+	c.row("police", c.row("ward", parent).Children[0].ID)
 }

@@ -9,10 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -134,33 +139,46 @@ func file(name string) ([]byte, error) {
 // monday is Monday 2 March 2026, 09:00 in Viet Nam.
 var monday = time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 
-// city is an engine over a store with both districts loaded.
+// city is an engine over a store, with the operator's client for the ward, in English.
 type city struct {
 	*engine.Engine
+	*engine.Client
 	t     testing.TB
 	store store.Store
 }
 
-// newCity opens an engine over s, which is empty.
+func cityOf(t testing.TB, e *engine.Engine, s store.Store) *city {
+	return &city{Engine: e, Client: e.Operator().Within("ward").In(i18n.EN), t: t, store: s}
+}
+
+// openCity opens an engine with a configuration of the test's own.
+func openCity(t testing.TB, config engine.Config) *city {
+	t.Helper()
+	e, err := engine.Open(t.Context(), config)
+	must(t, err)
+	return cityOf(t, e, config.Store)
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// newCity opens an engine over s, which is empty, and loads the ward and the police.
 func newCity(t testing.TB, s store.Store, now func() time.Time) *city {
 	t.Helper()
 	c := reopen(t, s, now)
-	for name, text := range map[string]string{"ward.yaml": ward, "police.yaml": police} {
-		if _, err := c.Load(t.Context(), name, []byte(text), nil); err != nil {
-			t.Fatal(err)
-		}
-	}
+	c.load(ward)
+	c.load(police)
 	return c
 }
 
 // reopen opens another engine over a store that has districts.
 func reopen(t testing.TB, s store.Store, now func() time.Time) *city {
 	t.Helper()
-	e, err := engine.Open(t.Context(), engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Now: now, Poll: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &city{Engine: e, t: t, store: s}
+	return openCity(t, engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Now: now, Poll: time.Minute})
 }
 
 // virtualCity has a store in memory with a virtual clock.
@@ -170,7 +188,7 @@ func virtualCity(t testing.TB) *city {
 
 func opening(id string) engine.Opening {
 	return engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
-		ID: id, District: "ward", Actor: "an", At: monday,
+		ID: id, Actor: "an", At: monday,
 		Values:    map[string]string{"name": "Trần Thị B", "size": "3"},
 		Documents: map[string]string{"form": scan},
 	}}
@@ -180,7 +198,7 @@ func opening(id string) engine.Opening {
 var scan = strings.Repeat("A", 86)
 
 // open opens a permit on monday.
-func (c *city) open(id string) engine.Answer {
+func (c *city) open(id string) engine.Result {
 	c.t.Helper()
 	a, err := c.OpenCase(c.t.Context(), opening(id))
 	if err != nil {
@@ -190,34 +208,100 @@ func (c *city) open(id string) engine.Answer {
 }
 
 // do makes a move that must be accepted.
-func (c *city) do(id, event, actor string, at time.Time) engine.Answer {
+func (c *city) do(id, event, actor string, at time.Time) engine.Result {
 	c.t.Helper()
-	a, err := c.Do(c.t.Context(), engine.Command{District: "ward", Case: id, Event: event, Actor: actor, At: at})
+	a, err := c.Do(c.t.Context(), id, engine.Command{Event: event, Actor: actor, At: at})
 	if err != nil {
 		c.t.Fatalf("%s: %v", event, err)
 	}
 	return a
 }
 
-func (c *city) caseOf(district, id string) engine.Case {
-	c.t.Helper()
-	v, err := c.Case(c.t.Context(), district, id)
+// districtFile returns the text of a district as a file.
+func districtFile(text string) engine.File {
+	return engine.File{Name: "district.yaml", Text: []byte(text)}
+}
+
+// tryLoad loads the file of any district.
+func (c *city) tryLoad(text string, o engine.LoadOptions) (view.LoadedDistrict, error) {
+	loaded, err := c.Within("").LoadDistrict(c.t.Context(), districtFile(text), o)
 	if err != nil {
-		c.t.Fatal(err)
+		return view.LoadedDistrict{}, err
 	}
+	return loaded.Districts[0], nil
+}
+
+// load loads a file that must be accepted.
+func (c *city) load(text string) view.LoadedDistrict {
+	c.t.Helper()
+	loaded, err := c.tryLoad(text, engine.LoadOptions{})
+	must(c.t, err)
+	return loaded
+}
+
+// erasure is the command with which An erases a value.
+func erasure(field string) engine.Command {
+	return engine.Command{Event: engine.Erase, Field: field, Actor: "an", Values: map[string]string{engine.Reason: "asked to"}}
+}
+
+// caseOf returns a case as a client shows it, with whatever is due but not written yet.
+func (c *city) caseOf(district, id string) view.CaseDetail {
+	c.t.Helper()
+	v, err := c.Within(district).Case(c.t.Context(), id)
+	must(c.t, errors.Join(err, v.AsOf.Unsettled))
 	return v
 }
 
-func (c *city) journal(district, id string) []casefile.Entry {
+// cases returns the cases that a query finds.
+func (c *city) cases(district string, q engine.Query) []view.ListedCase {
 	c.t.Helper()
-	var all []casefile.Entry
-	for e, err := range c.Journal(c.t.Context(), district, id, 0) {
-		if err != nil {
-			c.t.Fatal(err)
-		}
+	found, err := c.Within(district).Cases(c.t.Context(), q)
+	must(c.t, errors.Join(err, found.AsOf.Unsettled))
+	return found.Cases
+}
+
+// The next three read the store, so they show what is written and nothing that a client projects.
+
+// row returns a case as it is written.
+func (c *city) row(district, id string) *casefile.Case {
+	c.t.Helper()
+	row, err := store.Case(c.t.Context(), c.store, district, uuid.MustParse(id))
+	must(c.t, err)
+	written, _, err := record.DecodeCase(&row)
+	must(c.t, err)
+	return written
+}
+
+// rows returns the cases in the log of a district as they are written.
+func (c *city) rows(district string) (all []*casefile.Case) {
+	c.t.Helper()
+	for row, err := range store.All(c.t.Context(), c.store, store.Query{District: district}) {
+		must(c.t, err)
+		written, _, err := record.DecodeCase(&row)
+		must(c.t, err)
+		all = append(all, written)
+	}
+	return all
+}
+
+// journal returns the entries of a case that are written.
+func (c *city) journal(district, id string) (all []casefile.Entry) {
+	c.t.Helper()
+	for rec, err := range c.store.Journal(c.t.Context(), district, uuid.MustParse(id), 0) {
+		must(c.t, err)
+		e, err := record.DecodeEntry(rec)
+		must(c.t, err)
 		all = append(all, e)
 	}
 	return all
+}
+
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
 }
 
 // kinds returns the kinds of a journal's entries: "opened warned moved".

@@ -26,12 +26,21 @@ const (
 	// AnswerFinding explains Command.Finding, with the explanation as the Reason. An officer
 	// whom the finding concerns or the head of a unit may do so, even after the case has ended.
 	AnswerFinding = casefile.EventAnswer
+	// Erase removes the personal value Command.Field from a case, and from the relatives that
+	// were given it. The head of the unit that holds or last held the case may erase, even after
+	// the case has ended. The journal records that the value existed and who erased it. The
+	// command's own Reason is never erased, so it must not name anyone. Earlier backups still
+	// have the value.
+	Erase = casefile.EventErase
+	// Extend stands for the move of the current state that extends the clock Command.Field,
+	// whatever the procedure calls it. Without a Field it is the procedure's own move of that name.
+	Extend = "extend"
 )
 
 // Channel is the entry point through which a command came.
 type Channel = casefile.Channel
 
-// The values of Command.Channel.
+// The values of Identity.Channel.
 const (
 	SignedIn    = casefile.ChannelSignIn
 	WithToken   = casefile.ChannelToken
@@ -50,18 +59,15 @@ const Reason = "reason"
 type Command struct {
 	// ID should be a UUID v7 ([Engine.NewID]) that is created before the first attempt and
 	// reused for retries. Any other text maps to a UUID. If it is empty, the engine creates one.
+	// Each officer has ids of their own, so two who both send "1" do not collide.
 	ID string
-	// District and Case identify the case. A case of another ward is not found.
-	District string
-	Case     string
 	// Event is a move of the current state, or a built-in event such as Claim.
 	Event string
-	// Actor is the officer who acts, or Applicant. For is the person they stand in for: an
-	// officer on leave, or Applicant.
+	// Actor is the officer who acts, or Applicant. Only [Engine.Operator] may set it; any other
+	// client acts as its own officer.
 	Actor string
-	For   string
-	// Channel is recorded in the journal. A program that embeds the engine leaves it empty.
-	Channel Channel
+	// For is the person whom the actor stands in for: an officer on leave, or Applicant.
+	For string
 	// Expect is the case's sequence as the caller last saw it, or 0 for no check. If someone
 	// has acted on the case since, the command fails with ErrConflict.
 	Expect int64
@@ -73,15 +79,20 @@ type Command struct {
 	ChildUnits map[string]string
 	// Values are the fields and the Reason as text: whole numbers in digits, "true" or
 	// "false", dates as "2026-03-01", instants in RFC 3339 (in the district's local time if
-	// they have no offset). A blank value counts as absent.
+	// they have no offset). A blank value counts as absent. A value that is named like a
+	// clock is taken as one of Amounts.
 	Values map[string]string
-	// Documents maps the name of a document to the ID of a paper that [Engine.Receive]
+	// Documents maps the name of a document to the ID of a paper that [Client.Receive]
 	// returned within the last day. A paper can be handed in only once.
 	Documents map[string]string
 	// Lacks are the declared documents that a supplement request asks for.
 	Lacks []string
 	// Finding is the Finding.ID that AnswerFinding answers.
 	Finding string
+	// Field is what Erase erases: the name or title of a field or document; Reason for all
+	// reasons, notes and answers; or Applicant for the applicant's name and the handle by which
+	// their cases are found. For Extend it is the clock, "visit" for the limit of the step.
+	Field string
 	// Amounts says how much an extension adds, such as "5 working days", by clock ("visit"
 	// for the visit). The default is the most that the procedure allows.
 	Amounts map[string]string
@@ -90,14 +101,13 @@ type Command struct {
 	At time.Time
 }
 
-// Opening is a command that opens a case of a procedure. Its Case and Event
-// must be empty.
+// Opening is a command that opens a case of a procedure. Its Event must be empty.
 type Opening struct {
 	Command
 	// Procedure is the procedure's name. The case gets the version in force in the district.
 	Procedure string
-	// Follows is an earlier case of the same ward that this one corrects, repeats or appeals
-	// against. It may be empty.
+	// Follows is the ref of an earlier case of the same ward that this one corrects, repeats or
+	// appeals against. It may be empty.
 	Follows string
 	// Applicant identifies the applicant in any form that the caller uses, ideally with a
 	// number that only this person has. The engine recognises their earlier cases by it. It
@@ -105,9 +115,9 @@ type Opening struct {
 	Applicant string
 }
 
-// Answer is the result of an accepted command. The same command sent again gets the same answer.
-type Answer struct {
-	// Command is the command's id.
+// Result is what an accepted command did. The same command sent again gets the same result.
+type Result struct {
+	// Command is the id under which the command is journalled, a UUID.
 	Command  string
 	District string
 	Case     string
@@ -115,7 +125,7 @@ type Answer struct {
 	Number string
 	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it
 	// is unchanged) and Entry.Holder the new holder. The engine may have added entries at
-	// once; [Engine.CaseAfter] includes them.
+	// once; [Client.Answer] includes them.
 	Entry casefile.Entry
 	// Replayed is set if the command had been accepted before.
 	Replayed bool

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -141,39 +142,40 @@ func load(db string) error {
 }
 
 // act sends a random command to a random case, or opens one.
-func act(ctx context.Context, e *engine.Engine) (engine.Answer, error) {
+func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	id, err := e.NewID(ctx)
 	if err != nil {
-		return engine.Answer{}, err
+		return engine.Result{}, err
 	}
 	o := opening(id)
 	o.At = time.Time{}
 	district := []string{"ward", "ward", "police"}[rand.IntN(3)]
-	var open []engine.Case
-	for c, err := range e.List(ctx, engine.Query{District: district, Open: true}) {
-		if err != nil {
-			return engine.Answer{}, err
-		}
-		open = append(open, c)
+	client := e.Operator().Within(district)
+	list, err := client.Cases(ctx, engine.Query{Open: true})
+	if err != nil {
+		return engine.Result{}, err
 	}
+	open := list.Cases
 	if district == "ward" && (len(open) < 4 || len(open) < 30 && rand.IntN(5) == 0) {
-		return e.OpenCase(ctx, o)
+		return client.OpenCase(ctx, o)
 	}
 	if len(open) == 0 {
-		return engine.Answer{}, errors.New("nothing to do")
+		return engine.Result{}, errors.New("nothing to do")
 	}
-	c := open[rand.IntN(len(open))]
-	next := c.Next[rand.IntN(len(c.Next))]
-	cmd := engine.Command{ID: id, District: district, Case: c.ID, Event: next.Event, Actor: []string{"an", "chi", "dung"}[rand.IntN(3)]}
+	ref := open[rand.IntN(len(open))].ID
+	may, err := client.Options(ctx, ref, engine.Opening{})
+	if err != nil || len(may.Options) == 0 {
+		return engine.Result{}, errors.Join(errors.New("no move"), err)
+	}
+	next := may.Options[rand.IntN(len(may.Options))]
+	cmd := engine.Command{ID: id, Event: next.Event, Actor: []string{"an", "chi", "dung"}[rand.IntN(3)]}
 	if next.Event == engine.Assign {
 		cmd.Officer = "an"
 	}
-	for _, need := range next.Needs {
-		if need == engine.Reason {
-			cmd.Values = map[string]string{need: "vì vậy"}
-		}
+	if slices.Contains(next.Needs, engine.Reason) {
+		cmd.Values = map[string]string{engine.Reason: "vì vậy"}
 	}
-	return e.Do(ctx, cmd)
+	return client.Do(ctx, ref, cmd)
 }
 
 // usualRounds is how often a process is killed unless MOTCUA_CRASH_ROUNDS says more.
@@ -228,11 +230,9 @@ func newHarness(t *testing.T, kind string) *harness {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	for name, text := range map[string]string{"ward.yaml": ward, "police.yaml": police} {
-		if _, err := e.Load(t.Context(), name, []byte(text), nil); err != nil {
-			t.Fatal(err)
-		}
-	}
+	c := cityOf(t, e, s)
+	c.load(ward)
+	c.load(police)
 	return h
 }
 
@@ -276,7 +276,7 @@ func (h *harness) check() {
 		h.t.Fatal(err)
 	}
 	defer s.Close()
-	c := &city{Engine: e, t: h.t, store: s}
+	c := cityOf(h.t, e, s)
 	c.checkAudit()
 	for id, want := range h.acked {
 		district, _, _ := strings.Cut(want, " ")
@@ -292,16 +292,16 @@ func (h *harness) check() {
 	if err := e.Settle(ctx); err != nil {
 		h.t.Fatal(err)
 	}
-	for v, err := range e.List(ctx, engine.Query{Open: true}) {
-		if err != nil {
-			h.t.Fatal(err)
+	for _, v := range c.rows("ward") {
+		if v.Ended() {
+			continue
 		}
-		if v.State == "check" && !v.Suspended && v.Due.Before(now) {
-			h.t.Fatalf("case %s: its timer of %s has not fired by %s", v.ID, v.Due, now)
+		if v.State == "check" && v.Visit.Due.Before(now) {
+			h.t.Fatalf("case %s: its timer of %s has not fired by %s", v.ID, v.Visit.Due, now)
 		}
 		for _, ch := range v.Children {
-			if kid, err := e.Case(ctx, ch.District, ch.ID); err != nil || (kid.Outcome != "") == ch.Open() {
-				h.t.Fatalf("case %s, child %s: %q here, %q there, %v", v.ID, ch.ID, ch.Outcome, kid.Outcome, err)
+			if kid := c.row(ch.District, ch.ID); kid.Ended() == ch.Open() {
+				h.t.Fatalf("case %s, child %s: %q here, %q there", v.ID, ch.ID, ch.Outcome, kid.Outcome)
 			}
 		}
 	}

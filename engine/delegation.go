@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -45,34 +46,27 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 	return all
 }
 
-// DelegatingDistricts returns the other wards in which an officer of a district is auditor or
+// delegatingDistricts returns the other wards in which an officer of a district is auditor or
 // administrator, sorted. Whoever resets the officer's password or erases their login needs
 // that right in these wards too.
-func (e *Engine) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
-	orgs := &organisations{engine: e, ctx: ctx}
-	ward, org := orgs.findWard(district)
-	if org == nil {
-		return nil, wrap(orgs.err)
+func (e *Engine) delegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
+	ward, org, err := e.wardOf(ctx, district)
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+	orgs := &organisations{engine: e, ctx: ctx}
 	return orgs.delegating(append(org.Continues(), ward), func(units map[string][]string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Keys(delegates(units, org, nil))), func(d delegate) bool { return d.officer == officer })
 	})
 }
 
-// findWard returns the district that continues a district, or else the district itself, with
-// its organisation, which is nil if it does not exist.
-func (o *organisations) findWard(district string) (string, *organisation.View) {
-	org := o.find(district)
-	if org == nil || org.ContinuedBy() == "" {
-		return district, org
-	}
-	return org.ContinuedBy(), o.find(org.ContinuedBy())
-}
-
 // delegating returns the other wards that delegate to the districts of one ward, and whose
 // delegated units match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
-	all, err := o.engine.Districts(o.ctx)
+	all, err := o.engine.wards(o.ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +82,7 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 }
 
 // checkDelegation returns ErrDenied if a valid file changes the delegates of a district that its
-// author does not administer. by is as for [Engine.LoadAs].
+// author does not administer. by is as in [LoadOptions].
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
 	if by == register.CommandLine {
 		return nil
@@ -162,14 +156,9 @@ func (o *organisations) author(file *organisation.File, by string) (district, of
 // administers reports whether an officer of home is an administrator of a ward, there or as its
 // delegate.
 func (o *organisations) administers(home, officer, ward string) bool {
-	home, org := o.findWard(home)
-	wardOrg := o.find(ward)
-	if org == nil || wardOrg == nil {
-		return false
+	p, err := o.engine.postOf(o.ctx, Identity{District: home, Officer: officer}, ward)
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		o.err = err
 	}
-	if home == ward {
-		return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool { return org.HasRole(officer, u.ID, organisation.Administrator) })
-	}
-	_, is := delegates(delegatedUnits(wardOrg, append(org.Continues(), home)), org, nil)[delegate{officer, organisation.Administrator}]
-	return is
+	return p.isAdministrator
 }

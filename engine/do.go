@@ -1,154 +1,237 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Do executes a command on a case. Whatever fell due before the command is settled first,
 // and stays committed even if the command is refused. When Do returns without an error,
-// the command's entry is durable.
-func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
-	r, err := e.newRequest(ctx, cmd, nil)
+// the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
+func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
+	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
-		return Answer{}, err
+		return Result{}, err
+	}
+	r, err := q.newRequest(ctx, cmd)
+	if err != nil {
+		return Result{}, err
+	}
+	if r.key, err = q.findCaseToChange(ctx, ref); err != nil {
+		if refused, ok := errors.AsType[*RefusedError](err); ok && cmd.Event == Erase {
+			err = q.eraseWatchedError(refused)
+		}
+		return Result{}, err
 	}
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
-		if err := e.node.SettleFamily(ctx, r.key, r.now); err != nil {
-			return Answer{}, wrap(err)
+		if err := q.node.SettleFamily(ctx, r.key, r.now); err != nil {
+			return Result{}, wrap(err)
 		}
 	}
-	if cmd.Event == AnswerFinding {
-		if r.question, err = e.questionFor(ctx, r); err != nil {
-			return Answer{}, err
+	switch {
+	case cmd.Event == Erase:
+		return q.erase(ctx, r)
+	case cmd.Event == Extend && cmd.Field != "":
+		r.cmd.Event, err = q.extensionEvent(ctx, r)
+	case cmd.Event == AnswerFinding:
+		var d *describe.Case
+		if d, err = q.readCase(ctx, r.key); err == nil {
+			r.question = questionFor(d, cmd.Finding)
 		}
 	}
-	return e.execute(ctx, r)
+	if err != nil {
+		return Result{}, err
+	}
+	return q.execute(ctx, r)
+}
+
+// findCaseToChange is findOwnCase for a command. An id in the client's own ward is not looked
+// up, because the command finds out whether the case exists.
+func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
+	district := c.client.district
+	k.Case, err = uuid.Parse(ref)
+	if err != nil || district == "" || c.check(ctx, OpCaseDo, district, "") != nil || c.isContinued(ctx, district) {
+		return c.findOwnCase(ctx, ref, OpCaseDo)
+	}
+	k.District, err = c.home(ctx, district, k.Case)
+	return k, err
 }
 
 // execute is the write path of every command: load, prepare, decide, commit, answer.
-func (e *Engine) execute(ctx context.Context, r *request) (Answer, error) {
-	if err := e.checkPapers(ctx, r); err != nil {
-		return Answer{}, err
+func (c *call) execute(ctx context.Context, r *request) (Result, error) {
+	if err := c.checkPapers(ctx, r); err != nil {
+		return Result{}, err
 	}
 
 	// Load the case with its procedure, calendar and register.
-	tx, err := e.node.Load(ctx, r.target())
+	tx, err := c.node.Load(ctx, r.target())
 	if err != nil {
-		return Answer{}, e.requestError(ctx, r, err)
+		return Result{}, c.requestError(ctx, r, err)
 	}
 	defer tx.Close()
 
 	// Prepare the command: parse its values and replace personal ones with commitments.
 	cmd, err := r.prepare(tx.Loaded.Machine, tx.Loaded.Calendar)
 	if err != nil {
-		return Answer{}, wrap(err)
+		return Result{}, wrap(err)
 	}
 
 	// Decide and commit. If another writer was faster, Commit reloads the case.
 	for done := false; !done; {
 		tx.Decide(cmd)
 		if done, err = tx.Commit(ctx, r.private); err != nil {
-			return Answer{}, e.requestError(ctx, r, err)
+			return Result{}, c.requestError(ctx, r, err)
 		}
 	}
 
 	// Answer from the decision, without reading the case again.
 	switch res := &tx.Result; {
 	case res.First != nil:
-		return e.replay(ctx, r, *res.First)
+		return c.replay(ctx, r, *res.First)
 	case res.Refusal != nil:
-		return Answer{}, e.refusalError(ctx, r, res.Refusal)
+		return Result{}, c.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal)
 	default:
-		e.node.AttachPapers(ctx, res.Entry)
-		return Answer{
+		c.node.AttachPapers(ctx, res.Entry)
+		return Result{
 			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
 			Entry: *res.Entry, after: res.After, machine: tx.Loaded.Machine,
 		}, nil
 	}
 }
 
-// OpenCase opens a case of a procedure that the district runs. The case gets the command's id.
-// If o.Follows is set, that case must exist. Otherwise the new case follows the applicant's case
-// of the same procedure that was withdrawn or refused in the last 30 days, if there is one.
-func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
-	if o.Case != "" || o.Event != "" {
-		return Answer{}, newError(ErrInvalid,
-			"lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "a command that opens a case must not name a case or an event")
-	}
-	o.Event = casefile.EventOpen
-	r, err := e.newRequest(ctx, o.Command, &o)
+// OpenCase opens a case of a procedure that the client's district runs. The case gets the id
+// of the command. If o.Follows is set, that case must exist. Otherwise the new case follows the
+// applicant's case of the same procedure that was withdrawn or refused in the last 30 days, if
+// there is one. Errors are as for [Client.Do].
+func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
+	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
-		return Answer{}, err
+		return Result{}, err
 	}
-	c := r.newCase
-	if o.Follows != "" {
-		k, err := e.locate(ctx, o.District, o.Follows)
-		if err != nil {
-			return Answer{}, err
+	if o.Event != "" {
+		return Result{}, newError(ErrInvalid, "lệnh tiếp nhận hồ sơ không nêu sự kiện", "a command that opens a case must not name an event")
+	}
+	o.Event, o.Applicant = casefile.EventOpen, norm.NFC.String(o.Applicant)
+	r, err := q.newRequest(ctx, o.Command)
+	if err != nil {
+		return Result{}, err
+	}
+	district, err := q.districtFor(ctx, OpCaseOpen)
+	if err != nil {
+		return Result{}, err
+	}
+	if r.open(district, &o); o.Follows != "" {
+		if err := q.follow(ctx, r); err != nil {
+			return Result{}, err
 		}
-		if c.Predecessor, err = e.node.Predecessor(ctx, k, o.Procedure, r.now); err != nil {
-			return Answer{}, notFound(err, noCase(o.District, o.Follows))
-		}
-		o.Follows, c.Follows = k.Case.String(), k.Case.String()
 	}
 	if o.Applicant != "" {
-		if c.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
-			return Answer{}, err
+		if r.newCase.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
+			return Result{}, err
 		}
 		r.private = append(r.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
-		if err := e.recognise(ctx, r, c); err != nil {
-			return Answer{}, wrap(err)
+		if err := q.recognise(ctx, r, r.newCase); err != nil {
+			return Result{}, wrap(err)
 		}
 	}
-	return e.execute(ctx, r)
+	return q.execute(ctx, r)
 }
 
-// Extend executes the move of the current state that extends a clock ("visit" for the visit).
-// add is an amount such as "5 working days", or empty for the most that the procedure allows.
-func (e *Engine) Extend(ctx context.Context, cmd Command, clock, add string) (Answer, error) {
-	if add != "" {
-		cmd.Amounts = map[string]string{clock: add}
-	}
-	event, err := e.extensionEvent(ctx, cmd, clock)
+// follow makes a new case follow the one that its opening names, which must be in the same ward.
+func (c *call) follow(ctx context.Context, r *request) error {
+	inWard := *c
+	inWard.client = c.client.Within(r.key.District)
+	k, err := inWard.findOwnCase(ctx, r.opening.Follows, OpCaseShow)
 	if err != nil {
-		return Answer{}, err
+		return err
 	}
-	cmd.Event = event
-	return e.Do(ctx, cmd)
+	if logs, err := c.logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
+		return cmp.Or[error](err, noCase(r.opening.Follows))
+	}
+	r.opening.Follows, r.newCase.Follows = k.Case.String(), k.Case.String()
+	r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now)
+	return wrap(err)
 }
 
-// extensionEvent returns the event that extends a clock. For a retried command that is the
-// event it executed before, because the state may have changed since.
-func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) (string, error) {
-	if cmd.ID != "" {
-		k, err := e.locate(ctx, cmd.District, cmd.Case)
-		if err != nil {
-			return "", err
-		}
-		first, err := e.store.Command(ctx, k.District, node.ParseID(cmd.ID))
-		if err == nil {
-			entry, err := record.DecodeEntry(first)
-			return entry.Event, wrap(err)
-		}
-		if !errors.Is(err, store.ErrNotFound) {
-			return "", wrap(err)
-		}
+// Answer returns the document of a result: its entry, and the case as it was after that entry
+// and those that the engine added at once. It is apart from [Client.Do], so that a program
+// which shows nothing pays nothing. Unless the result is a replay, it reads no case.
+func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err error) {
+	ctx, q, err := c.begin(ctx)
+	if err != nil {
+		return doc, err
 	}
-	c, m, err := e.loadCase(ctx, cmd.District, cmd.Case)
+	after := loadedCase{r.after, r.machine, r.Number}
+	if r.after == nil {
+		after, err = q.caseAfter(ctx, &r)
+	} else {
+		err = q.check(ctx, OpCaseShow, r.after.District, "")
+	}
+	if err != nil {
+		return doc, err
+	}
+	q.now, q.namesAreOptional = after.At, true // the command is durable, and must not seem to have failed
+	d, err := q.describeFully(ctx, after)
+	if err != nil {
+		return doc, err
+	}
+	return view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}, nil
+}
+
+// caseAfter folds the case of a replayed result, up to the last entry that its command caused.
+func (c *call) caseAfter(ctx context.Context, r *Result) (loadedCase, error) {
+	k := keyOf(r.District, r.Case)
+	if err := c.check(ctx, OpCaseShow, k.District, ""); err != nil {
+		return loadedCase{}, err
+	}
+	last := r.Entry.Seq
+	for entry, err := range c.journal(ctx, k, last) {
+		if err != nil {
+			return loadedCase{}, err
+		}
+		if entry.Actor != casefile.Engine || !entry.At.Equal(r.Entry.At) {
+			break
+		}
+		last = entry.Seq
+	}
+	folded, err := c.node.Fold(ctx, k, last)
+	if err != nil {
+		return loadedCase{}, notFound(err, noCase(r.Case))
+	}
+	return loadedCase{folded.Case, folded.Machine, r.Number}, nil
+}
+
+// extensionEvent returns the event that extends the clock of a request. For a retried command
+// that is the event it executed before, because the state may have changed since.
+func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
+	first, err := c.store.Command(ctx, r.key.District, r.id)
+	if err == nil {
+		entry, err := record.DecodeEntry(first)
+		return entry.Event, wrap(err)
+	}
+	if !errors.Is(err, store.ErrNotFound) {
+		return "", wrap(err)
+	}
+	current, err := c.loadCase(ctx, r.key)
 	if err != nil {
 		return "", err
 	}
-	for _, mv := range m.State(c.State).Moves {
+	clock := r.cmd.Field
+	for _, mv := range current.machine.State(current.State).Moves {
 		for _, ext := range mv.Extends {
 			if ext.Clock == clock {
 				return mv.Event, nil
@@ -156,80 +239,94 @@ func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) 
 		}
 	}
 	title := i18n.Verbatim(clock)
-	if clockDef := m.Clock(clock); clockDef != nil {
-		title = clockDef.Title
+	if def := current.machine.Clock(clock); def != nil {
+		title = def.Title
 	}
-	return "", &RefusedError{District: c.District, Case: c.ID, Refusal: &casefile.Refusal{
-		Code: casefile.CodeClock, State: c.State, Names: []string{clock},
+	return "", c.refusalError(ctx, r, current.machine, &casefile.Refusal{
+		Code: casefile.CodeClock, State: current.State, Names: []string{clock},
 		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move in this state extends «"+title.EN+"»"),
-	}}
+	})
 }
 
 // replay answers a command whose id was accepted before with the entry made then, provided
 // that the content is the same.
-func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (Answer, error) {
+func (c *call) replay(ctx context.Context, r *request, first store.Record) (Result, error) {
 	entry, err := record.DecodeEntry(first)
 	if err != nil {
-		return Answer{}, wrap(err)
+		return Result{}, wrap(err)
 	}
-	private, err := e.store.Private(ctx, r.cmd.District, first.Case)
+	private, err := c.store.Private(ctx, r.key.District, first.Case)
 	if err != nil {
-		return Answer{}, wrap(err)
+		return Result{}, wrap(err)
 	}
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once a value is erased, the two commands can no longer be compared.
 	if digest, salted := r.digest(private); digest != entry.Digest && salted == len(record.Commitments(&entry)) {
-		e.config.Log.WarnContext(ctx, "a command id was reused with different content",
-			"district", r.cmd.District, "case", first.Case.String(), "command", r.id.String())
-		return Answer{}, newError(ErrConflict,
+		c.config.Log.WarnContext(ctx, "a command id was reused with different content",
+			"district", r.key.District, "case", first.Case.String(), "command", r.id.String())
+		return Result{}, newError(ErrConflict,
 			"mã của lệnh này đã dùng cho một lệnh khác", "this command id was already used for a different command").
 			withHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
-		return Answer{}, e.loopPolicyError(ctx, r, first.Case, &entry)
+		return Result{}, c.loopPolicyError(ctx, r, &entry)
 	}
-	row, err := e.node.CaseRow(ctx, store.Key{District: r.cmd.District, Case: first.Case})
+	row, err := c.node.CaseRow(ctx, store.Key{District: r.key.District, Case: first.Case})
 	if err != nil {
-		return Answer{}, wrap(err)
+		return Result{}, wrap(err)
 	}
-	return Answer{
-		Command: r.id.String(), District: r.cmd.District, Case: first.Case.String(), Number: row.Number.String(),
+	return Result{
+		Command: r.id.String(), District: r.key.District, Case: first.Case.String(), Number: row.Number.String(),
 		Entry: entry, Replayed: true,
 	}, nil
 }
 
 // loopPolicyError returns the refusal that a RefusedByPolicy entry records.
-func (e *Engine) loopPolicyError(ctx context.Context, r *request, id uuid.UUID, entry *casefile.Entry) error {
-	c, m, err := e.loadCase(ctx, r.cmd.District, id.String())
+func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.Entry) error {
+	current, err := c.loadCase(ctx, r.key)
 	if err != nil {
 		return err
 	}
 	refusal := &casefile.Refusal{
-		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: c.State, Names: []string{entry.Handover.From, entry.Handover.To},
+		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: current.State, Names: []string{entry.Handover.From, entry.Handover.To},
 	}
-	if m.LoopPolicy != nil {
-		refusal.Reason = m.LoopPolicy.Refuse
+	if policy := current.machine.LoopPolicy; policy != nil {
+		refusal.Reason = policy.Refuse
 	}
-	return &RefusedError{District: c.District, Case: c.ID, Refusal: refusal}
+	return c.refusalError(ctx, r, current.machine, refusal)
 }
 
-// refusalError returns a refusal as an error. If the caller's Expect was stale, the error
-// carries the entries that the caller has not seen.
-func (e *Engine) refusalError(ctx context.Context, r *request, refusal *casefile.Refusal) error {
-	refused := &RefusedError{District: r.key.District, Case: r.key.Case.String(), Refusal: refusal}
-	e.useDisplayNames(ctx, r.key.District, refusal)
+// refusalError returns the refusal of a procedure as an error. If the caller's Expect was stale,
+// the error carries the entries that the caller has not seen.
+func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machine, refusal *casefile.Refusal) error {
+	c.useDisplayNames(ctx, r.key.District, refusal)
+	refused := c.refused(r.key.District, r.key.Case.String(), refusal)
+	refused.Detail.Machine = m
 	if refusal.Code != casefile.CodeStale {
 		return refused
 	}
-	for rec, err := range e.store.Journal(ctx, r.key.District, r.key.Case, r.cmd.Expect) {
-		if err != nil {
-			break // the refusal holds; the caller can read the journal later
-		}
-		if entry, err := record.DecodeEntry(rec); err == nil {
-			refused.Since = append(refused.Since, entry)
+	if d, err := c.readCase(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
+		for i := int(r.cmd.Expect); i < len(d.Entries); i++ {
+			refused.Detail.Since = append(refused.Detail.Since, d.Entry(&d.Entries[i]))
 		}
 	}
 	return refused
+}
+
+// refused returns a refusal as an error, with its document.
+func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedError {
+	return &RefusedError{District: district, Case: id, Refusal: refusal, Detail: describe.Refusal(refusal, c.client.lang)}
+}
+
+// useDisplayNames replaces the ids of officers and districts in a refusal's reason with their
+// display names.
+func (e *Engine) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
+	if n, err := e.displayNames(ctx, district); err == nil { // otherwise the ids stay
+		r.UseDisplayNames(n.Officer)
+	}
+	if r.Code == casefile.CodeContinued {
+		r.Reason = casefile.ContinuedReason(e.districtTitle(ctx, district), e.districtTitle(ctx, r.Names[0]))
+	}
 }
 
 // requestError explains an error of the node in terms of the request.
@@ -239,14 +336,11 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 		return newError(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
 			withHint("thử lại", "try again").withCause(err)
 	case r.newCase == nil:
-		return notFound(err, noCase(r.cmd.District, r.cmd.Case))
+		return notFound(err, noCase(r.key.Case.String()))
 	case errors.Is(err, node.ErrNoDistrict):
-		return &Error{
-			Kind: ErrNotFound, Message: noDistrict(r.cmd.District),
-			Hint: bilingual("nạp bằng motcua district load TỆP", "load it with motcua district load FILE"),
-		}
+		return noDistrict(r.key.District)
 	case errors.Is(err, store.ErrNotFound):
-		district, name := e.districtTitle(ctx, r.cmd.District), r.opening.Procedure
+		district, name := e.districtTitle(ctx, r.key.District), r.opening.Procedure
 		return newError(ErrNotFound,
 			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
 			withHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")

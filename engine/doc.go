@@ -2,18 +2,22 @@
 // them and fires their deadlines. For any case, at any moment, it reports who holds it,
 // what they owe, and by when.
 //
-//	eng, err := engine.Open(ctx, engine.Config{
-//		Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar,
-//	})
-//	_, err = eng.Load(ctx, "ward.yaml", file, nil)             // units, officers, procedures
-//	go eng.Run(ctx)                                            // timers, child cases, summaries
-//	opened, err := eng.OpenCase(ctx, engine.Opening{…})        // durable when it returns
-//	_, err = eng.Do(ctx, engine.Command{Case: opened.Case, …}) // a *RefusedError says why not
-//	c, err := eng.Case(ctx, opened.District, opened.Case)      // holder, duty, due, next moves
+//	eng, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
+//	_, err = eng.Operator().LoadDistrict(ctx, ward, engine.LoadOptions{}) // units, officers, procedures
+//	go eng.Run(ctx)                                                       // timers, child cases, summaries
+//
+//	diep := eng.As(engine.Identity{District: "ward", Officer: "diep"})
+//	opened, err := diep.OpenCase(ctx, engine.Opening{…})    // durable when it returns
+//	_, err = diep.Do(ctx, opened.Number, engine.Command{…}) // a *RefusedError says why not
+//	c, err := diep.Case(ctx, opened.Number)                 // holder, duty, due, next moves
+//
+// An [Engine] runs things. A [Client] asks as one caller: it looks up, checks the right, reads
+// once, leaves out what the caller may not read, and returns a document of package view. The
+// command line, the HTTP API and the pages only parse, call a client and render. README.md in
+// this folder is the guide.
 //
 // The package contains no rules of procedures (package casefile decides, package calendar
-// counts), no SQL and no presentation (package view). It does not check who may ask what;
-// package access does.
+// counts) and no SQL. It believes the [Identity] that it is given; package access signs people in.
 //
 // # Terms
 //
@@ -28,16 +32,20 @@
 //
 // # Finding a method
 //
-//   - Change a case: [Engine.OpenCase], [Engine.Do], [Engine.Extend], [Engine.Erase].
-//     [Engine.Receive] uploads a paper first; [Engine.Options] says what can be done.
-//   - Read one case: [Engine.Case], [Engine.Journal], [Engine.Dues], [Engine.Findings].
-//   - Read many cases: [Engine.List] or [Engine.Page], [Engine.Overview], [Engine.Report].
-//   - Turn what people type into ids: [Engine.Resolve] and the other Resolve methods.
-//   - Ask any of these about the past: [Engine.AsOf].
-//   - Set up: [Engine.Load], [Engine.Plan], [Engine.Publish], [Engine.Trial].
-//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Backup], [AuditStore].
+//   - Choose who asks, where and when: [Engine.As] or [Engine.Operator]; then [Client.In],
+//     [Client.Within], [Client.At], [Client.AtEntry]. [Client.Can] and [Rights] say who may do what.
+//   - Change a case: [Client.OpenCase], [Client.Do]. [Client.Receive] uploads a paper first,
+//     [Client.Options] says what can be done, and [Client.Answer] what was done.
+//   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.Paper], [Client.Journal].
+//   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
+//   - Districts: [Client.LoadDistrict], [Client.District], [Client.Districts], [Client.DistrictHistory],
+//     [Client.Calendar], [Client.ForgetOfficer], [Client.Watch].
+//   - Procedures: [Client.Lint], [Client.Trial], [Client.Publish], [Client.Procedure],
+//     [Client.Procedures], [Client.Coverage].
+//   - Turn what people type into ids: [Client.Resolve].
+//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Client.Audit], [AuditStore].
 //
-// To see how a command reaches the disk, read Engine.execute in do.go.
+// To see how a command reaches the disk, read execute in do.go.
 //
 // # The laws
 //

@@ -11,27 +11,36 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Engine runs the cases of every district in one store. It is safe for concurrent use, and
-// any number of engines in any number of processes may share a store.
+// Engine runs the cases of every district in one store. It keeps the clock and does the
+// background work; everything else is asked through a [Client]. It is safe for concurrent
+// use, and any number of engines in any number of processes may share a store.
 type Engine struct {
 	config  Config
 	store   store.Store
 	node    *node.Node
 	virtual bool
-	secrets sync.Map  // []byte by district
-	names   *sync.Map // *Names by district; shared with the engines that AsOf returns
-	lists   *listCache
-	plans   planSchedule
-	// projector is set in an engine that AsOf returned.
+	*caches
+	plans planSchedule
+	// projector is set in the engine that serves one query.
 	projector *node.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
 	present *Engine
+}
+
+// caches are shared by an engine and those that serve its queries.
+type caches struct {
+	secrets   sync.Map // []byte by district
+	names     sync.Map // *cachedNames by district
+	labels    sync.Map // *describe.Labels by *procedure.Machine
+	recent    sync.Map // *cachedActivity by ward
+	districts sync.Map // *cachedDistrict by districtKey
+	lists     listCache
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
@@ -49,7 +58,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	return &Engine{config: config, store: config.Store, node: n, virtual: virtual, names: new(sync.Map), lists: new(listCache)}, nil
+	return &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: new(caches)}, nil
 }
 
 // Now returns the instant at which a command would be decided, in UTC and truncated to
@@ -61,17 +70,8 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 	return now, wrap(err)
 }
 
-// nowFor returns now, or the instant of the case's last entry if that is later.
-func (e *Engine) nowFor(ctx context.Context, c *casefile.Case) (time.Time, error) {
-	now, err := e.Now(ctx)
-	return calendar.Later(now, c.At), err
-}
-
-// IsVirtual reports whether the store has a virtual clock, which moves only through
-// [Engine.Advance] and commands that carry an instant.
-func (e *Engine) IsVirtual() bool { return e.virtual }
-
-// Advance moves a virtual clock to an instant and settles everything that is due by then.
+// Advance moves a virtual clock to an instant, records the district files that are planned
+// up to then, and settles everything that is due by then.
 // It leaves summaries to Settle or Run; until then, queries compute what the summaries
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
@@ -129,6 +129,75 @@ func (e *Engine) NewID(ctx context.Context) (string, error) {
 	return id.String(), err
 }
 
+// Health describes the store and the background work, for monitoring.
+type Health struct {
+	// Now is [Engine.Now]. IsVirtual reports that the store has a virtual clock, which moves
+	// only through [Engine.Advance] and commands that carry an instant.
+	Now       time.Time
+	IsVirtual bool
+	// Positions are the ends of the logs, by district.
+	Positions map[string]int64
+	Lags      []Lag
+	// Planned are the dates of the district files that are not recorded yet, of all districts.
+	Planned []calendar.Date
+	// Backup describes the store if it is a backup that nobody has written to since.
+	Backup store.Copy
+}
+
+// Lag says how far a reader has come in a district's log. Readers do the work that follows
+// a commit: they open and join child cases, and write summaries.
+type Lag struct {
+	District, Reader string
+	// Position is the last entry that it has done. Behind is the number of entries after it.
+	Position, Behind int64
+}
+
+// Health returns the state of the store. It reads no case.
+func (e *Engine) Health(ctx context.Context) (h Health, err error) {
+	h = Health{IsVirtual: e.virtual, Positions: map[string]int64{}}
+	if h.Now, err = e.Now(ctx); err != nil {
+		return h, err
+	}
+	if h.Backup, err = copyInfo(ctx, e.store); err != nil {
+		return h, wrap(err)
+	}
+	districts, err := e.store.Districts(ctx)
+	if err != nil {
+		return h, wrap(err)
+	}
+	for _, d := range districts {
+		h.Positions[d.Name] = d.Log
+	}
+	if h.Planned, err = e.plannedDates(ctx, ""); err != nil {
+		return h, err
+	}
+	lags, err := e.node.Lags(ctx)
+	for _, lag := range lags {
+		h.Lags = append(h.Lags, Lag(lag))
+	}
+	return h, wrap(err)
+}
+
+// Notes gives other packages access to the notes of districts, for their own data under
+// their own kinds. Its methods return errors of this package.
+func (e *Engine) Notes() store.Notes { return notes{e.store} }
+
+type notes struct{ store store.Notes }
+
+func (n notes) PutNotes(ctx context.Context, district string, all []store.Note) error {
+	return wrap(n.store.PutNotes(ctx, district, all))
+}
+
+func (n notes) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+	value, err := n.store.Note(ctx, kind, district, name)
+	return value, wrap(err)
+}
+
+func (n notes) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
+	all, err := n.store.Notes(ctx, kind, district)
+	return all, wrap(err)
+}
+
 // Defaults of Config.
 const (
 	// DefaultPoll is the longest that Run sleeps before it checks the store for commits of
@@ -159,6 +228,12 @@ type Config struct {
 	// "" if they name none. The default is [Framework]. If it returns nil, the district keeps
 	// the framework that it has; without one, its cases have no findings.
 	Indicators func(name string) (*finding.Framework, error)
+	// Language is that of a client's documents, unless [Client.In] names another. The default
+	// is Vietnamese.
+	Language i18n.Lang
+	// OperatorChannel is recorded with the commands of [Engine.Operator]. A command line sets
+	// it to CommandLine; a program that embeds the engine leaves it empty.
+	OperatorChannel Channel
 	// Now is the wall clock, read once for each command; the default is time.Now. A virtual
 	// clock of the store replaces it. If the store is on another machine, the store's clock
 	// decides and is only compared with Now.
@@ -185,6 +260,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.Indicators == nil {
 		c.Indicators = Framework
+	}
+	if c.Language == "" {
+		c.Language = i18n.VI
 	}
 	if c.Now == nil {
 		c.Now = time.Now

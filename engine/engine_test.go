@@ -1,32 +1,36 @@
 package engine_test
 
 import (
+	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestACaseRunsToItsEnd(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	v := c.caseOf("ward", id)
-	if v.State != "check" || v.Holder.Unit != "desk" || v.Due.IsZero() || v.Duty.EN != "Check" {
+	if v.State != "check" || v.Holder.Unit != "desk" || v.Due == nil || deref(v.Duty) != "Check" {
 		t.Fatalf("opened: %+v", v)
 	}
 	c.do(id, "pass", "an", monday.Add(time.Hour))
-	if _, err := c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "sign", Actor: "an", At: monday.Add(2 * time.Hour)}); refusal(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "an", At: monday.Add(2 * time.Hour)}); refusal(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
 		t.Fatalf("a stranger signs: %v", err)
 	}
 	c.do(id, "sign", "chi", monday.Add(2*time.Hour))
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 20)); err != nil {
 		t.Fatal(err)
 	}
-	if v = c.caseOf("ward", id); v.Outcome != "lapsed" || !v.Holder.IsZero() || len(v.Next) != 0 {
+	if v = c.caseOf("ward", id); deref(v.Outcome) != "lapsed" || v.Holder != nil || slices.ContainsFunc(v.Next, func(o view.Option) bool { return o.Event != engine.AnswerFinding }) {
 		t.Fatalf("after its wait: %+v", v)
 	}
 	if got := kinds(c.journal("ward", id)); got != "opened moved moved expired moved" {
@@ -38,17 +42,17 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	_, err := c.Do(t.Context(), engine.Command{District: "police", Case: id, Event: "pass", Actor: "an", At: monday})
+	_, err := c.Within("police").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: monday})
 	if !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("do: %v", err)
 	}
-	if _, err := c.Case(t.Context(), "police", id); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.Within("police").Case(t.Context(), id); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("case: %v", err)
 	}
-	if _, err := c.Do(t.Context(), engine.Command{District: "nowhere", Case: id, Event: "pass", Actor: "an", At: monday}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.Within("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: monday}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
-	if district, err := c.DistrictOf(t.Context(), "", id); err != nil || district != "ward" {
+	if district, err := c.Operator().Resolve(t.Context(), engine.NounDistrict, engine.Scope{Case: id}, ""); err != nil || district != "ward" {
 		t.Errorf("find: %q, %v", district, err)
 	}
 }
@@ -60,19 +64,19 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 	if err != nil || again.Case != id || !again.Replayed || again.Entry.Seq != 1 {
 		t.Fatalf("opened again: %+v, %v", again, err)
 	}
-	cmd := engine.Command{ID: "the-pass", District: "ward", Case: id, Event: "pass", Actor: "an", At: monday.Add(time.Hour)}
-	first, err := c.Do(t.Context(), cmd)
+	cmd := engine.Command{ID: "the-pass", Event: "pass", Actor: "an", At: monday.Add(time.Hour)}
+	first, err := c.Do(t.Context(), id, cmd)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.do(id, "sign", "chi", monday.Add(2*time.Hour))
 	cmd.At, cmd.Expect = monday.Add(3*time.Hour), 1 // neither is part of its content
-	second, err := c.Do(t.Context(), cmd)
+	second, err := c.Do(t.Context(), id, cmd)
 	if err != nil || !second.Replayed || second.Entry.Seq != first.Entry.Seq || second.Entry.To != "sign" {
 		t.Fatalf("again: %+v, %v", second, err)
 	}
 	cmd.Actor = "binh"
-	if _, err := c.Do(t.Context(), cmd); !errors.Is(err, engine.ErrConflict) {
+	if _, err := c.Do(t.Context(), id, cmd); !errors.Is(err, engine.ErrConflict) {
 		t.Fatalf("other content: %v", err)
 	}
 	other := opening("the-opening")
@@ -94,13 +98,13 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 func TestARefusedIDMaySucceedLater(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	cmd := engine.Command{ID: "sign-it", District: "ward", Case: id, Event: "sign", Actor: "chi", At: monday.Add(time.Hour)}
-	if _, err := c.Do(t.Context(), cmd); refusal(err) != "no_such_move" {
+	cmd := engine.Command{ID: "sign-it", Event: "sign", Actor: "chi", At: monday.Add(time.Hour)}
+	if _, err := c.Do(t.Context(), id, cmd); refusal(err) != "no_such_move" {
 		t.Fatalf("too early: %v", err)
 	}
 	c.do(id, "pass", "an", monday.Add(2*time.Hour))
 	cmd.At = monday.Add(3 * time.Hour)
-	if a, err := c.Do(t.Context(), cmd); err != nil || a.Replayed || a.Entry.To != "collect" {
+	if a, err := c.Do(t.Context(), id, cmd); err != nil || a.Replayed || a.Entry.To != "collect" {
 		t.Fatalf("later: %+v, %v", a, err)
 	}
 }
@@ -108,7 +112,7 @@ func TestARefusedIDMaySucceedLater(t *testing.T) {
 func TestARefusalLeavesWhatFellDue(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	_, err := c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "sign", Actor: "chi", At: monday.AddDate(0, 0, 2)})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "chi", At: monday.AddDate(0, 0, 2)})
 	if refusal(err) != "no_such_move" {
 		t.Fatal(err)
 	}
@@ -123,12 +127,12 @@ func TestExpectIsComparedAfterSettling(t *testing.T) {
 	id := c.open("").Case
 	late := monday.AddDate(0, 0, 2)
 	// The engine's own expiry does not make a caller stale.
-	if _, err := c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "claim", Actor: "an", Expect: 1, At: late}); err != nil {
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", Expect: 1, At: late}); err != nil {
 		t.Fatal(err)
 	}
-	_, err := c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "pass", Actor: "an", Expect: 1, At: late})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Expect: 1, At: late})
 	var r *engine.RefusedError
-	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || kinds(r.Since) != "expired claimed" {
+	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 || r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
 		t.Fatalf("overtaken: %v, %+v", err, r)
 	}
 }
@@ -144,11 +148,10 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, second := c.caseOf("ward", id), c.caseOf("ward", a.Case)
-	followers, err := c.Followers(t.Context(), "ward", id)
-	if err != nil || len(followers) != 1 || followers[0] != a.Case || second.Follows != id {
-		t.Errorf("links: %v, %q, %v", followers, second.Follows, err)
+	if !slices.Equal(first.Followers, []string{a.Case}) || deref(second.Follows) != id {
+		t.Errorf("links: %v, %q", first.Followers, deref(second.Follows))
 	}
-	if first.Outcome != "withdrawn" || first.Clocks[0].On || !second.Clocks[0].Due.After(first.Clocks[0].Due) {
+	if deref(first.Outcome) != "withdrawn" || first.Clocks[0].Running || !second.Clocks[0].Due.After(*first.Clocks[0].Due) {
 		t.Errorf("clocks: %+v, %+v", first.Clocks, second.Clocks)
 	}
 	o.Follows = "00000000-0000-7000-8000-000000000001"
@@ -158,25 +161,35 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 	c.checkAudit()
 }
 
+// extension is the command with which An extends a clock an hour after the opening.
+func extension(clock, amount string) engine.Command {
+	return engine.Command{
+		ID: "extension", Event: engine.Extend, Field: clock, Actor: "an", At: monday.Add(time.Hour),
+		Amounts: map[string]string{clock: amount}, Values: map[string]string{engine.Reason: "bận"},
+	}
+}
+
 func TestExtend(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	before := c.caseOf("ward", id).Clocks[0].Due
-	cmd := engine.Command{ID: "ext", District: "ward", Case: id, Actor: "an", At: monday.Add(time.Hour), Values: map[string]string{engine.Reason: "bận"}}
-	if _, err := c.Extend(t.Context(), cmd, "legal", "4 working days"); refusal(err) != "clock" {
+	extend := func(clock, amount string) (engine.Result, error) {
+		return c.Do(t.Context(), id, extension(clock, amount))
+	}
+	if _, err := extend("legal", "4 working days"); refusal(err) != "clock" {
 		t.Fatalf("too much: %v", err)
 	}
-	if _, err := c.Extend(t.Context(), cmd, "visit", ""); refusal(err) != "clock" {
+	if _, err := extend("visit", "1 hour"); refusal(err) != "clock" {
 		t.Fatalf("no such extension: %v", err)
 	}
-	if _, err := c.Extend(t.Context(), cmd, "legal", "2 working days"); err != nil {
+	if _, err := extend("legal", "2 working days"); err != nil {
 		t.Fatal(err)
 	}
 	if after := c.caseOf("ward", id).Clocks[0].Due; !after.Equal(before.AddDate(0, 0, 2)) {
 		t.Errorf("due %s, before %s", after, before)
 	}
 	c.do(id, "pass", "an", monday.Add(2*time.Hour))
-	if a, err := c.Extend(t.Context(), cmd, "legal", "2 working days"); err != nil || !a.Replayed {
+	if a, err := extend("legal", "2 working days"); err != nil || !a.Replayed {
 		t.Errorf("again, from another state: %+v, %v", a, err)
 	}
 }
@@ -184,8 +197,8 @@ func TestExtend(t *testing.T) {
 func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	cmd := engine.Command{District: "ward", Case: id, Event: "pass", Actor: "an"}
-	a, err := c.Do(t.Context(), cmd) // without one: the last instant
+	cmd := engine.Command{Event: "pass", Actor: "an"}
+	a, err := c.Do(t.Context(), id, cmd) // without one: the last instant
 	if err != nil || !a.Entry.At.Equal(monday) {
 		t.Errorf("%v, %v", a.Entry.At, err)
 	}
@@ -205,5 +218,24 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	}
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrConflict) || errors.Is(err, engine.ErrUnavailable) {
 		t.Error(err)
+	}
+}
+
+// unreadableNotes is a store whose notes, which hold people's names, cannot be read.
+type unreadableNotes struct{ store.Store }
+
+func (unreadableNotes) Notes(context.Context, string, string) ([]store.Note, error) {
+	return nil, errors.New("connection lost")
+}
+
+// An accepted command is answered, with ids, even if names cannot be read. A query says so.
+func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
+	c := reopen(t, unreadableNotes{virtualCity(t).store}, nil)
+	opened := c.open("")
+	if doc, err := c.Answer(t.Context(), opened); err != nil || doc.Entry.By != "an" {
+		t.Errorf("by %q, want the officer's id: %v", doc.Entry.By, err)
+	}
+	if _, err := c.Case(t.Context(), opened.Case); !errors.Is(err, engine.ErrUnavailable) {
+		t.Errorf("the failure of the store is not reported: %v", err)
 	}
 }

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,22 +9,23 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
 )
 
 func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	c := virtualCity(t)
 	parent, child := c.consult(monday.Add(time.Hour))
-	if v, err := c.PersonalValues(t.Context(), "police", child); err != nil || v["about"] == "" {
-		t.Fatalf("the child knows %v, %v", v, err)
+	if v := c.caseOf("police", child).Values; v["about"] == "" {
+		t.Fatalf("the child knows %v", v)
 	}
-	cmd := engine.Command{District: "ward", Case: parent, Actor: "an", Values: map[string]string{"reason": "asked to"}}
-	a, err := c.Erase(t.Context(), cmd, "name")
+	a, err := c.Do(t.Context(), parent, erasure("name"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for district, id := range map[string]string{"ward": parent, "police": child} {
-		if v, err := c.PersonalValues(t.Context(), district, id); err != nil || v["name"]+v["about"] != "" {
-			t.Errorf("%s still knows %v, %v", district, v, err)
+		private, err := c.store.Private(t.Context(), district, uuid.MustParse(id))
+		if err != nil || slices.ContainsFunc(private, func(p store.PrivateValue) bool { return (p.Name == "name" || p.Name == "about") && len(p.Value) > 0 }) {
+			t.Errorf("%s still stores %+v, %v", district, private, err)
 		}
 	}
 	// Delivery repeats the erasure, with no effect.

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The errors of this package match one of these with errors.Is, and have a Text method that
@@ -21,6 +22,9 @@ var (
 	// ErrRefused means that the procedure does not allow the command. A *RefusedError says
 	// why, and what would be allowed.
 	ErrRefused = errors.New("refused")
+	// ErrUnauthenticated means that the caller is not known: the Identity is zero, or a
+	// credential was never issued, has expired, was revoked, or belongs to someone who left.
+	ErrUnauthenticated = errors.New("unknown identity")
 	// ErrDenied means that the officer is known but lacks the right.
 	ErrDenied = errors.New("denied")
 	// ErrInvalid means that the command, file or configuration itself is faulty.
@@ -36,9 +40,13 @@ var (
 type Error struct {
 	// Kind is one of the errors above, or one that a package built on this one defines.
 	Kind error
-	// Message says what happened. Hint says what to do, and may be empty.
+	// Message says what happened. Hint says what to do, and may be empty. Neither names a
+	// command, flag or address, because the engine does not know through which door it is asked.
 	Message i18n.Text
 	Hint    i18n.Text
+	// Noun is the kind of thing that is unknown or must be named, or "". A door can tell from
+	// it where its user finds the names.
+	Noun Noun
 	// Err is the cause, or nil.
 	Err error
 }
@@ -75,8 +83,9 @@ type RefusedError struct {
 	Case     string
 	// Refusal has the code, the reason and the events that would be allowed.
 	Refusal *casefile.Refusal
-	// Since are the entries after Command.Expect, if they are the cause.
-	Since []casefile.Entry
+	// Detail is the refusal as a document, in the client's language. If the command was
+	// overtaken, it has the entries after Command.Expect.
+	Detail view.RefusalDetail
 }
 
 // Error returns the case and the reason in English.
@@ -107,6 +116,11 @@ func (e *Error) withHint(vi, en string) *Error {
 	return e
 }
 
+func (e *Error) about(noun Noun) *Error {
+	e.Noun = noun
+	return e
+}
+
 func (e *Error) withCause(err error) *Error {
 	e.Err = err
 	return e
@@ -121,8 +135,7 @@ func invalid(err error) error {
 func errNotVirtual() error {
 	return newError(ErrInvalid,
 		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "a time can be given only if the database has a virtual clock").
-		withHint("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",
-			"leave the time out, or create the database with migrate --virtual-clock")
+		withHint("bỏ thời điểm", "leave the time out").withCause(store.ErrNotVirtual)
 }
 
 // wrap converts an error of the store or the node into an *Error.
@@ -147,7 +160,7 @@ func wrap(err error) error {
 			withCause(err)
 	case errors.Is(err, store.ErrCorrupt):
 		return newError(ErrCorrupt, "dữ liệu lưu không đọc được", "the stored data cannot be read").
-			withHint("chạy motcua audit replay", "run motcua audit replay").withCause(err)
+			withHint("kiểm tra lại nhật ký để tìm chỗ hỏng", "audit the journals to find the damage").withCause(err)
 	case errors.Is(err, store.ErrFull):
 		return newError(ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
 			withHint("tiếp nhận vào ngày mai", "open the case tomorrow").withCause(err)
@@ -161,18 +174,18 @@ func wrap(err error) error {
 		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").withCause(err)
 }
 
-// notFound is wrap with a specific message for ErrNotFound.
-func notFound(err error, message i18n.Text) error {
+// notFound is wrap with a specific error for ErrNotFound.
+func notFound(err error, specific *Error) error {
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrNotFound) {
-		return &Error{Kind: ErrNotFound, Message: message}
+		return specific
 	}
 	return wrap(err)
 }
 
-func noCase(district, id string) i18n.Text {
-	return bilingual("không có hồ sơ «"+id+"» ở «"+district+"»", "no case «"+id+"» in «"+district+"»")
+func noCase(ref string) *Error {
+	return newError(ErrNotFound, "không có hồ sơ «"+ref+"»", "no case «"+ref+"»").about(NounCase)
 }
 
-func noDistrict(name string) i18n.Text {
-	return bilingual("chưa có địa phương «"+name+"»", "no district «"+name+"»")
+func noDistrict(name string) *Error {
+	return newError(ErrNotFound, "chưa có địa phương «"+name+"»", "no district «"+name+"»").about(NounDistrict)
 }

@@ -13,50 +13,52 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Embedding: a store, the catalogue that ships, a district, a case.
+// Embedding: a store, the catalogue that ships, a district, and an officer who opens a case.
 func Example() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store:      memory.New(memory.Config{Virtual: true}),
+		Store:      memory.New(memory.Config{Virtual: true}), // its clock moves only with Advance
 		Procedures: procedures.Load,
 		Calendars:  procedures.Calendar,
+		Language:   i18n.EN,
 	})
 	check(err)
-	file, err := procedures.District("phuong-hoan-kiem")
+	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
-	_, err = eng.Load(ctx, "phuong-hoan-kiem.yaml", file, nil)
+	_, err = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, engine.LoadOptions{})
+	check(err)
+	monday := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC) // 09:00 in Viet Nam
+	check(eng.Advance(ctx, monday))
+
+	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
+	original, err := diep.Receive(ctx, strings.NewReader("a scan")) // an open file, as a rule
+	check(err)
+	photocopy, err := diep.Receive(ctx, strings.NewReader("another scan"))
+	check(err)
+	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{
+		Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
+		Documents: map[string]string{"original": original.ID, "copy": photocopy.ID},
+	}})
 	check(err)
 
-	scan, err := eng.Receive(ctx, strings.NewReader("scan")) // an open file, as a rule
+	c, err := diep.Case(ctx, opened.Number)
 	check(err)
-	at := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC) // Monday 09:00 in Viet Nam
-	opened, err := eng.OpenCase(ctx, engine.Opening{
-		Procedure: "certified-copy",
-		Command: engine.Command{
-			District: "phuong-hoan-kiem", Actor: "diep", At: at,
-			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
-			Documents: map[string]string{"original": scan.ID, "copy": scan.ID},
-		},
-	})
-	check(err)
-	c, err := eng.Case(ctx, opened.District, opened.Case)
-	check(err)
-	fmt.Println(c.UnitTitle.In(i18n.EN))
-	fmt.Println(c.Duty.In(i18n.EN))
-	fmt.Println("by", c.Due.Format(time.RFC3339))
+	fmt.Println(c.Holder.UnitTitle)
+	fmt.Println(*c.Duty)
+	fmt.Println("for", c.Values["requester"], "by", c.Due.Format(time.RFC3339))
 
-	check(eng.Advance(ctx, at.AddDate(0, 0, 14))) // nobody laid a hand on it
-	found, err := eng.Findings(ctx, opened.District, opened.Case)
+	check(eng.Advance(ctx, monday.AddDate(0, 0, 14))) // nobody laid a hand on it
+	c, err = diep.Case(ctx, opened.Number)
 	check(err)
-	for _, f := range found {
+	for _, f := range c.Findings {
 		if f.Indicator == "overdue" {
-			fmt.Println(f.Message.In(i18n.EN))
+			fmt.Println(f.Message)
 		}
 	}
 	// Output:
 	// Public administration service centre
 	// Compare copies with the original, count the fee, submit for signature
-	// by 2026-11-16T02:45:00Z
+	// for Nguyễn Văn A by 2026-11-16T02:45:00Z
 	// «Time limit for certification» ran out on 16/11/2026 17:00; the case had been with Public administration service centre
 }
 

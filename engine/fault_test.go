@@ -40,11 +40,11 @@ func operations() []operation {
 	}
 	do := func(event, actor string, at time.Time, change func(*engine.Command)) func(context.Context, *city, string) error {
 		return func(ctx context.Context, c *city, id string) error {
-			cmd := engine.Command{ID: "again", District: "ward", Case: id, Event: event, Actor: actor, At: at}
+			cmd := engine.Command{ID: "again", Event: event, Actor: actor, At: at}
 			if change != nil {
 				change(&cmd)
 			}
-			a, err := c.Do(ctx, cmd)
+			a, err := c.Do(ctx, id, cmd)
 			if err == nil && a.Entry.Event != event {
 				return fmt.Errorf("another answer: %+v", a.Entry)
 			}
@@ -60,8 +60,7 @@ func operations() []operation {
 		{name: "do, late", before: opened, ward: "expired moved", do: do("pass", "an", monday.AddDate(0, 0, 2), nil)},
 		{name: "claim", before: opened, ward: "claimed", do: do("claim", "an", later, nil)},
 		{name: "extend", before: opened, ward: "stayed", do: func(ctx context.Context, c *city, id string) error {
-			_, err := c.Extend(ctx, engine.Command{ID: "again", District: "ward", Case: id, Actor: "an", At: later,
-				Values: map[string]string{engine.Reason: "bận"}}, "legal", "1 working day")
+			_, err := c.Do(ctx, id, extension("legal", "1 working day"))
 			return err
 		}},
 		{name: "refused", before: opened, ward: "expired", do: func(ctx context.Context, c *city, id string) error {
@@ -78,7 +77,7 @@ func operations() []operation {
 			return c.Advance(ctx, monday.AddDate(0, 0, 2))
 		}},
 		{name: "another calendar", before: opened, ward: "recomputed", do: func(ctx context.Context, c *city, _ string) error {
-			_, err := c.Load(ctx, "ward.yaml", []byte(strings.Replace(ward, "units:", closed, 1)), nil)
+			_, err := c.LoadDistrict(ctx, districtFile(strings.Replace(ward, "units:", closed, 1)), engine.LoadOptions{})
 			return err
 		}},
 	}
@@ -94,10 +93,7 @@ func (c *city) state() (ward, police string) {
 	c.t.Helper()
 	short := func(district string) string {
 		var all []string
-		for v, err := range c.List(context.WithoutCancel(c.t.Context()), engine.Query{District: district}) {
-			if err != nil {
-				c.t.Fatal(err)
-			}
+		for _, v := range c.rows(district) {
 			all = append(all, kinds(c.journal(district, v.ID)))
 		}
 		return strings.Join(all, "; ")

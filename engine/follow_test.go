@@ -10,10 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // openFollowing opens a permit at an instant, optionally following a case.
-func (c *city) openFollowing(follows string, at time.Time) engine.Case {
+func (c *city) openFollowing(follows string, at time.Time) view.CaseDetail {
 	c.t.Helper()
 	o := opening("")
 	o.Follows, o.At = follows, at
@@ -33,15 +34,15 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 	c.do(second.ID, "pass", "an", monday.AddDate(0, 0, 1))
 	c.do(second.ID, "sign", "chi", monday.AddDate(0, 0, 2))
 	third := c.openFollowing(second.ID, monday.AddDate(0, 0, 20))
-	if third.Age != 20 || !third.Received.Equal(monday) || !third.Opened.Equal(monday.AddDate(0, 0, 20)) {
-		t.Errorf("age %d, received %v, opened %v", third.Age, third.Received, third.Opened)
+	if third.AgeDays != 20 || !third.Received.Equal(monday) || !third.Opened.Equal(monday.AddDate(0, 0, 20)) {
+		t.Errorf("age %d, received %v, opened %v", third.AgeDays, third.Received, third.Opened)
 	}
 	b := c.journal("ward", third.ID)[0].Opening.Predecessor
 	if b.Outcome != "lapsed" || b.Unit != "office" || b.Inferred {
 		t.Errorf("%+v", b)
 	}
-	if v := c.caseOf("ward", first); v.Age != 0 {
-		t.Errorf("the first was %d days old at its end", v.Age)
+	if v := c.caseOf("ward", first); v.AgeDays != 0 {
+		t.Errorf("the first was %d days old at its end", v.AgeDays)
 	}
 	c.checkAudit()
 }
@@ -87,8 +88,8 @@ func TestAnApplicantIsRecognised(t *testing.T) {
 	first := c.open("").Case
 	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
 	second := c.openFollowing("", monday.Add(2*time.Hour))
-	if second.Follows != first || !second.Received.Equal(monday) || !c.journal("ward", second.ID)[0].Opening.Predecessor.Inferred {
-		t.Errorf("it follows %q, received %v", second.Follows, second.Received)
+	if deref(second.Follows) != first || !second.Received.Equal(monday) || !c.journal("ward", second.ID)[0].Opening.Predecessor.Inferred {
+		t.Errorf("it follows %q, received %v", deref(second.Follows), second.Received)
 	}
 	// A case that is open, was followed already or got its result is not followed.
 	third := c.openFollowing("", monday.Add(3*time.Hour))
@@ -96,18 +97,18 @@ func TestAnApplicantIsRecognised(t *testing.T) {
 	c.do(third.ID, "sign", "chi", monday.Add(5*time.Hour))
 	c.do(third.ID, "give", "an", monday.Add(6*time.Hour))
 	fourth := c.openFollowing("", monday.Add(7*time.Hour))
-	if third.Follows != "" || fourth.Follows != "" {
-		t.Errorf("new matters follow %q and %q", third.Follows, fourth.Follows)
+	if third.Follows != nil || fourth.Follows != nil {
+		t.Errorf("new matters follow %q and %q", deref(third.Follows), deref(fourth.Follows))
 	}
 	c.do(fourth.ID, "withdraw", "applicant", monday.AddDate(0, 0, 1))
 	o := opening("")
 	o.Applicant, o.At = "Trần Văn B", monday.AddDate(0, 0, 2)
 	other, err := c.OpenCase(t.Context(), o)
-	if err != nil || c.caseOf("ward", other.Case).Follows != "" {
+	if err != nil || c.caseOf("ward", other.Case).Follows != nil {
 		t.Errorf("another applicant follows, %v", err)
 	}
-	if late := c.openFollowing("", monday.AddDate(0, 0, 32)); late.Follows != "" {
-		t.Errorf("months later it follows %q", late.Follows)
+	if late := c.openFollowing("", monday.AddDate(0, 0, 32)); late.Follows != nil {
+		t.Errorf("months later it follows %q", deref(late.Follows))
 	}
 	c.checkAudit()
 }
@@ -116,12 +117,11 @@ func TestErasureEndsRecognition(t *testing.T) {
 	c := virtualCity(t)
 	first := c.open("").Case
 	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
-	why := engine.Command{District: "ward", Case: first, Actor: "an", Values: map[string]string{"reason": "asked to"}}
-	if _, err := c.Erase(t.Context(), why, engine.Applicant); err != nil {
+	if _, err := c.Do(t.Context(), first, erasure(engine.Applicant)); err != nil {
 		t.Fatal(err)
 	}
-	if second := c.openFollowing("", monday.Add(2*time.Hour)); second.Follows != "" {
-		t.Errorf("it follows %q", second.Follows)
+	if second := c.openFollowing("", monday.Add(2*time.Hour)); second.Follows != nil {
+		t.Errorf("it follows %q", deref(second.Follows))
 	}
 	c.checkAudit()
 }

@@ -64,23 +64,19 @@ func (h *callHistory) call(ctx context.Context, caller int, w modelCall) modelRe
 }
 
 func (h *callHistory) ask(ctx context.Context, c *city, w modelCall) (modelResult, error) {
-	var a engine.Answer
+	var a engine.Result
 	var err error
 	switch w.event {
 	case wantCase:
-		v, err := c.Case(ctx, "ward", w.c)
-		if errors.Is(err, engine.ErrNotFound) {
-			return modelResult{kind: gotNothing}, nil
-		}
-		return modelResult{gotCase, v.Seq, v.Holder.Officer}, err
+		return read(ctx, c, w)
 	case wantOpen:
 		a, err = c.OpenCase(ctx, opening(w.command))
 	default:
-		cmd := engine.Command{ID: w.command, District: "ward", Case: w.c, Event: w.event, Actor: w.actor, Expect: w.expect, At: monday}
+		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Expect: w.expect, At: monday}
 		if w.event == engine.Note {
 			cmd.Values = map[string]string{engine.Reason: w.command}
 		}
-		a, err = c.Do(ctx, cmd)
+		a, err = c.Do(ctx, w.c, cmd)
 	}
 	var r *engine.RefusedError
 	switch {
@@ -96,6 +92,23 @@ func (h *callHistory) ask(ctx context.Context, c *city, w modelCall) (modelResul
 		return modelResult{gotReplay, a.Entry.Seq, a.Entry.Holder.Officer}, nil
 	}
 	return modelResult{gotEntry, a.Entry.Seq, a.Entry.Holder.Officer}, nil
+}
+
+// read reads a case. An asks a client, which folds the journal. Binh reads the row in the store,
+// which is what the next command is decided on.
+func read(ctx context.Context, c *city, w modelCall) (modelResult, error) {
+	if w.actor == "an" {
+		v, err := c.Case(ctx, w.c)
+		if errors.Is(err, engine.ErrNotFound) {
+			return modelResult{kind: gotNothing}, nil
+		}
+		return modelResult{gotCase, v.Seq, deref(deref(v.Holder).Officer)}, err
+	}
+	row, err := store.Case(ctx, c.store, "ward", uuid.MustParse(w.c))
+	if errors.Is(err, store.ErrNotFound) {
+		return modelResult{kind: gotNothing}, nil
+	}
+	return modelResult{gotCase, row.Seq, row.Officer}, err
 }
 
 // isPastDeadline reports whether the deadline has passed. A dialer can notice that before the

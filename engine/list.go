@@ -11,9 +11,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // listPosition is the sort key of a case in a list.
@@ -28,18 +29,10 @@ type listPosition struct {
 const watchedSuffix = "~"
 
 func (p listPosition) compare(o listPosition) int {
-	return cmp.Or(compareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
+	return cmp.Or(describe.CompareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
 }
 
-// compareTimes orders instants, with the zero time last.
-func compareTimes(a, b time.Time) int {
-	if a.IsZero() != b.IsZero() {
-		return b.Compare(a)
-	}
-	return a.Compare(b)
-}
-
-// cursor encodes the position, and the order that it belongs to, for Page.Next.
+// cursor encodes the position, and the order that it belongs to, for Cases.Next.
 func (p listPosition) cursor(o Order) string {
 	at := ""
 	if !p.at.IsZero() {
@@ -68,20 +61,20 @@ func parseCursor(text string, o Order) (p listPosition, ok bool) {
 // until the case is read.
 type listItem struct {
 	listPosition
-	view           *Case
-	workload       *workload      // if set, the case is listed only if it is part of this workload
-	state          *casefile.Case // nil for watched dossiers
-	machine        *procedure.Machine
-	needsTextCheck bool // the private values must still be compared with Query.Text
+	view *view.ListedCase
+	// One of own and dossier is what view was made of.
+	own            *describe.Case
+	dossier        *describe.Dossier
+	workload       *workload // if set, the case is listed only if it is part of this workload
+	needsTextCheck bool      // the private values must still be compared with Query.Text
 }
 
 // lister builds a list by merging two sources: cases that were loaded up front, and
 // streams of summaries, which give the positions of all other cases. It loads those only
 // as far as the caller reads.
 type lister struct {
-	*Engine
+	*call
 	q            *Query
-	now          time.Time
 	after        *listPosition
 	order        store.Order
 	descending   bool
@@ -92,20 +85,16 @@ type lister struct {
 	streams      []*summaryStream
 }
 
-// list yields the matching cases in order, until yield returns false.
-func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Case) bool) error {
-	l := lister{Engine: e, q: q}
+// list yields the matching cases of a ward in order, until yield returns false. For "" it lists
+// all districts that the caller may list.
+func (l *lister) list(ctx context.Context, district string, yield func(listItem) bool) error {
 	if err := l.parseQuery(); err != nil {
 		return err
 	}
-	if q.Mine != "" && q.District == "" {
-		if err := e.ResolveOfficer(ctx, &q.District, &q.Mine); err != nil {
-			return err
-		}
-	}
-	logs, err := e.Logs(ctx, q.District)
+	q := l.q
+	logs, err := l.logs(ctx, district)
 	if err == nil {
-		l.now, err = e.Now(ctx)
+		logs, err = l.allowed(ctx, OpCaseList, logs)
 	}
 	if err != nil {
 		return err
@@ -115,6 +104,10 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Ca
 	switch {
 	case q.Mine != "":
 		collect = l.collectWork
+	case q.isBetween():
+		collect = func(ctx context.Context, log string) error { return l.collectBetween(ctx, district, log) }
+	case q.IDs != nil:
+		collect = l.collectNamed
 	case q.Text != "":
 		collect, l.search, l.directBudget = l.collectByText, parseSearch(l.q.Text), pageSize
 	}
@@ -123,14 +116,13 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Ca
 			return err
 		}
 	}
-	orgs := &organisations{engine: e, ctx: ctx}
+	orgs := &organisations{engine: l.Engine, ctx: ctx}
 	hasOfficer := func(log string) bool { return orgs.hasOfficer(log, q.Mine) }
 	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 && !slices.ContainsFunc(logs, hasOfficer) {
-		return newError(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").
-			withHint("xem district show", "see district show")
+		return newError(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").about(NounOfficer)
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
-		return !q.matches(item.view) || l.after != nil && !l.follows(*l.after, item.listPosition)
+		return !q.matches(&item.view.Case) || l.after != nil && !l.follows(*l.after, item.listPosition)
 	})
 	slices.SortFunc(l.loaded, func(a, b listItem) int { return l.compare(a.listPosition, b.listPosition) })
 	return l.merge(ctx, yield)
@@ -164,7 +156,7 @@ func (l *lister) parseQuery() error {
 		return newError(ErrInvalid, "không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "a case cannot wait for «"+string(l.q.WaitsFor)+"»").
 			withHint("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")
 	}
-	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Valid() {
+	if o := l.q.Outcome; o != view.OutcomeEnded && o != view.OutcomeUnlisted && !procedure.Outcome(o).Valid() {
 		return newError(ErrInvalid, "không có kết quả «"+o+"»", "no outcome «"+o+"»").
 			withHint("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
 				"choose done, refused, withdrawn, lapsed, transferred or cancelled; for watched dossiers, ended or unlisted")
@@ -194,27 +186,72 @@ func (l *lister) compare(a, b listPosition) int {
 // follows reports whether b comes after a.
 func (l *lister) follows(a, b listPosition) bool { return l.compare(a, b) < 0 }
 
-func (l *lister) positionOf(c *Case) listPosition {
+func (l *lister) positionOf(c *view.ListedCase) listPosition {
 	p := listPosition{log: c.District, id: c.ID}
 	if c.Watched != nil {
 		p.log += watchedSuffix
 	}
-	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: c.Earliest, store.ByChange: c.At}[l.order]
+	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: deref(c.Due), store.ByChange: c.At}[l.order]
 	return p
 }
 
-// addCases adds cases that are described already.
-func (l *lister) addCases(all ...Case) {
+// collectDossiers collects the watched dossiers of a district that match.
+func (l *lister) collectDossiers(ctx context.Context, district string, match func(*describe.Dossier) bool) error {
+	all, err := l.dossiers(ctx, district)
 	for i := range all {
-		l.add(listItem{view: &all[i]})
+		if d := &all[i]; match(d) {
+			l.add(listItem{view: &view.ListedCase{Case: d.Summary()}, dossier: d})
+		}
 	}
+	return err
+}
+
+// collectNamed collects the cases and dossiers of a district that Query.IDs names.
+func (l *lister) collectNamed(ctx context.Context, district string) error {
+	var ids []uuid.UUID
+	for _, text := range l.q.IDs {
+		if id, err := uuid.Parse(text); err == nil {
+			ids = append(ids, id)
+		}
+	}
+	if len(ids) < len(l.q.IDs) {
+		if err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return slices.Contains(l.q.IDs, d.Code()) }); err != nil {
+			return err
+		}
+	}
+	return l.collectProjected(ctx, district, store.Distinct(ids, len(ids)))
+}
+
+// collectBetween collects the cases in one log of a ward that Query.Between names.
+func (l *lister) collectBetween(ctx context.Context, ward, log string) error {
+	recent, err := l.activity(ctx, ward)
+	if err != nil {
+		return err
+	}
+	var ids []uuid.UUID
+	for _, k := range recent.CasesBetween(l.q.Between[0], l.q.Between[1]) {
+		if k.District == log {
+			ids = append(ids, k.Case)
+		}
+	}
+	return l.collectProjected(ctx, log, ids)
+}
+
+// collectProjected is collectByID for a list that has not projected the whole district.
+func (l *lister) collectProjected(ctx context.Context, district string, ids []uuid.UUID) error {
+	for _, id := range ids {
+		if err := l.project(ctx, store.Key{District: district, Case: id}); err != nil {
+			return err
+		}
+	}
+	return l.collectByID(ctx, district, ids)
 }
 
 // collectAll collects the watched dossiers and the own cases of a district.
 func (l *lister) collectAll(ctx context.Context, district string) error {
 	if !l.q.Own {
-		watched, err := l.WatchedCases(ctx, district, time.Time{})
-		if l.addCases(watched...); err != nil || l.q.Watched {
+		err := l.collectDossiers(ctx, district, func(*describe.Dossier) bool { return true })
+		if err != nil || l.q.Watched {
 			return err
 		}
 	}
@@ -256,13 +293,13 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 
 // addStream adds a stream of a district's summaries that skips the loaded cases.
 func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
-	s := &summaryStream{more: true, loaded: loaded, SummaryQuery: store.SummaryQuery{
+	s := &summaryStream{more: true, loaded: loaded, matches: l.q.matchesSummary, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: l.q.Procedure, State: l.q.State, Outcome: l.q.Outcome, Unit: l.q.Unit, Officer: l.q.Officer,
 		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.search,
 		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
-	case l.q.Open:
+	case l.q.Open || l.q.Circulating:
 		s.Status = store.Open
 	case l.q.Ended:
 		s.Status = store.Ended
@@ -331,13 +368,16 @@ func (l *lister) add(item listItem) {
 }
 
 // decode returns the item for a row, without its position.
-func (l *lister) decode(ctx context.Context, row *store.Row) (item listItem, err error) {
-	if item.state, item.machine, err = l.node.Read(ctx, row); err != nil {
-		return item, wrap(err)
+func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
+	loaded, err := l.decodeRow(ctx, row)
+	if err != nil {
+		return listItem{}, err
 	}
-	c, err := l.briefCase(ctx, item.state, item.machine, row.Number.String(), l.now)
-	item.view = &c
-	return item, err
+	d, err := l.describe(ctx, loaded)
+	if err != nil {
+		return listItem{}, err
+	}
+	return listItem{view: &view.ListedCase{Case: d.Summary()}, own: d}, nil
 }
 
 // loadItems loads cases. The item of a missing case has a nil view.
@@ -359,7 +399,7 @@ func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, e
 }
 
 // merge yields the loaded cases and those of the streams in one order.
-func (l *lister) merge(ctx context.Context, yield func(listPosition, Case) bool) error {
+func (l *lister) merge(ctx context.Context, yield func(listItem) bool) error {
 	for {
 		var batch []listItem
 		var keys []store.Key
@@ -387,22 +427,20 @@ func (l *lister) merge(ctx context.Context, yield func(listPosition, Case) bool)
 				items[0].listPosition, items[0].workload = item.listPosition, item.workload
 				item, items = items[0], items[1:]
 			}
-			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(item.view) {
+			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(&item.view.Case) {
 				continue
 			}
 			matches, err := l.matchesText(ctx, &item)
+			if matches && err == nil {
+				matches, err = l.matchesHistory(ctx, &item)
+			}
 			if err != nil {
 				return err
 			}
 			if !matches {
 				continue
 			}
-			if item.state != nil && !l.q.Brief {
-				if err := l.addNext(ctx, item.state, item.machine, l.now, item.view); err != nil {
-					return err
-				}
-			}
-			if !yield(item.listPosition, *item.view) {
+			if !yield(item) {
 				return nil
 			}
 		}
@@ -437,6 +475,7 @@ type summaryStream struct {
 	store.SummaryQuery
 	loaded    map[uuid.UUID]bool // cases to skip, because they were loaded
 	workload  *workload          // nil unless the query has Mine
+	matches   func(*store.Summary) bool
 	positions []listPosition
 	more      bool
 }
@@ -450,7 +489,7 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 		}
 		for i := range rows {
 			m := rows[i].PageKey(s.Order)
-			if s.After = &m; !s.loaded[m.Case] && (s.workload == nil || s.workload.mayInclude(rows[i].Officer)) {
+			if s.After = &m; !s.loaded[m.Case] && s.matches(&rows[i]) && (s.workload == nil || s.workload.mayInclude(rows[i].Officer)) {
 				s.positions = append(s.positions, listPosition{m.At, s.District, m.Case.String()})
 			}
 		}

@@ -1,26 +1,28 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"io/fs"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// Reassignment is an open case that got another holder through a change of the register.
-type Reassignment = node.Reassignment
-
-// RegisterUpdate is what a file added to the register of one district.
-type RegisterUpdate struct {
+// registerUpdate is what a file added to the register of one district.
+type registerUpdate struct {
 	District string
 	// Records is the number of new records, 0 if the file changed nothing. Position and At
 	// belong to the register's last record.
@@ -29,57 +31,160 @@ type RegisterUpdate struct {
 	At       time.Time
 }
 
-// LoadResult is what loading a district file changed.
-type LoadResult struct {
-	RegisterUpdate
+// loaded is what loading a district file changed.
+type loaded struct {
+	registerUpdate
 	// Continued are the updates of the districts that this one continues.
-	Continued []RegisterUpdate
+	Continued []registerUpdate
 	// Calendar is the version of the calendar that is now in force.
 	Calendar string
-	// On is the date for which Plan stored the file, or 0 if it was recorded. Planned are
-	// the dates of all planned files of the district.
-	On      calendar.Date
-	Planned []calendar.Date
 	// Reassigned are the open cases that got another holder.
-	Reassigned []Reassignment
+	Reassigned []node.Reassignment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
 }
 
-// Load records the differences between a district file and the district's register. The first file
-// creates the district. Procedures that the file names and the store lacks are published too. They
-// are found with local, which may be nil, or else with Config.Procedures. A faulty file gives an
-// ErrInvalid that carries all faults.
-//
-// A change takes effect no earlier than it is recorded, and reaches each open case that it
-// concerns as one entry. If that is interrupted, Run or Settle completes it. The register
-// names the command line as the author; [Engine.LoadAs] names an officer.
-func (e *Engine) Load(ctx context.Context, name string, file []byte, local Lookup) (LoadResult, error) {
-	return e.LoadAs(ctx, register.CommandLine, name, file, local)
+// LoadOptions says how a district file is loaded.
+type LoadOptions struct {
+	// On is the date on which the file takes effect, or 0 for now. Register records cannot have
+	// a future date, so the file is checked at once and stored, in place of any other for that
+	// date. Run records it in the first minute of the date; without Run, the next command does.
+	On calendar.Date
+	// By is the author whom the register names: someone who serves in the ward before the change,
+	// or "district:officer" of another district. The first file of a ward may name any of its
+	// officers. Only the operator may set it, and is otherwise recorded as the command line. Any
+	// other client is the author.
+	By string
+	// Alongside are districts that need not exist yet. A binding to one of them gives no warning.
+	Alongside []string
 }
 
-// CommandLineAuthor is the author of a district file that is loaded without naming an officer.
-const CommandLineAuthor = register.CommandLine
+// LoadDistrict records the differences between a district file and the district's register. The
+// file must describe the whole district; the first one creates it. Procedures that the file names
+// and the store lacks are published too. They are found with f.Beside, if the caller may publish,
+// or else with Config.Procedures. A faulty file gives an ErrInvalid that carries all faults, as a
+// *source.Error.
+//
+// The caller needs the right in the file's district, in every district that it continues, and in
+// every district whose auditors or administrators it changes. A client that was confined to a
+// district by [Client.Within] loads only that district's file.
+//
+// A change takes effect no earlier than it is recorded, and reaches each open case that it
+// concerns as one entry. If that is interrupted, Run or Settle completes it.
+func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.LoadResult, error) {
+	checkCtx, q, err := c.beginChange(ctx) // loading itself must see every new record, so it uses no cache
+	if err == nil {
+		o.By, err = q.authorOf(checkCtx, &f, o.By)
+	}
+	if err != nil {
+		return view.LoadResult{}, err
+	}
+	if f.Beside != nil && q.check(checkCtx, OpProcedurePublish, "", "") != nil {
+		f.Beside = onlyCalendars(f.Beside)
+	}
+	var l loaded
+	if o.On != 0 {
+		l, err = q.planFile(ctx, o.On, o.By, &f)
+	} else {
+		l, err = q.loadNow(ctx, o.By, &f)
+	}
+	if err != nil {
+		return view.LoadResult{}, err
+	}
+	l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return slices.Contains(o.Alongside, w.MissingDistrict()) })
+	doc, err := q.describeLoad(ctx, &l, o.On)
+	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
+}
 
-// LoadAs is [Engine.Load] with the officer by as the author. That is someone who serves in
-// the ward before the change, or "district:officer" of another district. The first file of a
-// ward may name any of its officers. Anyone else gives an ErrInvalid. Package access decides
-// whether they have the right in the ward. A file that changes who audits or administers another
-// district gives an ErrDenied unless they administer that one.
-func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, local Lookup) (LoadResult, error) {
+// onlyCalendars returns a lookup that finds the calendars of another, and nothing else.
+func onlyCalendars(find Lookup) Lookup {
+	return func(name string) ([]byte, error) {
+		if text, err := find(name); err == nil && source.KindOf(text) == source.KindCalendar {
+			return text, nil
+		}
+		return nil, fs.ErrNotExist
+	}
+}
+
+// authorOf checks that the caller may load a file, and returns the author to record.
+func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error) {
+	client := c.client
+	if client.isOperator && !client.isConfined {
+		return cmp.Or(by, register.CommandLine), nil
+	}
+	if client.isConfined { // before the file is looked at, which costs more
+		if err := c.check(ctx, OpDistrictLoad, client.district, ""); err != nil {
+			return "", err
+		}
+	}
+	file := source.District(f.Name, f.Text)
+	district := cmp.Or(file.District, client.district, client.who.District) // a faulty file may name none
+	switch {
+	case client.isConfined && district != client.district:
+		return "", newError(ErrInvalid, "tệp mô tả một địa phương khác", "the file describes another district")
+	case client.isOperator:
+		return cmp.Or(by, register.CommandLine), nil
+	case by != "" && by != client.who.Officer:
+		return "", errImpersonation()
+	}
+	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
+		if err := c.check(ctx, OpDistrictLoad, d, ""); err != nil {
+			return "", err
+		}
+	}
+	if p, err := c.post(ctx, district); err != nil || p.org != nil {
+		return client.who.Officer, err
+	}
+	return client.who.District + ":" + client.who.Officer, nil // their plain id could name someone else there
+}
+
+// loadNow records a file, after the planned ones whose date has come.
+func (e *Engine) loadNow(ctx context.Context, by string, f *File) (loaded, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
-		return LoadResult{}, err
+		return loaded{}, err
 	}
 	e.tryApplyPlans(ctx, now)
-	l, err := e.load(ctx, loadOptions{by: by}, name, file, local)
+	l, err := e.load(ctx, loadOptions{by: by}, f.Name, f.Text, node.Lookup(f.Beside))
 	if err == nil {
 		err = e.reviewPlans(ctx, &l, now)
 	}
-	if err == nil {
-		l.Planned, err = e.PlannedDates(ctx, l.District)
-	}
 	return l, err
+}
+
+func (c *call) describeLoad(ctx context.Context, l *loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
+	lang := c.client.lang
+	doc = view.LoadedDistrict{
+		District: l.District, Title: c.districtTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
+		Reorganised: []view.ReorganisedCase{}, Warnings: faultTexts(l.Warnings, lang),
+		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
+	}
+	if on != 0 {
+		doc.On = &on
+	}
+	for _, r := range l.Continued {
+		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
+			District: r.District, Title: c.districtTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
+		})
+	}
+	for _, r := range l.Reassigned {
+		d, err := c.district(ctx, l.District)
+		if err != nil {
+			return doc, err
+		}
+		doc.Reorganised = append(doc.Reorganised, view.ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
+	}
+	doc.Planned, err = c.plannedDates(ctx, l.District)
+	return doc, err
+}
+
+// faultTexts returns one line for each fault. The result is never nil.
+func faultTexts(faults source.Faults, lang i18n.Lang) []string {
+	texts := make([]string, len(faults))
+	for i, f := range faults {
+		texts[i] = f.In(lang)
+	}
+	return texts
 }
 
 // loadOptions says how a district file is loaded.
@@ -95,19 +200,19 @@ type loadOptions struct {
 
 // load checks a district file, publishes its procedures, and records it in the registers
 // of the district and of those that it continues.
-func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, local Lookup) (LoadResult, error) {
+func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, local node.Lookup) (loaded, error) {
 	parsed := source.District(name, file)
 	f := parsed.File
 	orgs := &organisations{engine: e, ctx: ctx}
 	orgs.updateBindings(f)
 	machines, publish, err := e.compileProcedures(ctx, f, local)
 	if err != nil {
-		return LoadResult{}, publishError(err)
+		return loaded{}, publishError(err)
 	}
 	latest := e.newLatestVersions(ctx)
 	older, err := orgs.olderVersions(f)
 	if err != nil {
-		return LoadResult{}, wrap(err)
+		return loaded{}, wrap(err)
 	}
 	running := func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if version == 0 {
@@ -117,32 +222,32 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	}
 	faults := parsed.Check(running, orgs.withNames, older...)
 	if err := errors.Join(latest.err, orgs.err); err != nil {
-		return LoadResult{}, wrap(err)
+		return loaded{}, wrap(err)
 	}
 	if err := faults.Err(); err != nil {
-		return LoadResult{}, publishError(err)
+		return loaded{}, publishError(err)
 	}
 	if by := opts.by; by != register.CommandLine && !opts.planned && !orgs.maySign(f, by) {
-		if opts.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !orgs.serves(f.District, opts.by) {
+		if opts.by, err = e.Operator().Within(f.District).Resolve(ctx, NounOfficer, Scope{}, by); err != nil || !orgs.serves(f.District, opts.by) {
 			title := e.districtTitle(ctx, f.District)
-			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
+			return loaded{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
 		}
 	}
 	if err := orgs.checkDelegation(f, opts.by); err != nil {
-		return LoadResult{}, err
+		return loaded{}, err
 	}
 	cal, err := e.loadCalendar(f, local)
 	if err != nil {
-		return LoadResult{}, err
+		return loaded{}, err
 	}
 	framework, err := e.loadIndicators(f)
 	if err != nil {
-		return LoadResult{}, err
+		return loaded{}, err
 	}
 	if opts.on == 0 {
 		today, err := e.Now(ctx)
 		if err != nil {
-			return LoadResult{}, err
+			return loaded{}, err
 		}
 		opts.on = cal.DateOf(today)
 	}
@@ -150,14 +255,14 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		faults = append(faults, parsed.CheckValidOn(running, opts.on)...)
 	}
 	if err := publish(ctx); err != nil {
-		return LoadResult{}, publishError(err)
+		return loaded{}, publishError(err)
 	}
-	out := LoadResult{RegisterUpdate: RegisterUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
+	out := loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
 	if opts.instead != nil {
 		return out, opts.instead(f.District, opts.by, cal)
 	}
 	f.Continues = orgs.allContinued(f)
-	if out.RegisterUpdate, err = e.recordFile(ctx, f, cal, framework, opts.by); err != nil {
+	if out.registerUpdate, err = e.recordFile(ctx, f, cal, framework, opts.by); err != nil {
 		return out, err
 	}
 	stranded, err := orgs.strandedCaseWarnings(name, f, older)
@@ -181,13 +286,13 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 }
 
 // correctOpenCases applies the new records to the open cases of the ward.
-func (e *Engine) correctOpenCases(ctx context.Context, l *LoadResult) error {
+func (e *Engine) correctOpenCases(ctx context.Context, l *loaded) error {
 	now, err := e.Now(ctx)
-	for _, r := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
+	for _, r := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
 		if err != nil {
 			break
 		}
-		var moved []Reassignment
+		var moved []node.Reassignment
 		moved, err = e.node.Correct(ctx, r.District, now)
 		l.Reassigned = append(l.Reassigned, moved...)
 	}
@@ -198,10 +303,10 @@ func (e *Engine) correctOpenCases(ctx context.Context, l *LoadResult) error {
 // with Config.Procedures, or in the store. It leaves missing ones to the checks of the
 // file. Calling publish stores the new ones, once the file has passed those checks.
 func (e *Engine) compileProcedures(
-	ctx context.Context, f *organisation.File, local Lookup,
-) (found map[string]Published, publish func(context.Context) error, err error) {
-	found = map[string]Published{}
-	var files []File
+	ctx context.Context, f *organisation.File, local node.Lookup,
+) (found map[string]node.Published, publish func(context.Context) error, err error) {
+	found = map[string]node.Published{}
+	var files []node.File
 	for _, p := range f.Procedures {
 		if _, seen := found[p.Name]; seen {
 			continue
@@ -211,7 +316,7 @@ func (e *Engine) compileProcedures(
 			return nil, nil, err
 		}
 		if file.Text != nil {
-			files, found[p.Name] = append(files, file), Published{}
+			files, found[p.Name] = append(files, file), node.Published{}
 			continue
 		}
 		published, err := e.node.Machines.Find(ctx, p.Name, p.Version)
@@ -222,40 +327,43 @@ func (e *Engine) compileProcedures(
 		}
 	}
 	compiled, publish, err := e.node.Machines.Prepare(ctx, files, local, e.config.Procedures)
+	if err != nil {
+		return nil, nil, err
+	}
 	for _, published := range compiled {
 		found[published.Name] = published
 	}
-	return found, publish, err
+	return found, publish, nil
 }
 
 // findProcedureFile returns the file of the procedure version that a district names, or
 // the zero File.
-func (e *Engine) findProcedureFile(p organisation.Procedure, local Lookup) (File, error) {
+func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) (node.File, error) {
 	for _, try := range []struct {
-		look Lookup
+		look node.Lookup
 		name string
 	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {e.config.Procedures, p.Name}} {
 		if try.look == nil {
 			continue
 		}
 		b, err := try.look(try.name)
-		if _, isDuplicate := errors.AsType[*DuplicateError](err); isDuplicate {
-			return File{}, err
+		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
+			return node.File{}, err
 		}
 		if err != nil || b == nil {
 			continue
 		}
-		f := File{Name: p.Name, Text: b}
+		f := node.File{Name: p.Name, Text: b}
 		if name, version := e.node.Machines.Declares(f); name == p.Name && version == p.Version {
 			return f, nil
 		}
 	}
-	return File{}, nil
+	return node.File{}, nil
 }
 
 // loadCalendar returns the calendar that a district file names, from local or
 // Config.Calendars, with the file's overlay applied.
-func (e *Engine) loadCalendar(f *organisation.File, local Lookup) (*calendar.Calendar, error) {
+func (e *Engine) loadCalendar(f *organisation.File, local node.Lookup) (*calendar.Calendar, error) {
 	find := e.config.Calendars
 	if local != nil {
 		if b, err := local(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
@@ -291,7 +399,7 @@ var virtualEpoch = time.Unix(0, 0).UTC()
 // recordFile appends the differences between a file and its district's register.
 func (e *Engine) recordFile(
 	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string,
-) (RegisterUpdate, error) {
+) (registerUpdate, error) {
 	return e.appendToRegister(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
 		return s.RecordsForFile(f, cal, framework, by, now)
 	})
@@ -301,8 +409,8 @@ func (e *Engine) recordFile(
 // register. It calls changes again if someone else was faster.
 func (e *Engine) appendToRegister(
 	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
-) (RegisterUpdate, error) {
-	out := RegisterUpdate{District: district}
+) (registerUpdate, error) {
+	out := registerUpdate{District: district}
 	now, err := e.Now(ctx)
 	if err != nil {
 		return out, err

@@ -8,17 +8,16 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/procedures"
 )
 
 func TestLoadingTheSameFileAgainChangesNothing(t *testing.T) {
 	c := virtualCity(t)
-	l, err := c.Load(t.Context(), "ward.yaml", []byte(ward), nil)
+	l, err := c.tryLoad(ward, engine.LoadOptions{})
 	if err != nil || l.Records != 0 || l.Position == 0 {
 		t.Fatalf("%+v, %v", l, err)
 	}
-	d, err := c.District(t.Context(), "ward")
-	if err != nil || len(d.Units) != 2 || len(d.Runs) != 1 || d.Runs[0].Procedure != "permit" {
+	d, err := c.District(t.Context())
+	if err != nil || len(d.Units) != 2 || len(d.Procedures) != 1 || d.Procedures[0].Procedure != "permit" {
 		t.Fatalf("%+v, %v", d, err)
 	}
 }
@@ -28,20 +27,16 @@ func TestWhoMayActIsReadAsOfTheEntry(t *testing.T) {
 	id := c.open("").Case
 	// Binh leaves the desk; what he could have done before he cannot do now.
 	less := strings.Replace(ward, ", binh: [desk]", "", 1)
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(less), nil); err != nil {
-		t.Fatal(err)
-	}
-	cmd := engine.Command{District: "ward", Case: id, Event: "pass", Actor: "binh", At: monday.Add(time.Hour)}
-	if _, err := c.Do(t.Context(), cmd); refusal(err) != "not_yours" {
+	c.load(less)
+	cmd := engine.Command{Event: "pass", Actor: "binh", At: monday.Add(time.Hour)}
+	if _, err := c.Do(t.Context(), id, cmd); refusal(err) != "not_yours" {
 		t.Errorf("after he left: %v", err)
 	}
 	// Another engine that has not seen the change finds out before it refuses.
 	stale := reopen(t, c.store, nil)
 	stale.caseOf("ward", id)
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(ward), nil); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := stale.Do(t.Context(), cmd); err != nil {
+	c.load(ward)
+	if _, err := stale.Do(t.Context(), id, cmd); err != nil {
 		t.Errorf("back again: %v", err)
 	}
 	c.checkAudit()
@@ -53,16 +48,13 @@ func TestAStaleOrganisationNeverDecides(t *testing.T) {
 	stale := reopen(t, c.store, nil)
 	stale.caseOf("ward", id)
 	less := strings.Replace(ward, ", binh: [desk]", "", 1)
-	l, err := c.Load(t.Context(), "ward.yaml", []byte(less), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := engine.Command{District: "ward", Case: id, Event: "pass", Actor: "binh", At: monday.Add(time.Hour)}
-	if _, err := stale.Do(t.Context(), cmd); refusal(err) != "not_yours" {
+	l := c.load(less)
+	cmd := engine.Command{Event: "pass", Actor: "binh", At: monday.Add(time.Hour)}
+	if _, err := stale.Do(t.Context(), id, cmd); refusal(err) != "not_yours" {
 		t.Errorf("accepted by one who had not heard: %v", err)
 	}
 	cmd.Actor = "an"
-	a, err := stale.Do(t.Context(), cmd)
+	a, err := stale.Do(t.Context(), id, cmd)
 	if err != nil || a.Entry.Register != l.Position {
 		t.Errorf("%+v, %v", a.Entry, err)
 	}
@@ -73,18 +65,15 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 	c := virtualCity(t)
 	id, ended := c.open("").Case, c.open("").Case
 	c.do(ended, "withdraw", "applicant", monday.Add(time.Minute))
-	before := c.caseOf("ward", id)
+	before := c.row("ward", id)
 	holiday := strings.Replace(ward, "units:", closed, 1)
-	l, err := c.Load(t.Context(), "ward.yaml", []byte(holiday), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := c.load(holiday)
 	journal := c.journal("ward", id)
 	last := journal[len(journal)-1]
 	if kinds(journal) != "opened recomputed" || last.Calendar != l.Calendar || last.Calendar == journal[0].Calendar {
 		t.Fatalf("journal: %s, %+v", kinds(journal), last)
 	}
-	after := c.caseOf("ward", id)
+	after := c.row("ward", id)
 	if !after.Clocks[0].Due.Equal(before.Clocks[0].Due.AddDate(0, 0, 3)) { // Monday 9 becomes Tuesday 10
 		if !after.Clocks[0].Due.Equal(before.Clocks[0].Due.AddDate(0, 0, 1)) {
 			t.Errorf("due %s, before %s", after.Clocks[0].Due, before.Clocks[0].Due)
@@ -94,10 +83,8 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 		t.Errorf("the ended case: %s", got)
 	}
 	// Back to the first calendar: as if nothing had been.
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(ward), nil); err != nil {
-		t.Fatal(err)
-	}
-	if again := c.caseOf("ward", id); !again.Clocks[0].Due.Equal(before.Clocks[0].Due) {
+	c.load(ward)
+	if again := c.row("ward", id); !again.Clocks[0].Due.Equal(before.Clocks[0].Due) {
 		t.Errorf("due %s, at first %s", again.Clocks[0].Due, before.Clocks[0].Due)
 	}
 	c.checkAudit()
@@ -106,29 +93,27 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 	c := virtualCity(t)
 	changed := strings.Replace(files["permit"], "within: 5 working days", "within: 6 working days", 1)
-	_, err := c.Publish(t.Context(), nil, engine.File{Name: "permit.yaml", Text: []byte(changed)})
+	_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(changed)})
 	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "C40") {
 		t.Fatalf("another identity: %v", err)
 	}
 	words := strings.Replace(files["permit"], "duty: Kiểm tra | Check", "duty: Kiểm tra kỹ | Check well", 1)
-	p, err := c.Publish(t.Context(), nil, engine.File{Name: "permit.yaml", Text: []byte(words)})
+	p, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(words)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	id := c.open("").Case
-	if v := c.caseOf("ward", id); v.Duty.EN != "Check well" || v.Identity != p[0].Identity {
-		t.Errorf("better words: %q", v.Duty.EN)
+	if v := c.caseOf("ward", id); deref(v.Duty) != "Check well" || v.Identity != p.Procedures[0].Identity {
+		t.Errorf("better words: %q", deref(v.Duty))
 	}
 	next := strings.Replace(changed, "version: 1", "version: 2", 1)
-	if _, err := c.Publish(t.Context(), nil, engine.File{Name: "permit.yaml", Text: []byte(next)}); err != nil {
+	if _, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(next)}); err != nil {
 		t.Fatal(err)
 	}
 	if v := c.caseOf("ward", c.open("").Case); v.Version != 1 {
 		t.Errorf("not in force yet: version %d", v.Version)
 	}
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(strings.Replace(ward, "permit: {version: 1}", "permit: {version: 2}", 1)), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(strings.Replace(ward, "permit: {version: 1}", "permit: {version: 2}", 1))
 	o := opening("")
 	o.At = time.Time{}
 	a, err := c.OpenCase(t.Context(), o)
@@ -142,10 +127,7 @@ func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 }
 
 func TestAFaultyDistrictFileChangesNothing(t *testing.T) {
-	e, err := engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{}), Procedures: file, Calendars: procedures.Calendar})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := reopen(t, memory.New(memory.Config{}), nil)
 	for name, text := range map[string]string{
 		"an unknown calendar":  strings.Replace(ward, "calendar: vietnam", "calendar: mars", 1),
 		"an unknown procedure": strings.Replace(ward, "permit: {version: 1}", "passport: {version: 1}", 1),
@@ -153,14 +135,14 @@ func TestAFaultyDistrictFileChangesNothing(t *testing.T) {
 		"an unbound role":      strings.Replace(ward, "  boss: [office]\n", "", 1),
 		"no YAML":              "district: [",
 	} {
-		if _, err := e.Load(t.Context(), "ward.yaml", []byte(text), nil); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.tryLoad(text, engine.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if names, err := e.Districts(t.Context()); err != nil || len(names) != 0 {
+	if names, err := c.store.Districts(t.Context()); err != nil || len(names) != 0 {
 		t.Errorf("districts: %v, %v", names, err)
 	}
-	if published, err := e.Catalogue(t.Context()); err != nil || len(published) != 0 {
+	if published, err := c.store.ListDefinitions(t.Context(), 0); err != nil || len(published) != 0 {
 		t.Errorf("%d procedures are published, and locked: %v", len(published), err)
 	}
 }

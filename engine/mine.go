@@ -9,24 +9,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
-)
-
-// Why is the reason that a case is among an officer's work.
-type Why string
-
-// The values of Case.Why.
-const (
-	WhyHeld       Why = "held"       // they have claimed it
-	WhyUnclaimed  Why = "unclaimed"  // it is in the pool of one of their units
-	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
-	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
-	WhyListed     Why = "listed"     // a list of an official system names them
-	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding
-	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role
-	WhyAbsent     Why = "absent"     // they lead its unit, and its officer is away without a substitute
+	"github.com/motcua/motcua/engine/view"
 )
 
 // collectWork collects the work of the officer Query.Mine in a district. A page is read
@@ -34,14 +20,14 @@ const (
 // front: those whose summaries are out of date, and those with a finding that the officer
 // must answer, which may have ended or be held by others.
 func (l *lister) collectWork(ctx context.Context, district string) error {
-	reg, err := l.register(ctx, district)
+	d, err := l.district(ctx, district)
 	if err != nil {
 		return err
 	}
 	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
 	}
-	w := workload{org: reg.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
+	w := workload{org: d.Organisation(), names: d.Names, now: l.now, people: []string{l.q.Mine}}
 	w.people = append(w.people, w.org.StandsInFor(l.q.Mine, l.now)...)
 	for _, u := range w.org.Units() {
 		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool { return u.Head == p || u.ListsOfficer(p) }) {
@@ -77,6 +63,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 // workload decides which cases are the work of an officer.
 type workload struct {
 	org    *organisation.View
+	names  *describe.Names
 	now    time.Time
 	people []string // the officer, then those they stand in for
 	units  []string // where any of these people has a post
@@ -93,37 +80,35 @@ func (w *workload) leads(unit string) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.MayAssign(p, unit, w.now) })
 }
 
-// includes reports whether a case is part of the work, and sets its Why, For and NeedsAnswer.
-func (w *workload) includes(c *Case) bool {
-	id, _ := uuid.Parse(c.ID) // a case that was read has one
-	c.NeedsAnswer = w.asked[id]
+// includes reports whether a case is part of the work, and sets its Why, For and Asked.
+func (w *workload) includes(c *view.ListedCase) bool {
+	c.Asked = w.asked[uuid.MustParse(c.ID)]
+	holder, officer := deref(c.Holder), deref(deref(c.Holder).Officer)
 	owner := -1
-	if c.Outcome == "" && slices.Contains(w.units, c.Holder.Unit) {
+	if c.Outcome == nil && slices.Contains(w.units, holder.Unit) {
 		owner = slices.IndexFunc(w.people, func(p string) bool {
-			return c.Holder.Officer == p || c.Holder.Officer == "" && w.org.HasRole(p, c.Holder.Unit, c.Holder.Role)
+			return officer == p || officer == "" && w.org.HasRole(p, holder.Unit, holder.Role)
 		})
 	}
+	why := view.WhyHeld
 	switch {
-	case owner < 0 && c.Vacant && w.leads(c.Holder.Unit):
-		c.Why = WhyVacant
-	case owner < 0 && c.Outcome == "" && !w.org.IsCovered(c.Holder.Officer, w.now) && w.leads(c.Holder.Unit):
-		c.Why = WhyAbsent
+	case owner < 0 && holder.Vacant && w.leads(holder.Unit):
+		why = view.WhyVacant
+	case owner < 0 && c.Outcome == nil && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
+		why = view.WhyAbsent
 	case owner < 0:
-		c.Why = WhyAsked
-		return c.NeedsAnswer
-	case c.WaitsFor != "" || c.Suspended:
-		c.Why = WhyWaiting
+		why = view.WhyAsked
+	case c.WaitsFor != nil || c.Suspended:
+		why = view.WhyWaiting
 	case owner > 0:
-		c.Why = WhySubstitute
-	case c.Holder.Officer == "":
-		c.Why = WhyUnclaimed
-	default:
-		c.Why = WhyHeld
+		why = view.WhySubstitute
+	case officer == "":
+		why = view.WhyUnclaimed
 	}
-	if owner > 0 {
-		c.For = w.people[owner]
+	if c.Why = &why; owner > 0 {
+		c.For, c.ForName = new(w.people[owner]), w.names.Officer(w.people[owner])
 	}
-	return true
+	return why != view.WhyAsked || c.Asked
 }
 
 // casesAwaitingAnswer returns the cases with a finding that the officer must answer. For
@@ -146,15 +131,11 @@ func (l *lister) casesAwaitingAnswer(
 	}
 	for _, id := range changed {
 		delete(asked, id)
-		c, _, err := l.Engine.loadCase(ctx, district, id.String())
+		d, err := l.readCase(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return nil, err
 		}
-		waiting, err := l.unansweredFindings(ctx, c, l.q.Mine, "", l.now)
-		if err != nil {
-			return nil, err
-		}
-		if len(waiting) > 0 {
+		if len(unansweredFindings(d, l.q.Mine, "", l.now)) > 0 {
 			asked[id] = true
 		}
 	}
@@ -183,27 +164,10 @@ func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.U
 
 // collectListed adds the watched dossiers whose lists name the officer.
 func (l *lister) collectListed(ctx context.Context, district string) error {
-	watched, err := l.WatchedCases(ctx, district, time.Time{})
-	if err != nil || len(watched) == 0 {
-		return err
+	before := len(l.loaded)
+	err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return isListed(d, l.q.Mine) })
+	for _, item := range l.loaded[before:] {
+		item.view.Why = new(view.WhyListed)
 	}
-	names, err := l.Names(ctx, district)
-	if err != nil {
-		return err
-	}
-	for _, c := range watched {
-		if c.isListed(names, l.q.Mine) {
-			c.Why = WhyListed
-			l.addCases(c)
-		}
-	}
-	return nil
-}
-
-// isListed reports whether the latest list names an officer as the holder of a watched dossier.
-func (c *Case) isListed(names *Names, officer string) bool {
-	ownNames := []string{i18n.Fold(officer), i18n.Fold(names.Officer(officer))}
-	return c.Holder.Officer != "" && slices.ContainsFunc(strings.Split(c.Holder.Officer, ";"), func(name string) bool {
-		return slices.Contains(ownNames, i18n.Fold(name))
-	})
+	return err
 }

@@ -6,50 +6,36 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Names are the display names of a district and its officers. They are stored outside the
-// register, whose hashed records hold only ids, so that they can be erased. An officer who
-// has left keeps their name until then, because old cases refer to them.
-type Names struct {
-	// District is the district's title, or its id if it has none.
-	District i18n.Text
-	// Officers are the officers who have a name or a login, by id.
-	Officers map[string]organisation.Person
-
-	readAt time.Time
-}
-
-// Officer returns the display name of an officer, or their id if they have none.
-func (n *Names) Officer(id string) string {
-	if name := n.Officers[id].Name; name != "" {
-		return name
-	}
-	return id
-}
-
 // namesTTL is how long names are cached. Changes and erasures by another engine show after that.
 const namesTTL = 10 * time.Second
 
-// Names returns the display names of a district and its officers. The result is shared and
+// cachedNames are the names of a district, and when they were read.
+type cachedNames struct {
+	describe.Names
+	readAt time.Time
+}
+
+// displayNames returns the display names of a district and its officers. The result is shared and
 // must not be changed.
-func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
+func (e *Engine) displayNames(ctx context.Context, district string) (*describe.Names, error) {
 	now := e.config.Now()
 	if cached, ok := e.names.Load(district); ok {
-		if n := cached.(*Names); now.Sub(n.readAt) < namesTTL {
-			return n, nil
+		if n := cached.(*cachedNames); now.Sub(n.readAt) < namesTTL {
+			return &n.Names, nil
 		}
 	}
 	notes, err := e.store.Notes(ctx, node.NameKind, district)
 	if err != nil {
 		return nil, wrap(err)
 	}
-	n := &Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}, readAt: now}
+	n := &cachedNames{describe.Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}}, now}
 	for _, note := range notes {
 		var p organisation.Person
 		if note.Name == "" {
@@ -62,42 +48,43 @@ func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 		}
 	}
 	e.names.Store(district, n)
-	return n, nil
+	return &n.Names, nil
 }
 
 // districtTitle returns the title of a district for a message, or its id if the title cannot be read.
 func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
-	if n, err := e.Names(ctx, district); err == nil {
+	if n, err := e.displayNames(ctx, district); err == nil {
 		return n.District
 	}
 	return i18n.Verbatim(district)
 }
 
-// useDisplayNames replaces the ids of officers and districts in a refusal's reason with
-// their display names.
-func (e *Engine) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
-	if n, err := e.Names(ctx, district); err == nil { // otherwise the ids stay
-		r.UseDisplayNames(n.Officer)
+// ForgetOfficer erases the name and login of an officer in the whole ward of the client. Their
+// id stays in the journals. It returns ErrNotFound if no name is stored.
+func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
+	ctx, q, err := c.beginChange(ctx)
+	if err != nil {
+		return err
 	}
-	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(e.districtTitle(ctx, district), e.districtTitle(ctx, r.Names[0]))
+	district, err := q.oneDistrict(ctx) // an id identifies a person only within a ward
+	if err == nil {
+		err = q.check(ctx, OpDistrictErase, district, officer)
 	}
+	if err != nil {
+		return err
+	}
+	return q.forgetOfficer(ctx, district, officer)
 }
 
-// ForgetOfficer erases the name and login of an officer in a whole ward. Their id stays in
-// the journals. It returns ErrNotFound if no name is stored.
-func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) error {
-	if district == "" { // an id identifies a person only within a ward
-		return &Error{Kind: ErrNotFound, Message: noDistrict(district)}
-	}
-	logs, err := e.Logs(ctx, district)
+func (e *Engine) forgetOfficer(ctx context.Context, district, officer string) error {
+	logs, err := e.logs(ctx, district)
 	if err != nil {
 		return err
 	}
 	erased := false
 	for _, log := range logs {
 		e.names.Delete(log)
-		n, err := e.Names(ctx, log)
+		n, err := e.displayNames(ctx, log)
 		if err != nil {
 			return err
 		}

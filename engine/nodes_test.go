@@ -53,7 +53,7 @@ func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := newCity(t, s, nil)
 		id := now(c)
-		due := c.caseOf("ward", id).Due
+		due := c.row("ward", id).Visit.Due
 		time.Sleep(time.Until(due))
 		if _, err := s.Lease(t.Context(), "ward", uuid.New(), 3*time.Second); err != nil { // a node that has died
 			t.Fatal(err)
@@ -85,12 +85,12 @@ func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
 		id := now(c)
 		time.Sleep(time.Minute) // each log was read once
 		s.logs.Store(0)
-		if _, err := c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "consult", Actor: "an"}); err != nil {
+		if _, err := c.Do(t.Context(), id, engine.Command{Event: "consult", Actor: "an"}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
-		children := c.caseOf("ward", id).Children
-		if len(children) != 1 || c.caseOf("police", children[0].ID).State != "asked" {
+		children := c.row("ward", id).Children
+		if len(children) != 1 || c.row("police", children[0].ID).State != "asked" {
 			t.Errorf("children: %+v", children)
 		}
 		if n := s.logs.Load(); n > 0 {
@@ -110,7 +110,7 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 			nodes[i] = &countingStore{Store: s}
 			defer running(t, node(t, nodes[i]))()
 		}
-		time.Sleep(time.Until(c.caseOf("ward", id).Due) - time.Second)
+		time.Sleep(time.Until(c.row("ward", id).Visit.Due) - time.Second)
 		nodes[0].sweeps.Store(0) // each has looked at every district once
 		nodes[1].sweeps.Store(0)
 		time.Sleep(time.Second + time.Millisecond)
@@ -144,7 +144,7 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := newCity(t, s, nil)
 		id := now(c)
-		time.Sleep(time.Until(c.caseOf("ward", id).Due) + time.Minute)
+		time.Sleep(time.Until(c.row("ward", id).Visit.Due) + time.Minute)
 		stop := running(t, node(t, zombieStore{s}))
 		time.Sleep(10 * time.Second)
 		stop()
@@ -243,12 +243,12 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 		r.ahead.Store(int64(-1500 * time.Millisecond)) // ours is fast
 		c := newCity(t, r, nil)
 		id := now(c)
-		v := c.caseOf("ward", id)
+		v := c.row("ward", id)
 		if want := time.Now().Add(-1500 * time.Millisecond); v.At.After(want.Add(time.Microsecond)) || v.At.Before(want.Add(-time.Millisecond)) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
 		defer running(t, node(t, r))()
-		time.Sleep(time.Until(v.Due) + time.Second)
+		time.Sleep(time.Until(v.Visit.Due) + time.Second)
 		if got := kinds(c.journal("ward", id)); got != "opened" {
 			t.Errorf("half a second early by the store's clock: %s", got)
 		}
@@ -265,11 +265,11 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 		r := &remoteStore{Store: memory.New(memory.Config{})}
 		c := newCity(t, r, nil)
 		id := now(c)
-		claim := engine.Command{ID: "claim", District: "ward", Case: id, Event: engine.Claim, Actor: "an"}
+		claim := engine.Command{ID: "claim", Event: engine.Claim, Actor: "an"}
 		for _, ahead := range []time.Duration{time.Hour, -time.Hour, 2100 * time.Millisecond} {
 			r.ahead.Store(int64(ahead))
 			time.Sleep(2 * time.Second)
-			_, err := c.Do(t.Context(), claim)
+			_, err := c.Do(t.Context(), id, claim)
 			var e *engine.Error
 			if !errors.Is(err, engine.ErrUnavailable) || !errors.As(err, &e) || !strings.Contains(e.Text().VI, "đồng hồ") {
 				t.Errorf("clocks %s apart: %v", ahead, err)
@@ -277,24 +277,24 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 		}
 		r.ahead.Store(0)
 		time.Sleep(2 * time.Second)
-		if _, err := c.Do(t.Context(), claim); err != nil {
+		if _, err := c.Do(t.Context(), id, claim); err != nil {
 			t.Errorf("clocks set right: %v", err)
 		}
 		// For a while the last reading is good enough.
 		r.gone.Store(true)
 		time.Sleep(5 * time.Second)
-		if _, err := c.Do(t.Context(), claim); err != nil {
+		if _, err := c.Do(t.Context(), id, claim); err != nil {
 			t.Errorf("a reading of 7 s: %v", err)
 		}
 		time.Sleep(5 * time.Second)
-		if _, err := c.Do(t.Context(), claim); !errors.Is(err, engine.ErrUnavailable) {
+		if _, err := c.Do(t.Context(), id, claim); !errors.Is(err, engine.ErrUnavailable) {
 			t.Errorf("a reading of 12 s: %v", err)
 		}
 		own, err := engine.Open(t.Context(), engine.Config{Store: r, Calendars: procedures.Calendar, Skew: -1})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := own.Do(t.Context(), claim); err != nil {
+		if _, err := own.Operator().Do(t.Context(), id, claim); err != nil {
 			t.Errorf("a clock of its own: %v", err)
 		}
 	})

@@ -47,16 +47,16 @@ func openMany(db string) error {
 }
 
 // openNow opens a case by the engine's own clock.
-func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Answer, error) {
+func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, error) {
 	if id == "" {
 		var err error
 		if id, err = e.NewID(ctx); err != nil {
-			return engine.Answer{}, err
+			return engine.Result{}, err
 		}
 	}
 	o := opening(id)
 	o.At, o.Applicant = time.Time{}, ""
-	return e.OpenCase(ctx, o)
+	return e.Operator().Within("ward").OpenCase(ctx, o)
 }
 
 // A hundred openings are always running on three nodes of one database, and the nodes
@@ -106,10 +106,11 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	(&city{Engine: e, t: t, store: s}).checkAudit()
+	c := cityOf(t, e, s)
+	c.checkAudit()
 	cases, again := map[string]bool{}, 0
 	for id, number := range told {
-		_, found, err := e.ResolveNumber(t.Context(), "ward", number)
+		found, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, number)
 		if err != nil || cases[found] {
 			t.Fatalf("number %s: case %s, %v", number, found, err)
 		}

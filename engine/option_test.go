@@ -3,15 +3,15 @@ package engine_test
 import (
 	"errors"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
-const copies = `
+const copyingWard = `
 language: 1
 district: ward
 calendar: vietnam
@@ -23,19 +23,12 @@ procedures:
 `
 
 func TestOptionsNameWhatIsNotThere(t *testing.T) {
-	eng, err := engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar})
-	if err != nil {
-		t.Fatal(err)
-	}
-	at := time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
-	if err := eng.ApplyPlans(t.Context(), at); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := eng.Load(t.Context(), "ward.yaml", []byte(copies), nil); err != nil {
-		t.Fatal(err)
-	}
-	ask := func(district, id, procedure string) ([]engine.Option, error) {
-		return eng.Options(t.Context(), engine.Opening{Procedure: procedure, Command: engine.Command{District: district, Case: id, Actor: "binh"}})
+	c := openCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar})
+	must(t, c.Advance(t.Context(), monday))
+	c.load(copyingWard)
+	ask := func(district, id, procedure string) ([]view.Option, error) {
+		doc, err := c.Within(district).Options(t.Context(), id, engine.Opening{Procedure: procedure, Command: engine.Command{Actor: "binh"}})
+		return doc.Options, err
 	}
 	for _, q := range [][3]string{
 		{"nowhere", "", "certified-copy"}, {"ward", "", "nothing"}, {"ward", "", ""},
@@ -49,7 +42,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Fields) == 0 {
 		t.Errorf("to open: %+v, %v", list, err)
 	}
-	if s, err := eng.Status(t.Context()); err != nil || s.Positions["ward"] != 0 {
+	if s, err := c.Health(t.Context()); err != nil || s.Positions["ward"] != 0 {
 		t.Errorf("asking wrote: %+v, %v", s, err)
 	}
 }

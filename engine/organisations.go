@@ -93,7 +93,7 @@ func (o *organisations) withNames(district string) (*organisation.View, map[stri
 	if org == nil {
 		return nil, nil
 	}
-	names, err := o.engine.Names(o.ctx, district)
+	names, err := o.engine.displayNames(o.ctx, district)
 	if err != nil {
 		o.err = err
 		return org, nil
@@ -167,15 +167,13 @@ func (o *organisations) countOpen(log string, m *procedure.Machine) (n int, err 
 	if o.find(log) == nil {
 		return 0, o.err
 	}
-	for c, err := range o.engine.List(o.ctx, Query{District: log, Procedure: m.Name, Open: true, Brief: true}) {
-		if err != nil {
-			return n, err
-		}
-		if c.District == log && c.Version == m.Version {
+	open, err := o.engine.Operator().Within(log).Cases(o.ctx, Query{Procedure: m.Name, Open: true})
+	for i := range open.Cases {
+		if c := &open.Cases[i]; c.District == log && c.Version == m.Version {
 			n++
 		}
 	}
-	return n, nil
+	return n, err
 }
 
 // currentUnit returns the current name of a unit that district binds. A unit of a district
@@ -227,7 +225,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.engine.Districts(o.ctx)
+	all, err := o.engine.wards(o.ctx)
 	if err != nil {
 		return err
 	}

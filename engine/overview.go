@@ -1,128 +1,384 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// Overview counts the cases of a district. It is computed from summaries, so its cost does
-// not depend on the length of the journals.
-type Overview struct {
-	District string
-	// Position is the last log position that is counted, and Behind the number of entries
-	// after it. For a ward with several logs they are sums.
-	Position, Behind int64
-	Groups           []Group
+// The lengths of the lists of an overview, as [view.City] states them.
+const (
+	maxCompared    = 4
+	maxHighlights  = 5
+	maxCirculating = 2
+	maxUnitPairs   = 7
+	maxTravelled   = 3
+)
+
+// The most that an overview of the present reads.
+const (
+	maxRecounted     = 1000   // entries, of all logs whose summaries are behind
+	maxCensus        = 50_000 // rows
+	maxCensusJournal = 1000   // journals, in search of the most travelled cases
+)
+
+// Overview returns the figures of the client's ward, or of all on which the caller may report,
+// with a few cases to follow up or to praise.
+//
+// The figures come from summaries, so their cost does not grow with the journals. If the summaries
+// of a long log are behind, City.Behind says by how much, and a timer that nobody has fired yet
+// makes a case overdue but does not move it. Short logs are counted exactly. So is the past, for
+// which every journal is read. What rests on recently changed cases may be a minute old.
+//
+// The operator also gets a census, of what summaries do not tell. It reads the row of every case,
+// and is left out if there are more than 50,000.
+func (c *Client) Overview(ctx context.Context) (view.City, error) {
+	ctx, q, err := c.beginQuery(ctx)
+	if err != nil {
+		return view.City{}, err
+	}
+	o := overview{call: q, recounted: map[string][]store.Count{}, lateSince: map[string]time.Time{}}
+	if o.wards, err = q.wardsToReport(ctx); err != nil {
+		return view.City{}, err
+	}
+	// Dossiers have no summaries, so counting those of a whole city would take too long.
+	o.doc = view.City{Until: q.now, OmitsWatched: len(o.wards) > maxCompared}
+	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addCensus, o.addOverdue, o.addComparison} {
+		if err := step(ctx); err != nil {
+			return view.City{}, err
+		}
+	}
+	return o.doc, nil
 }
 
-// Grouping says what cases are grouped by, besides their outcome: the procedure, the month of the
-// opening ("2026-03"), the holding unit ("" once ended), the indicators that found something.
-type Grouping struct{ Procedure, Month, Unit, Found bool }
-
-// Group counts cases that are alike. Procedure, Month, Unit and Found are zero unless the
-// Grouping selects them.
-type Group struct {
-	Procedure, Month, Unit string
-
-	Outcome string // "" while open
-	// Found are the ids of the indicators that found something in each of them.
-	Found []string
-	// Cases is the number of cases, and Late the number in which an office is late now.
-	Cases, Late int64
-	// LateSince is when the first of those became late, or zero.
-	LateSince time.Time
-	// Settled is the number of applications that were settled under a time limit, and SettledLate
-	// the number of those settled after the due in force. Reports count the same way.
-	Settled, SettledLate int64
+// overview builds a view.City.
+type overview struct {
+	*call
+	doc       view.City
+	wards     []string
+	recounted map[string][]store.Count // the logs whose stored summaries are not used
+	lateSince map[string]time.Time     // by ward
 }
 
-// Overview counts the cases of the named districts, in that order, or of all districts if
-// none is named. Findings that only the passing of time causes may be a quarter of an hour
-// old; Late is exact.
-func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]Overview, error) {
-	ctx = WithRegisterCache(ctx)
-	now, err := e.Now(ctx)
+// catchUp recounts the logs that are short or past, unless their summaries are current. It notes
+// how far those of the others are behind.
+func (o *overview) catchUp(ctx context.Context) error {
+	summarised, err := o.node.Summarised(ctx)
 	if err != nil {
-		return nil, err
+		return wrap(err)
 	}
-	positions, err := e.node.Summarised(ctx)
+	ends, err := o.logEnds(ctx)
 	if err != nil {
-		return nil, wrap(err)
+		return err
 	}
-	districts, err := e.node.Districts.All(ctx, e.store)
+	budget := int64(maxRecounted)
+	for _, ward := range o.wards {
+		logs, err := o.logs(ctx, ward)
+		if err != nil {
+			return err
+		}
+		for _, log := range logs {
+			end, isRecounted := ends[log], false
+			if end > 0 && (end <= budget || o.present != nil) {
+				budget -= end
+				if isRecounted, err = o.recount(ctx, log); err != nil {
+					return err
+				}
+			}
+			if !isRecounted {
+				o.doc.Entries += int(summarised[log])
+				o.doc.Behind += int(max(0, end-summarised[log])) // the cursor was read later than the end
+			}
+		}
+	}
+	return nil
+}
+
+// logEnds returns the position of the last written entry of each log.
+func (e *Engine) logEnds(ctx context.Context) (map[string]int64, error) {
+	all, err := e.store.Districts(ctx)
+	ends := make(map[string]int64, len(all))
+	for _, d := range all {
+		ends[d.Name] = d.Log
+	}
+	return ends, wrap(err)
+}
+
+// recount counts the cases of a log from their journals, and reports whether that was needed.
+func (o *overview) recount(ctx context.Context, log string) (bool, error) {
+	if err := o.projectDistrict(ctx, log); err != nil {
+		return false, err
+	}
+	if o.present == nil {
+		if changed, err := o.node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+			return false, wrap(err)
+		}
+	}
+	reg, err := o.register(ctx, log)
 	if err != nil {
-		return nil, wrap(err)
+		return false, err
 	}
-	byName := map[string]store.District{}
-	for _, d := range districts {
-		byName[d.Name] = d
+	summaries, err := o.node.FreshSummaries(ctx, reg, o.now)
+	counts := make([]store.Count, len(summaries))
+	for i := range summaries {
+		s := &summaries[i]
+		if counts[i] = s.Count(); !s.Late.IsZero() && s.Late.Before(o.now) {
+			counts[i].Late, counts[i].LateSince = 1, s.Late
+		}
+		o.doc.Entries += int(s.Seq)
 	}
-	if len(names) == 0 {
-		if names, err = e.Districts(ctx); err != nil {
+	o.recounted[log] = counts
+	return true, wrap(err)
+}
+
+// countCases counts the cases of wards from their summaries, by ward, so its cost does not depend
+// on the length of the journals. A group may occur more than once. recounted replaces the counts
+// of some logs, and may be nil.
+// Findings that only the passing of time causes may be a quarter of an hour old; Late is exact.
+func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
+	logs := make([][]string, len(wards))
+	for i, ward := range wards {
+		var err error
+		if logs[i], err = c.logs(ctx, ward); err != nil {
 			return nil, err
 		}
 	}
-	all, logs := make([]Overview, len(names)), make([][]string, len(names))
-	for i, name := range names {
-		if _, ok := byName[name]; !ok {
-			return nil, &Error{Kind: ErrNotFound, Message: noDistrict(name)}
-		}
-		if logs[i], err = e.Logs(ctx, name); err != nil {
-			return nil, err
-		}
-	}
-	counts, err := e.store.Count(ctx, slices.Concat(logs...), now, store.Grouping(by))
-	if err != nil {
-		return nil, wrap(err)
-	}
-	for i, name := range names {
-		o := Overview{District: name}
-		sum := tally{index: map[store.Group]int{}}
+	byLog, err := c.store.Count(ctx, slices.Concat(logs...), c.now, by)
+	byWard := map[string][]store.Count{}
+	for i, ward := range wards {
 		for _, log := range logs[i] {
-			o.Position, o.Behind = o.Position+positions[log], o.Behind+byName[log].Log-positions[log]
-			sum.add(counts[log])
+			counts, ok := recounted[log]
+			if !ok {
+				counts = byLog[log]
+			}
+			byWard[ward] = append(byWard[ward], counts...)
 		}
-		o.Groups = sum.groups
-		all[i] = o
 	}
-	return all, nil
+	return byWard, wrap(err)
 }
 
-// tally adds up the groups of several logs.
-type tally struct {
-	groups []Group
-	index  map[store.Group]int
-}
-
-func (t *tally) add(counts []store.Count) {
-	for _, c := range counts {
-		i, ok := t.index[c.Group]
-		if !ok {
-			i = len(t.groups)
-			t.index[c.Group] = i
-			t.groups = append(t.groups, Group{
-				Procedure: c.Procedure, Month: c.Month, Unit: c.Unit, Outcome: c.Outcome, Found: strings.Fields(c.Found),
-			})
-		}
-		g := &t.groups[i]
-		if g.LateSince.IsZero() || !c.LateSince.IsZero() && c.LateSince.Before(g.LateSince) {
-			g.LateSince = c.LateSince
-		}
-		g.Cases, g.Late, g.Settled, g.SettledLate = g.Cases+c.Cases, g.Late+c.Late, g.Settled+c.Settled, g.SettledLate+c.SettledLate
+// addFigures counts the cases of each ward.
+func (o *overview) addFigures(ctx context.Context) error {
+	counts, err := o.countCases(ctx, o.wards, store.Grouping{Found: true}, o.recounted)
+	if err != nil {
+		return err
 	}
+	o.doc.Districts = make([]view.DistrictCount, len(o.wards))
+	for i, ward := range o.wards {
+		d, err := o.district(ctx, ward)
+		if err != nil {
+			return err
+		}
+		n := &o.doc.Districts[i]
+		*n, o.lateSince[ward] = d.Count(counts[ward])
+		if o.doc.Cases += n.Cases; o.doc.OmitsWatched {
+			continue
+		}
+		if err := o.each(ctx, ward, Query{Watched: true, Overdue: true}, func(listItem) { n.Overdue++ }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// Lag says how far a reader has come in a district's log. Readers do the work that follows
-// a commit: they open and join child cases, and write summaries.
-type Lag = node.Lag
-
-// Lags returns the lag of each reader in each district.
-func (e *Engine) Lags(ctx context.Context) ([]Lag, error) {
-	lags, err := e.node.Lags(ctx)
-	return lags, wrap(err)
+// each visits the cases of a ward that match, up to the query's limit.
+func (c *call) each(ctx context.Context, ward string, q Query, visit func(listItem)) error {
+	l, visited := lister{call: c, q: &q}, 0
+	return l.list(ctx, ward, func(item listItem) bool {
+		visit(item)
+		visited++
+		return visited != q.Limit
+	})
 }
+
+// routedCase is a case that may be among the most travelled.
+type routedCase struct {
+	store.Key
+	order              int // in the census
+	entries            int64
+	handovers, returns int
+}
+
+// addCensus adds what only the cases themselves tell, if the caller gets that.
+func (o *overview) addCensus(ctx context.Context) error {
+	if !o.client.isOperator || o.doc.Cases+o.doc.Behind > maxCensus {
+		return nil
+	}
+	o.doc.Children, o.doc.States = new(0), []view.StateCount{}
+	var all []routedCase
+	for i, ward := range o.wards {
+		var census describe.Census
+		err := o.each(ctx, ward, Query{Own: true}, func(item listItem) {
+			census.Add(&item.view.Case)
+			all = append(all, routedCase{Key: keyOf(item.log, item.id), order: len(all), entries: item.view.Seq})
+		})
+		if err != nil {
+			return err
+		}
+		*o.doc.Children += census.Children
+		o.doc.States = append(o.doc.States, census.Complete(&o.doc.Districts[i])...)
+	}
+	return o.addTravelled(ctx, all)
+}
+
+// addTravelled adds the cases that changed hands most often.
+func (o *overview) addTravelled(ctx context.Context, cases []routedCase) error {
+	mostTravelledFirst := func(a, b routedCase) int {
+		return cmp.Or(cmp.Compare(b.handovers, a.handovers), cmp.Compare(b.entries, a.entries), cmp.Compare(a.order, b.order))
+	}
+	slices.SortFunc(cases, mostTravelledFirst) // so far, by their entries
+	cases = firstN(cases, maxCensusJournal)
+	for i := range cases {
+		journal, _, err := o.node.ReadJournal(ctx, cases[i].Key)
+		if err != nil {
+			return wrap(err)
+		}
+		cases[i].handovers, cases[i].returns = describe.Handovers(journal)
+	}
+	slices.SortFunc(cases, mostTravelledFirst)
+	o.doc.Travelled = []view.TravelledCase{}
+	for _, r := range firstN(cases, maxTravelled) {
+		d, err := o.readCase(ctx, r.Key)
+		if err == nil {
+			err = o.addPrivate(ctx, d)
+		}
+		if err != nil {
+			return err
+		}
+		o.doc.Travelled = append(o.doc.Travelled, view.TravelledCase{Case: d.Summary(), Handovers: r.handovers, Returns: r.returns, Journal: d.Journal()})
+	}
+	return nil
+}
+
+// addOverdue adds the cases that have been overdue longest.
+func (o *overview) addOverdue(ctx context.Context) error {
+	items, err := o.overdueItems(ctx)
+	if err != nil {
+		return err
+	}
+	o.doc.Overdue = make([]view.OverdueCase, len(items))
+	for i, item := range items {
+		if item.dossier != nil {
+			o.doc.Overdue[i] = item.dossier.Overdue(o.now)
+			continue
+		}
+		if err := o.addJournal(ctx, item.own); err != nil {
+			return err
+		}
+		o.doc.Overdue[i] = item.own.Overdue()
+	}
+	slices.SortStableFunc(o.doc.Overdue, func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
+	return nil
+}
+
+// overdueItems returns all overdue cases for a census. Otherwise it returns those with the earliest
+// dues, from the wards that have been late longest.
+func (o *overview) overdueItems(ctx context.Context) (items []listItem, err error) {
+	q, wards := Query{Overdue: true, Open: true, Own: o.doc.OmitsWatched}, o.wards
+	if o.doc.States == nil {
+		q.Order, q.Limit, wards = ByDue, maxHighlights, nil
+		for i := range o.doc.Districts {
+			if n := &o.doc.Districts[i]; n.Overdue > 0 {
+				wards = append(wards, n.District)
+			}
+		}
+		slices.SortStableFunc(wards, func(a, b string) int { return describe.CompareTimes(o.lateSince[a], o.lateSince[b]) })
+		wards = firstN(wards, maxHighlights)
+	}
+	for _, ward := range wards {
+		if err := o.each(ctx, ward, q, func(item listItem) { items = append(items, item) }); err != nil {
+			return nil, err
+		}
+	}
+	if q.Limit > 0 {
+		slices.SortStableFunc(items, func(a, b listItem) int { return describe.CompareTimes(a.at, b.at) })
+		items = firstN(items, q.Limit)
+	}
+	return items, nil
+}
+
+// addComparison adds the details of a few wards.
+func (o *overview) addComparison(ctx context.Context) error {
+	o.doc.Compared = o.wardsToCompare()
+	counts, err := o.countCases(ctx, o.doc.Compared, store.Grouping{Procedure: true}, o.recounted)
+	if err != nil {
+		return err
+	}
+	wards := make([]describe.ComparedWard, len(o.doc.Compared))
+	var circulating []store.Key
+	var early []describe.EarlyResult
+	for i, name := range o.doc.Compared {
+		w := &wards[i]
+		w.Counts = counts[name]
+		if w.District, err = o.district(ctx, name); err != nil {
+			return err
+		}
+		if w.Runs, err = o.runs(ctx, w.Organisation()); err != nil {
+			return err
+		}
+		if w.Activity, err = o.activity(ctx, name); err != nil {
+			return err
+		}
+		circulating, early = append(circulating, w.Activity.Circulating...), append(early, w.Activity.Early...)
+	}
+	o.doc.Procedures, o.doc.Pairs = describe.Progress(wards), firstN(describe.Pairs(wards), maxUnitPairs)
+	if err := o.addCirculating(ctx, circulating); err != nil {
+		return err
+	}
+	return o.addEarly(ctx, early)
+}
+
+// wardsToCompare returns the caller's own ward, and the others. If they are too many, it takes
+// those with the most overdue cases.
+func (o *overview) wardsToCompare() []string {
+	counts := slices.Clone(o.doc.Districts)
+	if len(counts) > maxCompared {
+		slices.SortStableFunc(counts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Overdue, a.Overdue) })
+	}
+	wards := []string{}
+	for i := range counts {
+		if ward := counts[i].District; ward == o.client.who.District {
+			wards = slices.Insert(wards, 0, ward)
+		} else {
+			wards = append(wards, ward)
+		}
+	}
+	return firstN(wards, maxCompared)
+}
+
+func (o *overview) addCirculating(ctx context.Context, keys []store.Key) error {
+	keys = slices.DeleteFunc(keys, func(k store.Key) bool {
+		return slices.ContainsFunc(firstN(o.doc.Overdue, maxHighlights), func(c view.OverdueCase) bool { return c.ID == k.Case.String() })
+	})
+	o.doc.Circulating = []view.Highlight{}
+	for _, k := range firstN(keys, maxCirculating) {
+		d, err := o.readCase(ctx, k)
+		if err != nil {
+			return err
+		}
+		if !d.File.Ended() { // since the activity was read
+			o.doc.Circulating = append(o.doc.Circulating, d.Highlight())
+		}
+	}
+	return nil
+}
+
+func (o *overview) addEarly(ctx context.Context, results []describe.EarlyResult) error {
+	slices.SortStableFunc(results, func(a, b describe.EarlyResult) int { return cmp.Compare(b.Saved, a.Saved) })
+	o.doc.Early = []view.EarlyCase{}
+	for _, r := range firstN(results, maxHighlights) {
+		d, err := o.readCase(ctx, r.Key)
+		if err != nil {
+			return err
+		}
+		o.doc.Early = append(o.doc.Early, view.EarlyCase{Highlight: d.Highlight(), Settled: r.Settled, Deadline: r.Due})
+	}
+	return nil
+}
+
+func firstN[T any](s []T, n int) []T { return s[:min(n, len(s))] }

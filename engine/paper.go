@@ -10,10 +10,11 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Paper is an uploaded file.
@@ -33,15 +34,34 @@ type Paper struct {
 type PaperFile struct {
 	Paper
 	io.ReadSeekCloser
+	// Case is the id of its case.
+	Case string
 }
 
 // Receive uploads a paper, whose ID a command then hands in. It reads r to its end, so the
 // caller must enforce any size limit; an error of r is returned unchanged, and nothing is
 // stored. The file's name in the store reveals nothing of its content. A retried command
-// needs no new upload. A paper that no command hands in within a day is removed.
-func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
+// needs no new upload. A paper that no command hands in within a day is removed. A client for
+// another instant stores nothing; its id serves [Client.Options] only.
+func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
+	ctx, q, err := c.begin(ctx)
+	if err == nil {
+		err = q.check(ctx, OpCaseOpen, c.who.District, "")
+	}
+	if err != nil {
+		return Paper{}, err
+	}
+	papers := c.engine.config.Papers
+	if c.isRewound() {
+		papers = nil
+	}
+	return receive(ctx, r, papers, c.engine.config.Random)
+}
+
+// receive writes a paper to a store of papers, or nowhere if that is nil.
+func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Reader) (Paper, error) {
 	var p paperID
-	if _, err := io.ReadFull(e.config.Random, p.salt[:]); err != nil {
+	if _, err := io.ReadFull(random, p.salt[:]); err != nil {
 		return Paper{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
 	source := &errorReader{Reader: r}
@@ -59,10 +79,10 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 		return p.name(), nil
 	}
 	var err error
-	if e.node.Papers == nil { // papers are not stored, or this is an AsOf engine
+	if papers == nil {
 		_, err = write(io.Discard)
 	} else {
-		err = e.node.Papers.Put(ctx, write)
+		err = papers.Put(ctx, write)
 	}
 	if source.err != nil {
 		return Paper{}, source.err
@@ -78,7 +98,7 @@ func paperStoreError(err error) error {
 		return err
 	}
 	return newError(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
-		withHint("kiểm tra --papers và ổ đĩa", "check --papers and the disk").withCause(err)
+		withHint("kiểm tra thư mục giấy tờ và ổ đĩa", "check the folder of papers and the disk").about(NounDocument).withCause(err)
 }
 
 // errorReader remembers the error of a reader, to tell it from an error of the paper store.
@@ -177,7 +197,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return paperStoreError(err)
 		}
-		if _, err := e.store.Command(ctx, r.cmd.District, r.id); !errors.Is(err, store.ErrNotFound) {
+		if _, err := e.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
 		return &Error{
@@ -188,99 +208,88 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 	return nil
 }
 
-// Document is a paper that was handed in to a case. If several have the same name, it is the last.
-type Document struct {
-	Name  string
-	Title i18n.Text
-	// Erased is set if the paper was erased. Otherwise an empty Type means that its file is not here.
-	Erased bool
-	// Paper describes the file. It has no ID.
-	Paper
-}
-
-// Documents lists the papers of a case.
-func (e *Engine) Documents(ctx context.Context, district, id string) ([]Document, error) {
-	var all []Document
-	err := e.eachDocument(ctx, district, id, func(d Document, c *PaperFile) error {
-		all = append(all, d)
-		return c.Close()
-	})
-	return all, err
-}
-
-// OpenPaper opens a paper of a case by the name of its document. It returns ErrNotFound if
-// there is none, if it was erased, or if its file is not here, as in any audit copy. It
-// does not check who is asking; see [Engine.MayRead].
-func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*PaperFile, error) {
-	backup, err := e.BackupInfo(ctx)
+// Paper opens a paper of a case by the name of its document. It needs the right to read personal
+// values. It returns ErrNotFound if there is none, if it was erased, or if its file is not here,
+// as in any audit copy.
+func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error) {
+	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if backup.ForAudit {
-		return nil, newError(ErrNotFound,
-			"bản sao này để kiểm tra, không kèm giấy tờ", "this is an audit copy, which contains no documents")
+	k, err := q.findOwnCase(ctx, ref, OpCasePersonal)
+	if err != nil {
+		return nil, err
 	}
-	var found *PaperFile
-	message := bilingual("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
-	err = e.eachDocument(ctx, district, id, func(d Document, c *PaperFile) error {
-		switch {
-		case d.Name != name:
-			return c.Close()
-		case d.Erased:
-			message = bilingual("giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
-		case c == nil:
-			message = bilingual("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
-		}
-		found = c
-		return nil
-	})
-	if err == nil && found == nil {
-		err = &Error{Kind: ErrNotFound, Message: message}
+	current, err := q.loadCase(ctx, k)
+	if err != nil {
+		return nil, err
 	}
-	return found, err
+	d, err := q.describe(ctx, current)
+	if err == nil {
+		err = q.requirePrivate(ctx, d)
+	}
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(current.Documents, func(doc casefile.Document) bool { return doc.Name == name })
+	if i < 0 {
+		return nil, newError(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
+	}
+	if isErased(d.Private, current.Documents[i]) {
+		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+	}
+	file, err := q.openPaperFile(ctx, current.Documents[i].Commitment)
+	if err != nil {
+		return nil, err
+	}
+	if file == nil {
+		return nil, newError(ErrNotFound, "tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
+	}
+	file.Case = current.ID
+	return file, nil
 }
 
-// eachDocument opens the papers of a case one by one and passes them to each, which must
-// close them. The file is nil if there is none.
-func (e *Engine) eachDocument(ctx context.Context, district, id string, each func(Document, *PaperFile) error) error {
-	c, m, err := e.loadCase(ctx, district, id)
+// papers lists the papers of a case. Whether one was erased, its type and its size are not personal.
+func (c *call) papers(ctx context.Context, d *describe.Case) ([]view.CasePaper, error) {
+	info, err := c.backupInfo(ctx)
+	private := d.Private
+	if err == nil && !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
+		k := keyOf(d.File.District, d.File.ID)
+		private, err = c.store.Private(ctx, k.District, k.Case)
+	}
 	if err != nil {
-		return err
+		return nil, wrap(err)
 	}
-	private, err := e.privateValues(ctx, c)
-	if err != nil {
-		return err
-	}
-	backup, err := e.BackupInfo(ctx)
-	if err != nil {
-		return err
-	}
-	for _, doc := range c.Documents {
-		d := Document{Name: doc.Name}
-		if def := m.Document(doc.Name); def != nil {
-			d.Title = def.Title
+	papers := make([]view.CasePaper, len(d.File.Documents))
+	for i, doc := range d.File.Documents {
+		p := &papers[i]
+		p.Name, p.Title = doc.Name, d.Labels.Documents[doc.Name].In(d.Lang)
+		if p.Erased = !info.ForAudit && isErased(private, doc); p.Erased || info.ForAudit {
+			continue
 		}
-		d.Erased = !backup.ForAudit && !slices.ContainsFunc(private, func(p store.PrivateValue) bool {
-			return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment
-		})
-		var content *PaperFile
-		if !d.Erased && !backup.ForAudit && e.config.Papers != nil {
-			if content, err = e.openPaperFile(ctx, doc.Commitment); err != nil {
-				return err
-			}
+		file, err := c.openPaperFile(ctx, doc.Commitment)
+		if file != nil {
+			p.Type, p.Size, err = &file.Type, &file.Size, paperStoreError(file.Close())
 		}
-		if content != nil {
-			d.Paper = content.Paper
-		}
-		if err := each(d, content); err != nil {
-			return err
+		if err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return papers, nil
+}
+
+// isErased reports whether the private values of a case no longer name a paper.
+func isErased(private []store.PrivateValue, doc casefile.Document) bool {
+	return !slices.ContainsFunc(private, func(p store.PrivateValue) bool {
+		return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment
+	})
 }
 
 // openPaperFile opens the paper with a commitment. It returns nil if the file is not here.
 func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitment) (*PaperFile, error) {
+	if e.config.Papers == nil {
+		return nil, nil
+	}
 	p, err := e.config.Papers.Open(ctx, node.PaperName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
@@ -299,12 +308,4 @@ func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitme
 	c := &PaperFile{Paper: Paper{Size: p.Size}, ReadSeekCloser: p}
 	c.Type, c.Inline = h.contentType()
 	return c, nil
-}
-
-// Close closes the paper. It does nothing for a nil *PaperFile.
-func (c *PaperFile) Close() error {
-	if c == nil {
-		return nil
-	}
-	return c.ReadSeekCloser.Close()
 }

@@ -19,20 +19,12 @@ import (
 // which also dates the files, is ahead.
 func cityWithPapers(t *testing.T) (*city, store.Papers, *time.Duration) {
 	papers, ahead := &memory.Papers{}, new(time.Duration)
-	c := &city{t: t, store: memory.New(memory.Config{Virtual: true})}
-	var err error
-	c.Engine, err = engine.Open(t.Context(), engine.Config{
-		Store: c.store, Papers: papers, Procedures: file, Calendars: procedures.Calendar,
+	c := openCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Papers: papers, Procedures: file, Calendars: procedures.Calendar,
 		Now: func() time.Time { return time.Now().Add(*ahead) },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range map[string]string{"ward.yaml": ward, "police.yaml": police} {
-		if _, err := c.Load(t.Context(), name, []byte(text), nil); err != nil {
-			t.Fatal(err)
-		}
-	}
+	c.load(ward)
+	c.load(police)
 	return c, papers, ahead
 }
 
@@ -48,7 +40,7 @@ func (c *city) receive(text string) engine.Paper {
 // readPaper returns the content of a case's paper, or the error.
 func (c *city) readPaper(district, id, name string) string {
 	c.t.Helper()
-	p, err := c.OpenPaper(c.t.Context(), district, id, name)
+	p, err := c.Within(district).Paper(c.t.Context(), id, name)
 	var known *engine.Error
 	if errors.As(err, &known) {
 		return known.Message.EN
@@ -78,13 +70,13 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	}
 
 	// A child is given the same paper.
-	if _, err := c.Do(t.Context(), engine.Command{District: "ward", Case: a.Case, Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	child := c.caseOf("ward", a.Case).Children[0].ID
+	child := c.row("ward", a.Case).Children[0].ID
 	if got := c.readPaper("police", child, "question"); got != form {
 		t.Errorf("the child's says %q", got)
 	}
@@ -126,7 +118,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	}
 
 	// Once erased, it is gone from every case that had it.
-	if _, err := c.Erase(t.Context(), engine.Command{District: "ward", Case: a.Case, Actor: "an", Values: map[string]string{"reason": "so"}}, "form"); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, erasure("form")); err != nil {
 		t.Fatal(err)
 	}
 	for district, id := range map[string]string{"ward": a.Case, "police": child} {
@@ -237,7 +229,7 @@ func TestAPaperOfTwoCasesGoesWithTheLast(t *testing.T) {
 		if got := c.readPaper("ward", id, "form"); got != form {
 			t.Errorf("it says %q", got)
 		}
-		if _, err := c.Erase(t.Context(), engine.Command{District: "ward", Case: id, Actor: "an", Values: map[string]string{"reason": "so"}}, "form"); err != nil {
+		if _, err := c.Do(t.Context(), id, erasure("form")); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -37,18 +37,15 @@ type plan struct {
 	note store.Note
 }
 
-// Plan stores a district file for a future date, replacing any file for the same date. The
-// file is checked at once, as by [Engine.LoadAs]. Register records cannot have a future
-// date, so Run records it in the first minute of that date; without Run, the next command
-// does. Like any district file it must describe the whole district.
-func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, local Lookup) (LoadResult, error) {
-	p := plan{Name: name, File: file, Local: map[string][]byte{}}
+// planFile checks a district file, and stores it for a future date.
+func (e *Engine) planFile(ctx context.Context, on calendar.Date, by string, f *File) (loaded, error) {
+	p := plan{Name: f.Name, File: f.Text, Local: map[string][]byte{}}
 	var mu sync.Mutex // files are compiled in parallel
 	recording := func(name string) ([]byte, error) {
-		if local == nil {
+		if f.Beside == nil {
 			return nil, nil
 		}
-		b, err := local(name)
+		b, err := f.Beside(name)
 		if err == nil && b != nil {
 			mu.Lock()
 			defer mu.Unlock()
@@ -58,9 +55,9 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	}
 	now, err := e.Now(ctx)
 	if err != nil {
-		return LoadResult{}, err
+		return loaded{}, err
 	}
-	l, err := e.load(ctx, loadOptions{by: by, on: on, instead: func(district, by string, cal *calendar.Calendar) error {
+	return e.load(ctx, loadOptions{by: by, on: on, instead: func(district, by string, cal *calendar.Calendar) error {
 		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
 			return newError(ErrInvalid, "ngày "+on.String()+" đã đến", on.String()+" has already begun").
 				withHint("nạp mà không nêu ngày", "load the file without a date")
@@ -71,36 +68,19 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 		}
 		e.plans.next.Store(math.MinInt64) // check at the next opportunity
 		return wrap(err)
-	}}, name, file, recording)
-	if err == nil {
-		l.On = on
-		l.Planned, err = e.PlannedDates(ctx, l.District)
-	}
-	return l, err
+	}}, f.Name, f.Text, recording)
 }
 
-// PlannedDates returns the dates of a district's planned files.
-func (e *Engine) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
+// plannedDates returns the dates of a district's planned files.
+func (e *Engine) plannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
 	notes, err := e.store.Notes(ctx, planKind, district)
-	var dates []calendar.Date
+	dates := []calendar.Date{}
 	for _, n := range notes {
 		if d, ok := calendar.ParseDate(n.Name); ok {
 			dates = append(dates, d)
 		}
 	}
 	return dates, wrap(err)
-}
-
-// ApplyPlans records the planned files whose date has come by an instant, on a store with
-// a virtual clock. Every command does that itself; a caller needs it earlier only to
-// resolve names in a district that such a file creates. A file that cannot be recorded is
-// no error here; [Engine.Settle] reports it.
-func (e *Engine) ApplyPlans(ctx context.Context, at time.Time) error {
-	if !e.virtual {
-		return errNotVirtual()
-	}
-	e.tryApplyPlans(ctx, at)
-	return nil
 }
 
 // tryApplyPlans is applyPlans for callers that continue after an error, which it logs.
@@ -191,8 +171,8 @@ func (p *plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
 // dropSuperseded removes and returns the plans that a recorded file supersedes: those of
 // its district up to an instant, and all plans of the districts that it continues. They
 // could otherwise undo later records one day.
-func (e *Engine) dropSuperseded(ctx context.Context, l *LoadResult, until time.Time) (dropped []plan, err error) {
-	for _, log := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
+func (e *Engine) dropSuperseded(ctx context.Context, l *loaded, until time.Time) (dropped []plan, err error) {
+	for _, log := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
 		plans, err := e.loadPlans(ctx, log.District)
 		if err != nil {
 			return nil, err
@@ -212,7 +192,7 @@ func (e *Engine) dropSuperseded(ctx context.Context, l *LoadResult, until time.T
 
 // reviewPlans checks the plans of a district whose file was just recorded. It warns of
 // those that it drops, and of the next one if that can no longer be recorded.
-func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) error {
+func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) error {
 	warn := func(p *plan, message i18n.Text) {
 		l.Warnings = append(l.Warnings, source.Fault{
 			File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: message,

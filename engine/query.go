@@ -2,26 +2,33 @@ package engine
 
 import (
 	"context"
-	"iter"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Query selects and orders cases. An empty field selects all.
 type Query struct {
-	// District is one district, with the districts that it continues.
-	District string
 	// Text finds cases by a number or its end, by the beginning or end of the applicant's
-	// name without diacritics, or by an identity or telephone number. Mine selects the work
-	// of an officer, and overrides Text.
+	// name without diacritics, or by an identity or telephone number. A case whose personal
+	// values the caller may not read is found only by its number. Mine selects the work of an
+	// officer, and overrides Text, IDs and Between.
 	Text string
 	Mine string
-	// MayRead reports whether the caller may read the personal values of a case. If not,
-	// Text finds the case only by its number. Nil allows everything.
-	MayRead func(ctx context.Context, district, id string) (bool, error)
+	// IDs, unless nil, selects cases by id and watched dossiers by code. It overrides Text.
+	IDs []string
+	// Between selects the cases behind a [view.UnitPair] of [Client.Overview], by the ids of its
+	// units. It asks about one district, and overrides IDs and Text.
+	Between [2]string
 
-	// Procedure, State, Outcome, Unit and Officer (who has claimed the case) are exact ids.
+	// Procedure, State, Unit and Officer (who has claimed the case) are ids or names, as
+	// [Client.Resolve] takes them. An unknown one is an ErrInvalid, not a filter that matches
+	// nothing. Mine is resolved in the same way, but an unknown one is an ErrNotFound.
 	Procedure string
 	State     string
 	Outcome   string
@@ -33,19 +40,24 @@ type Query struct {
 	Open, Ended bool
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
 	Overdue, Suspended bool
+	// Settled selects the applications that were settled under a time limit, and Circulating the
+	// open cases that are being passed around, as [Client.Overview] counts them. Each costs one
+	// more read for each case of the page.
+	Settled, Circulating bool
 	// Watched selects the dossiers of official systems, and Own selects our own cases.
 	Watched, Own bool
-	// Due bounds Case.Earliest, Opened the opening, and Changed the last entry.
+	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed Span
 
 	// Order defaults to ByOpening; with Mine to ByDue; and with Text to the latest opening first.
 	Order Order
-	// After is Page.Next of the previous page, or "" for the first. Limit is the size of a
+	// After is Cases.Next of the previous page, or "" for the first. Limit is the size of a
 	// page, or 0 for all cases.
 	After string
 	Limit int
-	// Brief leaves out Case.Next, which takes longer to compute than all the rest.
-	Brief bool
+	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
+	// adds the next moves and the timeline. Each costs one more read for each case of the page.
+	Applicants, Details bool
 }
 
 // Span is a time interval that includes From and excludes Until. A zero bound is open.
@@ -57,49 +69,178 @@ type Order string
 // The orders.
 const (
 	ByOpening Order = "opened"
-	ByDue     Order = "due" // by Case.Earliest; cases without one come last
+	ByDue     Order = "due" // by Case.Due; cases without one come last
 	ByChange  Order = "changed"
 )
 
 // Orders lists all orders.
 var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange}
 
-// Page is a page of cases.
-type Page struct {
-	Cases []Case
-	// Next is the cursor for Query.After, or "" on the last page.
-	Next string
+// Cases returns one page of the cases that match, watched dossiers included.
+func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
+	ctx, q, err := c.beginQuery(ctx)
+	if err != nil {
+		return view.Cases{}, err
+	}
+	district, err := q.resolveQuery(ctx, &query)
+	if err != nil {
+		return view.Cases{}, err
+	}
+	page, next, err := q.page(ctx, district, &query)
+	if err != nil {
+		return view.Cases{}, err
+	}
+	doc := view.Cases{Cases: make([]view.ListedCase, len(page)), IsWorklist: query.Mine != ""}
+	for i := range page {
+		doc.Cases[i] = *page[i].view
+	}
+	if next != "" {
+		doc.Next = &next
+	}
+	if query.isBetween() {
+		d, err := q.district(ctx, district)
+		if err != nil {
+			return view.Cases{}, err
+		}
+		doc.Between = [2]string{d.UnitTitle(query.Between[0]), d.UnitTitle(query.Between[1])}
+	}
+	doc.AsOf, err = q.asOf(ctx, district)
+	return doc, err
 }
 
-// Page returns one page of the cases that match, watched dossiers included.
-func (e *Engine) Page(ctx context.Context, q Query) (p Page, err error) {
-	var last listPosition
-	err = e.list(ctx, &q, func(position listPosition, c Case) bool {
-		if q.Limit > 0 && len(p.Cases) == q.Limit {
-			p.Next = last.cursor(q.Order)
+// resolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns
+// the ward to list, or "" for all that the caller may see. An officer implies their ward.
+func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
+	if district = c.client.district; q.Mine != "" {
+		district, q.Mine, err = c.officerFor(ctx, OpWorkList, q.Mine)
+	} else if q.isBetween() {
+		district, err = c.districtFor(ctx, OpCaseList)
+	} else if _, err = c.wardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
+		district, _, err = c.resolveOfficer(ctx, q.Officer)
+		err = asInvalid(err)
+	}
+	if err != nil {
+		return "", err
+	}
+	return district, c.resolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer)
+}
+
+// page returns the cases of one page, and the cursor of the next or "".
+func (c *call) page(ctx context.Context, district string, q *Query) (page []listItem, next string, err error) {
+	l := lister{call: c, q: q}
+	err = l.list(ctx, district, func(item listItem) bool {
+		if q.Limit > 0 && len(page) == q.Limit {
+			next = page[len(page)-1].cursor(q.Order)
 			return false
 		}
-		p.Cases, last = append(p.Cases, c), position
+		page = append(page, item)
 		return true
 	})
-	return p, err
-}
-
-// List yields the cases of all pages of a query, ignoring q.Limit. It stops at the first error.
-func (e *Engine) List(ctx context.Context, q Query) iter.Seq2[Case, error] {
-	return func(yield func(Case, error) bool) {
-		q.Limit = 0
-		if err := e.list(ctx, &q, func(_ listPosition, c Case) bool { return yield(c, nil) }); err != nil {
-			yield(Case{}, err)
-		}
+	for i := 0; err == nil && i < len(page); i++ {
+		err = l.complete(ctx, &page[i])
 	}
+	return page, next, err
 }
 
-func (q *Query) matches(c *Case) bool {
+// complete adds to a listed case what needs a right or another read.
+func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
+	doc := item.view
+	if d := item.dossier; d != nil {
+		doc.Calendar = d.Calendar()
+		if l.q.Details {
+			doc.Timeline = d.Detail(l.now).Timeline
+		}
+		_, err := l.addListedApplicant(ctx, &doc.Case, d)
+		return err
+	}
+	doc.Calendar = item.own.Calendar()
+	if l.q.Applicants || l.q.Text != "" {
+		if err := l.addPrivate(ctx, item.own); err != nil {
+			return err
+		}
+		doc.Applicant = item.own.Applicant()
+	}
+	if !l.q.Details {
+		return nil
+	}
+	if err := l.addJournal(ctx, item.own); err != nil {
+		return err
+	}
+	if doc.Timeline = item.own.Timeline(); !item.own.History.Settled.IsZero() {
+		doc.Settled = &item.own.History.Settled
+	}
+	doc.Next, err = l.nextMoves(ctx, item.own)
+	return err
+}
+
+func (q *Query) isBetween() bool { return q.Mine == "" && q.Between != [2]string{} }
+
+// matchesSummary applies the filters that the store cannot apply to a summary.
+func (q *Query) matchesSummary(s *store.Summary) bool {
+	return (!q.Settled || !s.Settled.IsZero()) && (!q.Circulating || describe.IsCirculating(s.Group()))
+}
+
+// matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
+func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, error) {
+	if !l.q.Settled && !l.q.Circulating {
+		return true, nil
+	}
+	if item.own == nil {
+		return false, nil
+	}
+	if err := l.addJournal(ctx, item.own); err != nil {
+		return false, err
+	}
+	settled, _ := finding.SettledAt(item.own.History)
+	if l.q.Settled && !settled.IsZero() {
+		item.view.Settled = &settled
+	}
+	return (!l.q.Settled || !settled.IsZero()) && (!l.q.Circulating || item.own.IsCirculating()), nil
+}
+
+func (q *Query) matches(c *view.Case) bool {
 	is := func(want, got string) bool { return want == "" || want == got }
-	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, c.Outcome) &&
-		is(q.Unit, c.Holder.Unit) && is(q.Officer, c.Holder.Officer) &&
-		is(string(q.WaitsFor), string(c.WaitsFor)) && (q.Open == q.Ended || q.Ended == (c.Outcome != "")) &&
+	holder := deref(c.Holder)
+	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, deref(c.Outcome)) &&
+		is(q.Unit, holder.Unit) && is(q.Officer, deref(holder.Officer)) &&
+		is(string(q.WaitsFor), deref(c.WaitsFor)) && (q.Open == q.Ended || q.Ended == (c.Outcome != nil)) &&
 		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.Watched || c.Watched != nil) && (!q.Own || c.Watched == nil) &&
-		q.Due.Contains(c.Earliest) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+		q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+}
+
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}
+
+// DateFilters selects cases by date, as a user typed the bounds. Each is an instant, a date,
+// which includes the whole day, or "" for no bound.
+type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
+
+// Apply parses the bounds into q. Those without an offset are in the local time at.
+func (s DateFilters) Apply(q *Query, at calendar.Offset) (err error) {
+	read := func(text string, after time.Duration) (t time.Time) {
+		if err == nil {
+			t, err = view.ParseBound(text, at, after)
+		}
+		return t
+	}
+	until := func(text string, after time.Duration) time.Time {
+		t := read(text, after)
+		if !t.IsZero() {
+			t = t.Add(calendar.Tick) // the bound is inclusive
+		}
+		return t
+	}
+	const day = 24 * time.Hour
+	q.Due = Span{From: read(s.DueFrom, calendar.Tick), Until: until(s.DueUntil, day)} // 24:00 belongs to the date it ends
+	q.Opened = Span{From: read(s.OpenedFrom, 0), Until: until(s.OpenedUntil, day-calendar.Tick)}
+	q.Changed = Span{From: read(s.ChangedFrom, 0), Until: until(s.ChangedUntil, day-calendar.Tick)}
+	if err != nil {
+		return invalid(err)
+	}
+	return nil
 }

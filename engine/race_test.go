@@ -13,8 +13,8 @@ import (
 )
 
 // together runs n callers at once and returns what each got.
-func together(n int, do func(i int) (engine.Answer, error)) ([]engine.Answer, []error) {
-	answers, errs := make([]engine.Answer, n), make([]error, n)
+func together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []error) {
+	answers, errs := make([]engine.Result, n), make([]error, n)
 	start := make(chan struct{})
 	var all sync.WaitGroup
 	for i := range n {
@@ -33,8 +33,8 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 	for round := range 30 {
 		id := c.open("").Case
 		who := []string{"an", "binh"}
-		answers, errs := together(2, func(i int) (engine.Answer, error) {
-			return c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "claim", Actor: who[i], Expect: 1, At: monday.Add(time.Hour)})
+		answers, errs := together(2, func(i int) (engine.Result, error) {
+			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Expect: 1, At: monday.Add(time.Hour)})
 		})
 		if (errs[0] == nil) == (errs[1] == nil) {
 			t.Fatalf("round %d: %v, %v", round, errs[0], errs[1])
@@ -47,8 +47,8 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 		if !errors.Is(errs[lost], engine.ErrConflict) || !errors.As(errs[lost], &r) {
 			t.Fatalf("round %d: %v", round, errs[lost])
 		}
-		if len(r.Since) != 1 || r.Since[0].Actor != who[won] || r.Since[0].Command != answers[won].Command {
-			t.Fatalf("round %d: told %+v", round, r.Since)
+		if since := r.Detail.Since; len(since) != 1 || since[0].Actor != who[won] || since[0].Command != answers[won].Command {
+			t.Fatalf("round %d: told %+v", round, since)
 		}
 	}
 	c.checkAudit()
@@ -57,7 +57,7 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
 	c := virtualCity(t)
 	for round := range 30 {
-		answers, errs := together(4, func(int) (engine.Answer, error) {
+		answers, errs := together(4, func(int) (engine.Result, error) {
 			return c.OpenCase(t.Context(), opening(fmt.Sprint("round ", round)))
 		})
 		first := 0
@@ -87,22 +87,22 @@ func TestManyCallersOnFewCases(t *testing.T) {
 	engines := []*city{c, reopen(t, c.store, nil)}
 	cases := []string{c.open("").Case, c.open("").Case, c.open("").Case}
 	const callers, each = 8, 12
-	answers, errs := together(callers, func(i int) (engine.Answer, error) {
+	answers, errs := together(callers, func(i int) (engine.Result, error) {
 		for n := range each {
 			cmd := engine.Command{
-				ID: fmt.Sprintf("%d-%d", i, n), District: "ward", Case: cases[(i+n)%len(cases)], Event: engine.Note, Actor: "an",
+				ID: fmt.Sprintf("%d-%d", i, n), Event: engine.Note, Actor: "an",
 				At: monday.Add(time.Duration(n) * time.Minute), Values: map[string]string{engine.Reason: fmt.Sprint(i, n)},
 			}
 			for range 2 {
-				if _, err := engines[(i+n)%2].Do(t.Context(), cmd); err != nil {
-					return engine.Answer{}, err
+				if _, err := engines[(i+n)%2].Do(t.Context(), cases[(i+n)%len(cases)], cmd); err != nil {
+					return engine.Result{}, err
 				}
 			}
 			if err := engines[i%2].Settle(t.Context()); err != nil {
-				return engine.Answer{}, err
+				return engine.Result{}, err
 			}
 		}
-		return engine.Answer{}, nil
+		return engine.Result{}, nil
 	})
 	for i := range answers {
 		if errs[i] != nil {
@@ -124,25 +124,20 @@ func TestDistrictsDoNotShareHours(t *testing.T) {
 	c := newCity(t, memory.New(memory.Config{Virtual: true}), nil)
 	early := strings.Replace(strings.Replace(ward, "district: ward", "district: early", 1), "units:",
 		"sessions:\n  - {days: mon-fri, hours: [\"07:30-11:30\", \"12:30-16:30\"]}\nunits:", 1)
-	if _, err := c.Load(t.Context(), "early.yaml", []byte(early), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(early)
 	want := map[string]time.Time{"ward": monday.Add(32 * time.Hour), "early": monday.Add(31*time.Hour + 30*time.Minute)}
-	_, errs := together(4, func(i int) (engine.Answer, error) {
+	_, errs := together(4, func(i int) (engine.Result, error) {
 		for n := range 25 {
-			o := opening("")
-			if (i+n)%2 == 0 {
-				o.District = "early"
-			}
-			a, err := c.OpenCase(t.Context(), o)
+			district := []string{"early", "ward"}[(i+n)%2]
+			a, err := c.Within(district).OpenCase(t.Context(), opening(""))
 			if err != nil {
 				return a, err
 			}
-			if v := c.caseOf(o.District, a.Case); !v.Due.Equal(want[o.District]) {
-				return a, fmt.Errorf("%s: due %s, want %s", o.District, v.Due, want[o.District])
+			if v := c.row(district, a.Case); !v.Visit.Due.Equal(want[district]) {
+				return a, fmt.Errorf("%s: due %s, want %s", district, v.Visit.Due, want[district])
 			}
 		}
-		return engine.Answer{}, nil
+		return engine.Result{}, nil
 	})
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)

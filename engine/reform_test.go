@@ -85,9 +85,7 @@ func (p province) populate(t testing.TB, kind string) string {
 	}
 	defer s.Close()
 	for i := range p.wards {
-		if _, err := e.Load(t.Context(), "ward.yaml", []byte(p.before(i)), nil); err != nil {
-			t.Fatal(err)
-		}
+		cityOf(t, e, s).load(p.before(i))
 	}
 	var all sync.WaitGroup
 	for w := range 64 {
@@ -95,10 +93,11 @@ func (p province) populate(t testing.TB, kind string) string {
 			for n := w; n < p.cases; n += 64 {
 				i := n % p.wards
 				o := opening("")
-				o.District, o.Actor, o.At, o.Applicant = oldWard(i), fmt.Sprintf("an-%d", i), time.Time{}, ""
-				a, err := e.OpenCase(t.Context(), o)
+				o.Actor, o.At, o.Applicant = fmt.Sprintf("an-%d", i), time.Time{}, ""
+				client := e.Operator().Within(oldWard(i))
+				a, err := client.OpenCase(t.Context(), o)
 				if err == nil && n/p.wards%2 == 1 {
-					_, err = e.Do(t.Context(), engine.Command{District: o.District, Case: a.Case, Event: "pass", Actor: o.Actor})
+					_, err = client.Do(t.Context(), a.Case, engine.Command{Event: "pass", Actor: o.Actor})
 				}
 				if err != nil {
 					t.Error(err)
@@ -120,12 +119,14 @@ func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int
 		places <- struct{}{}
 		all.Go(func() {
 			defer func() { <-places }()
-			l, failed := e.Load(ctx, "ward.yaml", []byte(p.after(j)), nil)
+			l, failed := e.Operator().LoadDistrict(ctx, districtFile(p.after(j)), engine.LoadOptions{})
 			mu.Lock()
 			defer mu.Unlock()
-			if moved += len(l.Reassigned); failed != nil {
+			if failed != nil {
 				err = failed
+				return
 			}
+			moved += len(l.Districts[0].Reorganised)
 		})
 	}
 	all.Wait()
@@ -192,17 +193,14 @@ func (p province) survives(t *testing.T, kind string) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	c := &city{Engine: e, t: t, store: s}
+	c := cityOf(t, e, s)
 	if moved, err := p.loadNewWards(t.Context(), e); err != nil || moved != 0 {
 		t.Fatalf("once more: %d moved, %v", moved, err)
 	}
 	seen := map[string]bool{}
 	for j := range p.into {
-		for v, err := range e.List(t.Context(), engine.Query{District: fmt.Sprintf("phuong-%03d", j), Open: true}) {
-			if err != nil {
-				t.Fatal(err)
-			}
-			moved := 0
+		for _, listed := range c.cases(fmt.Sprintf("phuong-%03d", j), engine.Query{Open: true}) {
+			v, moved := c.row(listed.District, listed.ID), 0
 			for _, entry := range c.journal(v.District, v.ID) {
 				if entry.Kind == casefile.Recomputed || entry.Kind == casefile.Reorganised {
 					moved++

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -55,7 +56,7 @@ type country struct {
 	now        time.Time
 	wards      []township
 	names      int // given so far
-	cases      []engine.Answer
+	cases      []engine.Result
 }
 
 type township struct {
@@ -72,7 +73,7 @@ type place struct {
 	succeeds []string
 }
 
-func (w *township) file() []byte {
+func (w *township) file() string {
 	var b, bound strings.Builder
 	fmt.Fprintf(&b, "language: 1\ndistrict: %s\ncalendar: vietnam\n", w.name)
 	for _, list := range []struct {
@@ -93,7 +94,7 @@ func (w *township) file() []byte {
 		fmt.Fprintf(&bound, "%s%s", map[bool]string{true: ", "}[i > 0], u.id)
 	}
 	fmt.Fprintf(&b, "roles: {office: [%s]}\nprocedures: {letter: {version: 1}}\n", bound.String())
-	return []byte(b.String())
+	return b.String()
 }
 
 func (l *country) name(kind string) string { l.names++; return fmt.Sprint(kind, "-", l.names) }
@@ -111,7 +112,7 @@ func (l *country) load(w *township) error {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
 			l.Fatal(err)
 		}
-		_, err := e.Load(l.Context(), w.name+".yaml", w.file(), nil)
+		_, err := e.Operator().LoadDistrict(l.Context(), districtFile(w.file()), engine.LoadOptions{})
 		if errors.Is(err, engine.ErrInvalid) {
 			return err
 		}
@@ -176,12 +177,13 @@ func (l *country) change() {
 // act opens a case, or does something to one, in both engines alike.
 func (l *country) act() {
 	w := &l.wards[rapid.IntRange(0, len(l.wards)-1).Draw(l.T, "ward")]
-	cmd := engine.Command{ID: uuid.NewSHA1(uuid.Nil, []byte(l.name("command"))).String(), District: w.name, Actor: pick(l, "actor", w.people), At: l.now}
+	cmd := engine.Command{ID: uuid.NewSHA1(uuid.Nil, []byte(l.name("command"))).String(), Actor: pick(l, "actor", w.people), At: l.now}
 	open := len(l.cases) == 0 || rapid.IntRange(0, 4).Draw(l.T, "open") == 0
+	var id string
 	if open {
 		cmd.Unit = pick(l, "unit", w.units).id
 	} else {
-		cmd.Case = pick(l, "case", l.cases).Case
+		id = pick(l, "case", l.cases).Case
 		cmd.Event = pick(l, "event", []string{engine.Claim, engine.Claim, engine.Release, engine.TakeBack, "pass", "back", "settle"})
 		if cmd.Event == "pass" || cmd.Event == "back" {
 			cmd.Unit = pick(l, "unit", w.units).id
@@ -189,12 +191,12 @@ func (l *country) act() {
 	}
 	var said [2]string
 	for i, e := range []*engine.Engine{l.busy, l.idle} {
-		var a engine.Answer
+		var a engine.Result
 		var err error
 		if open {
-			a, err = e.OpenCase(l.Context(), engine.Opening{Procedure: "letter", Command: cmd})
+			a, err = e.Operator().Within(w.name).OpenCase(l.Context(), engine.Opening{Procedure: "letter", Command: cmd})
 		} else {
-			a, err = e.Do(l.Context(), cmd)
+			a, err = e.Operator().Within(w.name).Do(l.Context(), id, cmd)
 		}
 		if said[i] = fmt.Sprint(err); err == nil && open && i == 0 {
 			l.cases = append(l.cases, a)
@@ -213,11 +215,13 @@ func (l *country) checkHolders() {
 	}
 	listed := 0
 	for _, w := range l.wards {
-		for c, err := range l.busy.List(l.Context(), engine.Query{District: w.name}) {
-			if err != nil {
-				l.Fatal(err)
-			}
-			if listed++; c.Outcome != "" {
+		client := l.busy.Operator().Within(w.name)
+		all, err := client.Cases(l.Context(), engine.Query{})
+		if err != nil {
+			l.Fatal(err)
+		}
+		for _, c := range all.Cases {
+			if listed++; c.Outcome != nil {
 				continue
 			}
 			i := slices.IndexFunc(w.units, func(u place) bool { return u.id == c.Holder.Unit })
@@ -225,18 +229,18 @@ func (l *country) checkHolders() {
 				l.Fatalf("case %s of %s is with %q, which is no unit of %s", c.ID, c.District, c.Holder.Unit, w.name)
 			}
 			able := w.units[i].officers
-			if c.Vacant != (len(able) == 0) || c.Holder.Officer != "" && !slices.Contains(able, c.Holder.Officer) {
-				l.Fatalf("case %s is with %+v, vacant %v; there are %v", c.ID, c.Holder, c.Vacant, able)
+			if c.Holder.Vacant != (len(able) == 0) || c.Holder.Officer != nil && !slices.Contains(able, *c.Holder.Officer) {
+				l.Fatalf("case %s is with %+v, vacant %v; there are %v", c.ID, c.Holder, c.Holder.Vacant, able)
 			}
-			if c.Vacant {
+			if c.Holder.Vacant {
 				continue
 			}
 			who := able[0]
-			if c.Holder.Officer != "" {
-				who = c.Holder.Officer
+			if c.Holder.Officer != nil {
+				who = *c.Holder.Officer
 			}
-			may, err := l.busy.Allowed(l.Context(), w.name, c.ID, who, "")
-			if err != nil || !slices.ContainsFunc(may, func(o casefile.Option) bool { return o.Move != nil }) {
+			may, err := l.busy.As(engine.Identity{District: w.name, Officer: who}).Options(l.Context(), c.ID, engine.Opening{})
+			if err != nil || !slices.ContainsFunc(may.Options, func(o view.Option) bool { return o.Possible && (o.Event == "pass" || o.Event == "settle") }) {
 				l.Fatalf("%s may do %v to case %s, %v", who, may, c.ID, err)
 			}
 		}
@@ -247,7 +251,7 @@ func (l *country) checkHolders() {
 }
 
 // journalOf returns all entries of a case.
-func (l *country) journalOf(s store.Store, a engine.Answer) []byte {
+func (l *country) journalOf(s store.Store, a engine.Result) []byte {
 	var all []byte
 	for rec, err := range s.Journal(l.Context(), a.District, uuid.MustParse(a.Case), 0) {
 		if err != nil {
@@ -259,23 +263,24 @@ func (l *country) journalOf(s store.Store, a engine.Answer) []byte {
 }
 
 // checkChargedTime checks that the working time charged to a case's holders adds up to its total.
-func (l *country) checkChargedTime(a engine.Answer) {
-	d, err := l.busy.District(l.Context(), a.District)
+func (l *country) checkChargedTime(a engine.Result) {
+	client := l.busy.Operator().Within(a.District)
+	cal, err := client.Calendar(l.Context(), "")
 	if err != nil {
 		l.Fatal(err)
 	}
 	var book casefile.Ledger
-	for e, err := range l.busy.Journal(l.Context(), a.District, a.Case, 0) {
+	for e, err := range client.Journal(l.Context(), a.Case, 0) {
 		if err != nil {
 			l.Fatal(err)
 		}
 		book.Step(&e)
 	}
 	var sum time.Duration
-	for _, s := range book.Shares(d.Calendar, l.now) {
+	for _, s := range book.Shares(cal, l.now) {
 		sum += s.Work
 	}
-	if whole := book.Total(d.Calendar, l.now); sum != whole {
+	if whole := book.Total(cal, l.now); sum != whole {
 		l.Fatalf("case %s: %v charged, %v in all", a.Case, sum, whole)
 	}
 }

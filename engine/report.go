@@ -2,144 +2,209 @@ package engine
 
 import (
 	"context"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// ReportOptions says what a report covers.
-type ReportOptions struct {
-	District string
-	// From and To bound the period, both inclusive. A zero From means the first entry; a
-	// zero or future To means now.
-	From, To time.Time
-	// Procedure and Unit, if set, select cases.
-	Procedure, Unit string
-	// Owner asks for an account of every case that this unit or officer held.
-	Owner finding.Owner
-	// Traffic asks how cases moved between officers, units and divisions.
-	Traffic bool
-	// Designed also reports, and marks, the loops that the procedure intends.
-	Designed bool
-	// Indicators, if set, replace those that were in force, to see what they would have found.
-	Indicators *finding.Framework
-	// Progress, if set, is called from time to time with the number of entries read.
-	Progress func(entries int)
-}
-
-// Report is what the logs of a ward show for a period.
-type Report struct {
-	District string
-	From, To time.Time
-	// Calendar counts the district's working time.
-	Calendar *calendar.Calendar
-	// Indicators is the framework that was applied, the latest if there were several. It is
-	// nil if the district has none.
-	Indicators *finding.Framework
-	// Findings are about cases, in time order. Offices are about how offices work.
-	Findings []CaseFinding
-	Offices  []OfficeFinding
-	// Sum holds the counts, and Readings the indicators computed from them.
-	Sum      finding.Sum
-	Readings []finding.Reading
-	// Traffic, if requested, is how the cases opened in the period moved between officers,
-	// units and divisions.
-	Traffic *finding.Traffic
-	// Accounts are the accounts for ReportOptions.Owner, by case.
-	Accounts []finding.Account
-	// Numbers are the numbers of the cases that the report names, by id.
-	Numbers map[string]string
-}
-
-// CaseFinding is a finding with its case.
-type CaseFinding struct {
-	Finding
-	District  string // of the first party's unit at that time
-	Case      string
-	Procedure string
-	// Weight is how much it counts when findings are added up.
-	Weight int
-}
-
-// OfficeFinding is a finding about how an office works, with its texts.
-type OfficeFinding struct {
-	finding.OfficeFinding
-	Title    i18n.Text
-	Severity finding.Severity
-	Message  i18n.Text
-}
-
-// progressInterval is the number of entries between calls of ReportOptions.Progress.
-const progressInterval = 1000
-
-// Report reads the logs of a ward once from the start, and returns the findings and counts
-// of a period. It keeps only open cases and findings in memory. Whatever fell due but is
-// not yet written shows only after Run or Settle, or through [Engine.AsOf].
-func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
-	district, err := e.register(ctx, q.District)
+// Report returns the findings and counts of a period, for each of the client's wards that has the
+// unit and the owner which q names. It reads their logs once from the start, and keeps only open
+// cases and findings in memory. It quotes the answers to findings where the caller may read them.
+func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Report, error) {
+	ctx, q, err := c.beginQuery(ctx)
 	if err != nil {
-		return Report{}, err
+		return view.Report{}, err
 	}
-	now, err := e.Now(ctx)
+	wards, err := q.wardsToReport(ctx)
+	if err == nil {
+		err = q.resolveFilters(ctx, c.district, &query.Procedure, new(""), &query.Unit, new(""))
+	}
 	if err != nil {
-		return Report{}, err
+		return view.Report{}, err
 	}
-	if q.To.IsZero() || q.To.After(now) {
-		q.To = now
+	query.MinCases = max(query.MinCases, 1)
+	doc := view.Report{Districts: []view.DistrictReport{}, Ranking: []view.DistrictRank{}, Query: query}
+	isKnown := query.Unit+query.Owner+query.Procedure == ""
+	for _, ward := range wards {
+		d, err := q.district(ctx, ward)
+		if err != nil {
+			return view.Report{}, err
+		}
+		owner := ownerIn(d, query.Owner)
+		if query.Unit != "" && d.Unit(query.Unit) == nil || query.Owner != "" && owner == (finding.Owner{}) {
+			continue
+		}
+		s, err := q.survey(ctx, d, &query, owner)
+		if err != nil {
+			return view.Report{}, err
+		}
+		isKnown = isKnown || query.Procedure == "" || len(s.Sum.Procedures) > 0 || d.Organisation().Version(query.Procedure) > 0
+		part, place := s.Report()
+		if err := q.completeReport(ctx, &part, s); err != nil {
+			return view.Report{}, err
+		}
+		if doc.Districts = append(doc.Districts, part); query.Owner == "" && !query.Network {
+			doc.Ranking = append(doc.Ranking, place)
+		}
 	}
-	s := finding.Survey{
-		Machine: func(identity string) (*procedure.Machine, error) { return e.node.Machines.Get(ctx, identity) },
-		From:    q.From, To: q.To, Procedure: q.Procedure, Unit: q.Unit, Owner: q.Owner, Designed: q.Designed,
+	if !isKnown {
+		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
+		return view.Report{}, newError(ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").about(NounUnit)
 	}
-	if q.Traffic {
+	describe.RankDistricts(doc.Ranking, query.MinCases)
+	doc.AsOf, err = q.asOf(ctx, c.district)
+	return doc, err
+}
+
+// wardsToReport is wardsFor for a report. As of a date before the client's district existed, it
+// returns the districts that it has continued since.
+func (c *call) wardsToReport(ctx context.Context) ([]string, error) {
+	wards, err := c.wardsFor(ctx, OpReport)
+	if err != nil || c.client.district == "" {
+		return wards, err
+	}
+	logs, err := c.logs(ctx, c.client.district)
+	if err != nil || logs[0] == c.client.district {
+		return wards, err
+	}
+	all, err := c.wards(ctx)
+	return slices.DeleteFunc(all, func(name string) bool { return !slices.Contains(logs, name) }), err
+}
+
+// ownerIn finds an id in a ward, as a unit or else as an officer.
+func ownerIn(d *describe.District, id string) finding.Owner {
+	if d.Unit(id) != nil {
+		return finding.Owner{Unit: id}
+	}
+	units := d.Organisation().Units()
+	for _, state := range append(slices.Clip(d.Continued), d.Register) {
+		units = slices.Concat(units, state.Timeline.FormerUnits())
+	}
+	if slices.ContainsFunc(units, func(u organisation.Unit) bool { return u.ListsOfficer(id) }) {
+		return finding.Owner{Officer: id}
+	}
+	return finding.Owner{}
+}
+
+// survey reads the logs of a ward, and what its report needs besides.
+func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQuery, owner finding.Owner) (_ *describe.Survey, err error) {
+	s := &describe.Survey{District: d, Query: *q, Others: map[string]*describe.District{}, Survey: &finding.Survey{
+		Machine:   func(identity string) (*procedure.Machine, error) { return c.node.Machines.Get(ctx, identity) },
+		Procedure: q.Procedure, Unit: q.Unit, Owner: owner, Designed: q.Designed,
+	}}
+	if s.From, s.To, err = period(q, d.Calendar().Offset(), c.now); err != nil {
+		return nil, err
+	}
+	if q.Network {
 		s.Traffic = &finding.Traffic{}
 	}
-	all := reportRegister{district, q.Indicators, []*register.State{district}}
-	for _, name := range district.Timeline.Latest().Continues() {
-		state, err := e.register(ctx, name)
-		if err != nil {
-			return Report{}, err
-		}
-		all.logs = append(all.logs, state)
+	var progress func(entries int)
+	if q.Progress != nil {
+		progress = q.Progress(d.Register.District)
+		defer progress(0)
 	}
-	for _, state := range all.logs {
-		if err := e.projectDistrict(ctx, state.District); err != nil {
-			return Report{}, err
+	for _, state := range append([]*register.State{d.Register}, d.Continued...) {
+		if err := c.projectDistrict(ctx, state.District); err != nil {
+			return nil, err
 		}
-		s.Register = reportRegister{State: state, indicators: q.Indicators}
-		if err := e.surveyLog(ctx, &s, state.District, q.Progress); err != nil {
-			return Report{}, wrap(err)
+		s.Survey.Register = reportRegister{State: state, indicators: q.Indicators}
+		if err := c.surveyLog(ctx, s.Survey, state.District, progress); err != nil {
+			return nil, wrap(err)
 		}
 	}
-	people, err := e.Names(ctx, q.District)
-	if err != nil {
-		return Report{}, err
+	for _, u := range s.Sum.Units {
+		if u.District != d.Register.District {
+			if s.Others[u.District], err = c.district(ctx, u.District); err != nil {
+				return nil, err
+			}
+		}
 	}
-	r := buildReport(all, people, &s, q)
-	districts := map[string]string{} // of the cases that the report names, by id
+	if s.Runs, err = c.runs(ctx, d.Organisation()); err != nil {
+		return nil, err
+	}
+	return s, c.addSurveyedCases(ctx, s)
+}
+
+// period parses the bounds of a report. It ends no later than now.
+func period(q *view.ReportQuery, local calendar.Offset, now time.Time) (from, to time.Time, err error) {
+	if from, err = view.ParseBound(q.From, local, 0); err == nil {
+		to, err = view.ParseAsOf(q.To, local)
+	}
+	switch {
+	case err != nil:
+		return from, to, invalid(err)
+	case !to.IsZero() && to.Before(from):
+		return from, to, newError(ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
+	case to.IsZero() || to.After(now):
+		to = now
+	}
+	return from, to, nil
+}
+
+// addSurveyedCases adds the numbers of the cases that a survey names, and the journals of those
+// with an answered finding.
+func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err error) {
+	keys := map[store.Key]bool{}
+	s.Journals = map[string][]view.Entry{}
 	for i := range s.Cases {
-		districts[s.Cases[i].Case] = s.Cases[i].District
+		found := &s.Cases[i]
+		k := keyOf(found.District, found.Case)
+		if keys[k] = true; len(found.Answers) == 0 || s.Journals[found.Case] != nil {
+			continue
+		}
+		d, err := c.readCase(ctx, k)
+		if err == nil {
+			err = c.addPrivate(ctx, d)
+		}
+		if err != nil {
+			return err
+		}
+		s.Journals[found.Case] = d.Journal()
 	}
 	for i := range s.Accounts {
-		districts[s.Accounts[i].Case] = s.Accounts[i].District
+		keys[keyOf(s.Accounts[i].District, s.Accounts[i].Case)] = true
 	}
-	var keys []store.Key
-	for id, district := range districts {
-		parsed, err := parseCaseID(id)
-		if err != nil {
-			return Report{}, err
-		}
-		keys = append(keys, store.Key{District: district, Case: parsed})
-	}
-	r.Numbers, err = e.numbers(ctx, keys)
-	return r, err
+	s.Numbers, err = c.numbers(ctx, slices.Collect(maps.Keys(keys)))
+	return err
 }
+
+// completeReport adds what no log shows: dependency cycles, and the counts of watched dossiers.
+func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *describe.Survey) error {
+	for _, m := range s.Runs {
+		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
+			continue
+		}
+		cycles, err := c.findCycles(ctx, s.Organisation(), m)
+		if err != nil {
+			return err
+		}
+		doc.Cycles = append(doc.Cycles, describe.DependencyCycles(m, cycles, s.Lang)...)
+	}
+	var at time.Time
+	if s.Query.To != "" {
+		at = s.To
+	}
+	dossiers, err := c.dossiersAt(ctx, doc.District, at)
+	if s.Query.Procedure != "" { // lists do not name our procedures
+		dossiers = nil
+	}
+	doc.Watched = describe.CountSystems(dossiers, s.Query.Unit)
+	return err
+}
+
+// progressInterval is the number of entries between calls of the function of ReportQuery.Progress.
+const progressInterval = 1000
 
 // surveyLog feeds the log of a district to a survey.
 func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
@@ -166,7 +231,6 @@ func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district stri
 type reportRegister struct {
 	*register.State
 	indicators *finding.Framework
-	logs       []*register.State // the registers of the whole ward
 }
 
 // Framework returns the indicators to apply at a register position.
@@ -175,53 +239,4 @@ func (b reportRegister) Framework(position int64) *finding.Framework {
 		return b.indicators
 	}
 	return b.State.Framework(position)
-}
-
-// frameworkVersion returns a framework by its version.
-func (b reportRegister) frameworkVersion(version string) *finding.Framework {
-	if b.indicators != nil {
-		return b.indicators
-	}
-	for _, state := range b.logs {
-		if found := state.FrameworkVersion(version); found != nil {
-			return found
-		}
-	}
-	return nil
-}
-
-// buildReport adds titles and messages to the results of a survey.
-func buildReport(b reportRegister, people *Names, s *finding.Survey, q ReportOptions) Report {
-	district := b.State
-	r := Report{
-		District: q.District, From: q.From, To: q.To, Calendar: district.LatestCalendar(),
-		Indicators: b.Framework(district.Position), Sum: s.Sum, Accounts: s.Accounts, Traffic: s.Traffic,
-	}
-	for i := range s.Cases {
-		found := &s.Cases[i]
-		namer := findingNamer{logs: b.logs, people: people, machine: found.Machine}
-		ind := b.frameworkVersion(found.Framework).Indicator(found.Indicator)
-		described := namer.describe(found.Finding, ind)
-		described.ID = found.ID
-		for _, e := range found.Answers {
-			described.Answers = append(described.Answers, *e)
-		}
-		r.Findings = append(r.Findings, CaseFinding{
-			Finding: described, District: found.UnitDistrict, Case: found.Case, Procedure: found.Procedure, Weight: ind.Weight,
-		})
-	}
-	for i := range s.Offices {
-		found := &s.Offices[i]
-		described := (&findingNamer{logs: b.logs, people: people}).describe(finding.Finding{
-			From: found.From, To: found.To, Count: found.Count,
-			Parties: []finding.Party{{Part: finding.Held, Unit: found.Unit, Officer: found.Officer}},
-		}, b.frameworkVersion(found.Framework).Indicator(found.Indicator))
-		r.Offices = append(r.Offices, OfficeFinding{
-			OfficeFinding: *found, Title: described.Title, Severity: described.Severity, Message: described.Message,
-		})
-	}
-	if r.Indicators != nil {
-		r.Readings = r.Indicators.Readings(&r.Sum)
-	}
-	return r
 }

@@ -9,7 +9,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
+
+// report returns the ward's part of a report.
+func (c *city) report(q view.ReportQuery) view.DistrictReport {
+	c.t.Helper()
+	r, err := c.Report(c.t.Context(), q)
+	if err != nil || len(r.Districts) != 1 {
+		c.t.Fatalf("%d districts are reported: %v", len(r.Districts), err)
+	}
+	return r.Districts[0]
+}
 
 // A report finds in the log exactly what was found while the cases ran (law 5). As of an
 // earlier instant it finds what was known then.
@@ -18,8 +29,8 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	late, thrown := c.open("").Case, c.open("").Case
 	for day := range 2 {
 		c.do(thrown, "pass", "an", monday.Add(time.Duration(24*day+1)*time.Hour))
-		_, err := c.Do(t.Context(), engine.Command{
-			District: "ward", Case: thrown, Event: "back", Actor: "chi", At: monday.Add(time.Duration(24*day+2) * time.Hour), Values: map[string]string{"reason": "x"},
+		_, err := c.Do(t.Context(), thrown, engine.Command{
+			Event: "back", Actor: "chi", At: monday.Add(time.Duration(24*day+2) * time.Hour), Values: map[string]string{"reason": "x"},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -30,30 +41,20 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	}
 	// An ended case still accepts an answer, which appears with its finding everywhere.
 	c.do(thrown, "withdraw", "an", monday.AddDate(0, 0, 20))
-	found, err := c.Findings(t.Context(), "ward", thrown)
-	if err != nil || len(found) == 0 {
-		t.Fatal(found, err)
+	found := c.caseOf("ward", thrown).Findings
+	if len(found) == 0 {
+		t.Fatal("nothing was found")
 	}
-	answer := engine.Command{District: "ward", Case: thrown, Event: engine.AnswerFinding, Finding: found[0].ID, Actor: "an", Values: map[string]string{"reason": "x"}}
-	if _, err := c.Do(t.Context(), answer); err != nil {
+	answer := engine.Command{Event: engine.AnswerFinding, Finding: found[0].ID, Actor: "an", Values: map[string]string{"reason": "x"}}
+	if _, err := c.Do(t.Context(), thrown, answer); err != nil {
 		t.Fatal(err)
 	}
-	asked := map[string][]engine.Finding{}
-	for _, id := range []string{late, thrown} {
-		found, err := c.Findings(t.Context(), "ward", id)
-		if err != nil {
-			t.Fatal(err)
-		}
-		asked[id] = found
+	asked := map[string][]view.Finding{late: c.caseOf("ward", late).Findings, thrown: c.caseOf("ward", thrown).Findings}
+	r := c.report(view.ReportQuery{Network: true})
+	if d := r.Network.Units.Members; len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
+		t.Errorf("network: %+v", d)
 	}
-	r, err := c.Report(t.Context(), engine.ReportOptions{District: "ward", Traffic: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if d := r.Traffic.Units.Stats(); len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
-		t.Errorf("traffic: %+v", d)
-	}
-	reported := map[string][]engine.Finding{}
+	reported := map[string][]view.Finding{}
 	for _, f := range r.Findings {
 		reported[f.Case] = append(reported[f.Case], f.Finding)
 	}
@@ -63,16 +64,16 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if diff := cmp.Diff(asked, reported); diff != "" || len(asked[late]) < 2 || len(asked[thrown]) < 3 {
 		t.Errorf("%d and %d findings: %s", len(asked[late]), len(asked[thrown]), diff)
 	}
-	if r.Sum.Filed.Due.Overdue != 1 || len(r.Readings) == 0 || !r.To.Equal(monday.AddDate(0, 0, 20)) {
-		t.Errorf("%+v, until %v", r.Sum.Filed, r.To)
+	if r.Cases.Due.Overdue != 1 || len(r.Readings) == 0 || !r.To.Equal(monday.AddDate(0, 0, 20)) {
+		t.Errorf("%+v, until %v", r.Cases, r.To)
 	}
 	first := asked[late][0]
-	r, err = c.Report(t.Context(), engine.ReportOptions{District: "ward", To: first.At.Add(-time.Microsecond), Procedure: "permit"})
-	known := slices.ContainsFunc(r.Findings, func(f engine.CaseFinding) bool { return f.Case == late })
-	if err != nil || known || r.Sum.Filed.Due.Within != 2 {
-		t.Errorf("before the first: %d findings, %+v, %v", len(r.Findings), r.Sum.Filed, err)
+	r = c.report(view.ReportQuery{To: first.At.Add(-time.Microsecond).Format(time.RFC3339Nano), Procedure: "permit"})
+	known := slices.ContainsFunc(r.Findings, func(f view.CaseFinding) bool { return f.Case == late })
+	if known || r.Cases.Due.Within != 2 {
+		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
 	}
-	if _, err := c.Report(t.Context(), engine.ReportOptions{District: "nowhere"}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.Within("nowhere").Report(t.Context(), view.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }
@@ -102,11 +103,11 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := c.Report(t.Context(), engine.ReportOptions{District: "ward", Indicators: f})
-	if err != nil || len(r.Findings) != 1 || r.Findings[0].Case != id || r.Findings[0].Title.EN != "More than an hour" || r.Indicators != f {
-		t.Errorf("%+v, %v", r.Findings, err)
+	r := c.report(view.ReportQuery{Indicators: f})
+	if len(r.Findings) != 1 || r.Findings[0].Case != id || r.Findings[0].Title != "More than an hour" || deref(r.Indicators) != f.Version() {
+		t.Errorf("%+v", r.Findings)
 	}
-	if r, err = c.Report(t.Context(), engine.ReportOptions{District: "ward"}); err != nil || len(r.Findings) != 0 {
-		t.Errorf("under its own indicators: %+v, %v", r.Findings, err)
+	if r = c.report(view.ReportQuery{}); len(r.Findings) != 0 {
+		t.Errorf("under its own indicators: %+v", r.Findings)
 	}
 }

@@ -2,15 +2,18 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -25,11 +28,12 @@ import (
 // request is a caller's command with everything that the engine adds to it before the
 // decision.
 type request struct {
-	cmd    Command
-	id     uuid.UUID // of the command
-	now    time.Time
-	key    store.Key // the case, and the district in whose log it is
-	random io.Reader // for salts
+	cmd     Command
+	channel Channel
+	id      uuid.UUID // of the command
+	now     time.Time
+	key     store.Key // the case, and the district in whose log it is
+	random  io.Reader // for salts
 	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
 
@@ -39,53 +43,98 @@ type request struct {
 	question *casefile.Question  // the finding to answer; only for AnswerFinding
 }
 
-// newRequest validates a command as far as that is possible without its case, and fixes
-// its instant, its id and the key of its case. o is nil unless the command opens a case.
-func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (r *request, err error) {
-	if err := cmd.validate(); err != nil {
+// newRequest validates a command as far as that is possible without its case, and fixes its
+// actor, its instant and its id. The caller sets the key.
+func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err error) {
+	if r, err = c.draftRequest(cmd); err != nil {
 		return nil, err
 	}
-	r = &request{cmd: cmd, opening: o, random: e.config.Random}
-	if r.now, err = e.commandTime(ctx, cmd.At); err != nil {
+	if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 		return nil, err
 	}
-	if e.tryApplyPlans(ctx, r.now) && cmd.At.IsZero() { // the command must come after the new records
-		if r.now, err = e.commandTime(ctx, cmd.At); err != nil {
+	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
+	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, OpCaseDo, "") == nil
+	if isTrusted && c.tryApplyPlans(ctx, r.now) && cmd.At.IsZero() { // the command must come after the new records
+		if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
 	}
-	if cmd.ID != "" {
+	c.now = r.now
+	switch who := &c.client.who; {
+	case cmd.ID == "":
+		r.id, err = node.NewID(r.now, r.random)
+	case c.client.isOperator:
 		r.id = node.ParseID(cmd.ID)
-	} else if r.id, err = node.NewID(r.now, r.random); err != nil {
-		return nil, err
+	default:
+		r.id = node.ParseID(who.District + "/" + who.Officer + "/" + cmd.ID)
 	}
-	if o != nil {
-		r.key = store.Key{District: cmd.District, Case: r.id}
-		r.newCase = &casefile.Case{ID: r.id.String(), District: cmd.District}
-		return r, nil
-	}
-	if r.key, err = e.locateOwn(ctx, cmd.District, cmd.Case); err != nil {
-		return nil, err
-	}
-	r.cmd.District, r.cmd.Case = r.key.District, r.key.Case.String()
-	return r, nil
+	return r, err
 }
 
-func (c *Command) validate() error {
+// draftRequest is newRequest for a command that will not be sent, and so needs no id.
+func (c *call) draftRequest(cmd Command) (*request, error) {
+	who := &c.client.who
 	switch {
-	case c.District == "":
-		return newError(ErrInvalid, "lệnh không nêu địa phương", "the command names no district").
-			withHint("đặt District", "set District")
-	case c.Expect < 0:
-		return newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
-	case c.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
-		return &RefusedError{District: c.District, Case: c.Case, Refusal: &casefile.Refusal{
-			Code: casefile.CodeNotYours, Event: c.Event,
+	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.Officer:
+		return nil, errImpersonation()
+	case cmd.Expect < 0:
+		return nil, newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
+	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
+		return nil, c.refused(c.client.district, "", &casefile.Refusal{
+			Code: casefile.CodeNotYours, Event: cmd.Event,
 			Reason: i18n.Text{VI: "không ai được làm thay hồ sơ mẹ", EN: "nobody can act as the parent case"},
-		}}
-	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, c.Channel):
-		return newError(ErrInvalid, "không có lối vào ấy", "unknown channel").
-			withHint("để trống Channel", "leave Channel empty")
+		})
+	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel):
+		return nil, newError(ErrInvalid, "không có lối vào ấy", "unknown channel").withHint("để trống Channel", "leave Channel empty")
+	}
+	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.Officer), normalise(cmd.Values)
+	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
+		cmd.Field = cmd.Lacks[0]
+	}
+	if cmd.Event == Erase && cmd.Field != "" {
+		cmd.Lacks = []string{cmd.Field}
+	}
+	return &request{cmd: cmd, channel: who.Channel, now: c.now, random: c.config.Random}, nil
+}
+
+// normalise returns values in Unicode's composed form, like the names and choices of a
+// procedure, so that equal text compares equal.
+func normalise(values map[string]string) map[string]string {
+	isNormal := true
+	for name, value := range values {
+		isNormal = isNormal && norm.NFC.IsNormalString(name) && norm.NFC.IsNormalString(value)
+	}
+	if isNormal {
+		return values
+	}
+	normal := make(map[string]string, len(values))
+	for name, value := range values {
+		normal[norm.NFC.String(name)] = norm.NFC.String(value)
+	}
+	return normal
+}
+
+// open makes the request that of an opening in a district.
+func (r *request) open(district string, o *Opening) {
+	r.opening, r.key = o, store.Key{District: district, Case: r.id}
+	r.newCase = &casefile.Case{ID: r.id.String(), District: district}
+}
+
+// separateAmounts moves the values that name a clock to Amounts. It refuses a value that names
+// a document.
+func (c *Command) separateAmounts(m *procedure.Machine) error {
+	for _, name := range sortedKeys(c.Values) {
+		switch {
+		case m.Field(name) != nil:
+		case m.Document(name) != nil:
+			return newError(ErrInvalid, "«"+name+"» là giấy tờ, không phải một trường", "«"+name+"» is a document, not a field").
+				withHint("nộp tệp của giấy tờ ấy", "hand in its file").about(NounDocument)
+		case name == procedure.VisitClock || m.Clock(name) != nil:
+			amounts := map[string]string{name: c.Values[name]} // the caller's maps stay as they are
+			maps.Copy(amounts, c.Amounts)
+			c.Amounts, c.Values = amounts, maps.Clone(c.Values)
+			delete(c.Values, name)
+		}
 	}
 	return nil
 }
@@ -128,9 +177,12 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 // prepare builds the command for casefile.Decide, which needs the case's procedure and
 // calendar. It adds the personal values and papers to r.private.
 func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
+	if err := r.cmd.separateAmounts(m); err != nil {
+		return nil, err
+	}
 	cmd := &casefile.Command{
 		ID: r.id.String(), Event: r.cmd.Event,
-		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.cmd.Channel, Expect: r.cmd.Expect,
+		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel, Expect: r.cmd.Expect,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Lacks: r.cmd.Lacks, Question: r.question,
 	}
 	for _, child := range sortedKeys(r.cmd.ChildUnits) {
@@ -212,15 +264,17 @@ func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted 
 	if len(salts) > 0 {
 		salt = sha256.Sum256(bytes.Join(salts, nil))
 	}
-	content := r.cmd.contentHash(r.opening)
+	content := r.contentHash()
 	return journal.Digest(salt, content[:]), len(salts)
 }
 
 // contentHash returns the SHA-256 of everything that distinguishes one command from
 // another. The instant, the expected sequence and the channel are not part of it.
-func (c *Command) contentHash(o *Opening) [32]byte {
-	w := journal.NewWriter(nil)
-	w.Text(1, c.Case)
+func (r *request) contentHash() [32]byte {
+	c, o, w := &r.cmd, r.opening, journal.NewWriter(nil)
+	if o == nil {
+		w.Text(1, r.key.Case.String())
+	}
 	w.Text(2, c.Event)
 	w.Text(3, c.Actor)
 	w.Text(4, c.For)

@@ -8,244 +8,283 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // Noun is a kind of thing that people refer to by name.
-type Noun struct{ title i18n.Text }
+type Noun string
 
-// The nouns that [Engine.Resolve] accepts.
-var (
-	NounDistrict  = Noun{bilingual("địa phương", "district")}
-	NounUnit      = Noun{bilingual("đơn vị", "unit")}
-	NounOfficer   = Noun{bilingual("công chức", "officer")}
-	NounProcedure = Noun{bilingual("thủ tục", "procedure")}
-	NounState     = Noun{bilingual("trạng thái", "state")}
-	NounMove      = Noun{bilingual("bước", "move")}
-	NounCase      = Noun{bilingual("hồ sơ", "case")}
-	NounFinding   = Noun{bilingual("dấu hiệu", "finding")}
+// The nouns. [Client.Resolve] takes all but the last four, which only errors name.
+const (
+	NounDistrict  Noun = "district"
+	NounUnit      Noun = "unit"
+	NounOfficer   Noun = "officer"
+	NounProcedure Noun = "procedure"
+	NounState     Noun = "state"
+	NounCase      Noun = "case"
+	NounMove      Noun = "move"
+	NounFinding   Noun = "finding"
+	NounClock     Noun = "time limit"
+	NounDocument  Noun = "document"
+	NounEntry     Noun = "entry"
+	NounCalendar  Noun = "calendar"
 )
 
-// Scope limits where a name is looked up. An empty field does not limit it.
+// nounsInVietnamese translates the nouns, whose values are English.
+var nounsInVietnamese = map[Noun]string{
+	NounDistrict: "địa phương", NounUnit: "đơn vị", NounOfficer: "công chức", NounProcedure: "thủ tục", NounState: "trạng thái",
+	NounCase: "hồ sơ", NounMove: "bước", NounFinding: "dấu hiệu", NounClock: "thời hạn", NounDocument: "giấy tờ",
+}
+
+// Scope limits where a name is looked up, besides the client's district. An empty field does not
+// limit it.
 type Scope struct {
-	District string
-	// Procedure is the procedure of a state or move. Case is the case of a move or finding.
+	// Procedure is the procedure of a state.
 	Procedure string
-	Case      string
+	// Case is the ref of the case of a move or finding. Units and officers are those of its district.
+	Case string
+	// Officer is someone whose district is asked for.
+	Officer string
 }
 
 // Resolve returns the id of the thing that someone typed: its id, title or name, with or without
-// diacritics, in upper or lower case. A case may also be given by the end of its number, or the
-// beginning or end of its id. Things that exist now take precedence over former ones.
+// diacritics, in upper or lower case. Things that exist now take precedence over former ones. A
+// case is typed as a ref. An unknown name gives an ErrNotFound that suggests the nearest names;
+// an ambiguous one gives an ErrInvalid that lists the matches.
 //
-// An unknown name gives an ErrNotFound that suggests the nearest names. An ambiguous one
-// gives an ErrInvalid that lists the matches.
-func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string) (string, error) {
-	if noun == NounDistrict && e.present != nil { // people use today's names for the past
-		return e.present.Resolve(ctx, noun, in, typed)
-	}
-	typed = strings.TrimSpace(typed)
-	if noun != NounDistrict && in.District != "" && (&organisations{engine: e, ctx: ctx}).find(in.District) == nil {
-		if dates, err := e.PlannedDates(ctx, in.District); err != nil || len(dates) > 0 {
-			return typed, err // the district's file is only planned, so its ids are not known yet
-		}
-	}
-	if noun == NounProcedure { // usually an id
-		if versions, err := e.Versions(ctx, typed); err != nil || len(versions) > 0 {
-			return typed, err
-		}
-	}
-	all, err := e.candidatesFor(ctx, noun, in, typed)
+// If no district is typed, Resolve returns the one that is implied: that of in.Case, that of
+// in.Officer, or the one that a method of the client would take.
+func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string) (string, error) {
+	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err != nil {
 		return "", err
 	}
-	id, err := all.find(noun, typed)
-	if !errors.Is(err, ErrNotFound) {
+	switch typed = strings.TrimSpace(typed); {
+	case noun == NounDistrict:
+		if err := q.check(ctx, OpDistrictList, "", ""); err != nil {
+			return "", err
+		}
+		if typed == "" {
+			return q.impliedDistrict(ctx, in)
+		}
+		return q.resolveDistrict(ctx, typed)
+	case noun == NounCase:
+		found, err := q.findCase(ctx, typed, OpCaseShow)
+		if err != nil {
+			return "", err
+		}
+		if found.dossier == nil {
+			return found.Case.String(), nil
+		}
+		return found.dossier.Code(), nil
+	case noun == NounMove || noun == NounFinding:
+		return q.resolveInCase(ctx, noun, in.Case, typed)
+	case !slices.Contains([]Noun{NounUnit, NounOfficer, NounProcedure, NounState}, noun):
+		return "", newError(ErrInvalid, "không tra được «"+string(noun)+"» theo tên", "cannot resolve a «"+string(noun)+"»")
+	}
+	district := cmp.Or(c.district, c.who.District)
+	if in.Case != "" {
+		district, err = q.impliedDistrict(ctx, in)
+	}
+	if err == nil {
+		err = q.check(ctx, OpDistrictShow, district, "")
+	}
+	if err != nil {
+		return "", err
+	}
+	return q.resolve(ctx, noun, district, in.Procedure, typed)
+}
+
+func (c *call) impliedDistrict(ctx context.Context, in Scope) (district string, err error) {
+	switch {
+	case in.Case != "":
+		var found foundCase
+		found, err = c.findCase(ctx, in.Case, OpCaseShow)
+		district = found.District
+	case in.Officer != "":
+		district, _, err = c.resolveOfficer(ctx, in.Officer)
+	default:
+		district, err = c.oneDistrict(ctx)
+	}
+	return district, err
+}
+
+// resolveDistrict resolves a district. People use today's names for the past, too.
+func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error) {
+	e := c.today()
+	logs, err := e.logs(ctx, "")
+	if err != nil || slices.Contains(logs, typed) {
+		return typed, err
+	}
+	var all candidates
+	for _, name := range logs {
+		all.add(name, e.isContinued(ctx, name), e.districtTitle(ctx, name))
+	}
+	plans, err := e.store.Notes(ctx, planKind, "")
+	if err != nil {
+		return "", wrap(err)
+	}
+	for _, n := range plans { // the command that names a planned district may be the one that creates it
+		all.add(n.District, false, i18n.Text{})
+	}
+	return all.find(NounDistrict, typed)
+}
+
+// resolveInCase resolves a move or a finding.
+func (c *call) resolveInCase(ctx context.Context, noun Noun, ref, typed string) (_ string, err error) {
+	if c.now, err = c.Now(ctx); err != nil {
+		return "", err
+	}
+	d, err := c.findAndRead(ctx, ref, OpCaseShow)
+	if err != nil {
+		return "", err
+	}
+	if noun == NounMove {
+		return moveCandidates(d).find(noun, typed)
+	}
+	return findingCandidates(d).find(noun, typed)
+}
+
+// resolve resolves a unit, officer, procedure or state in a ward, or in all that the caller may
+// see for "".
+func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, typed string) (string, error) {
+	if isID, err := c.isID(ctx, noun, district, typed); err != nil || isID {
+		return typed, err
+	}
+	logs, err := c.logs(ctx, district)
+	if err == nil {
+		logs, err = c.allowed(ctx, OpDistrictShow, logs)
+	}
+	if err != nil {
+		return "", err
+	}
+	var all candidates
+	isStaff := noun == NounUnit || noun == NounOfficer
+	for _, log := range logs {
+		if isStaff {
+			err = c.addStaff(ctx, &all, noun, log)
+		} else if district != "" {
+			err = c.addInForce(ctx, &all, noun, log, procedure)
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	if id, err := all.find(noun, typed); !errors.Is(err, ErrNotFound) {
 		return id, err
 	}
-	switch noun {
-	case NounProcedure, NounState:
-		err = e.addPublished(ctx, &all, noun, in.Procedure)
-	case NounUnit, NounOfficer, NounCase:
-		err = e.addWatched(ctx, &all, noun, in.District)
+	if isStaff {
+		err = c.addListed(ctx, &all, noun, logs)
+	} else {
+		err = c.addPublished(ctx, &all, noun, procedure)
 	}
-	if err != nil && !errors.Is(err, ErrNotFound) {
+	if err != nil {
 		return "", err
 	}
 	return all.find(noun, typed)
 }
 
-// ResolveDistrict is [Engine.Resolve] for a district. If typed is empty, it returns the only
-// district of the store; none or several give an ErrInvalid.
-func (e *Engine) ResolveDistrict(ctx context.Context, typed string) (string, error) {
-	if typed != "" {
-		return e.Resolve(ctx, NounDistrict, Scope{}, typed)
-	}
-	all, err := e.Districts(ctx)
-	switch {
-	case err != nil:
-		return "", err
-	case len(all) == 1:
-		return all[0], nil
-	case len(all) == 0:
-		return "", newError(ErrInvalid, "chưa nạp địa phương nào", "no district is loaded").withHint(
-			"nạp bằng motcua district load TỆP, hoặc tên một địa phương mẫu", "load one with motcua district load FILE, or the name of a sample")
-	}
-	var titles []i18n.Text
-	for i, name := range all {
-		if i == maxSuggestions {
-			titles = append(titles, i18n.Verbatim("…"))
-			break
+// isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
+func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (bool, error) {
+	if noun == NounProcedure {
+		if versions, err := c.node.Machines.Versions(ctx, typed); err != nil || len(versions) > 0 {
+			return true, wrap(err)
 		}
-		n, err := e.Names(ctx, name)
-		if err != nil {
-			return "", err
-		}
-		titles = append(titles, n.District)
 	}
-	return "", &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
-		Hint: bilingual("nêu --district", "name one with --district"),
+	if district == "" {
+		return false, nil
 	}
+	state, err := c.register(ctx, district)
+	if errors.Is(err, ErrNotFound) { // if its file is only planned, its ids are not known yet
+		dates, err := c.plannedDates(ctx, district)
+		return len(dates) > 0, err
+	}
+	if err != nil {
+		return false, err
+	}
+	org := state.Timeline.Latest()
+	return noun == NounUnit && org.Unit(typed) != nil || noun == NounOfficer && org.IsServing(typed), nil
 }
 
-// ResolveOfficer replaces *typed with the id of the officer that it names, as [Engine.Resolve]
-// does, and an empty *district with that officer's district. An id identifies a person only
-// within a ward, so a name that matches in several wards gives an ErrInvalid that lists them.
-func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) error {
-	wards := []string{*district}
-	if *district == "" {
-		var err error
-		if wards, err = e.Districts(ctx); err != nil {
-			return err
+// resolveOfficer resolves an officer of the client's district, or finds the ward that has them.
+// An id identifies a person only within a ward, so a name that matches in several wards gives an
+// ErrInvalid that lists them.
+func (c *call) resolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
+	if district = cmp.Or(c.client.district, c.client.who.District); district != "" {
+		if err := c.check(ctx, OpDistrictShow, district, ""); err != nil {
+			return "", "", err
 		}
+		officer, err = c.resolve(ctx, NounOfficer, district, "", typed)
+		return district, officer, err
+	}
+	wards, err := c.wards(ctx)
+	if err != nil {
+		return "", "", err
 	}
 	var matches candidates // wards, each named after its matching officer
-	found := ""
 	for _, ward := range wards {
-		id, err := e.Resolve(ctx, NounOfficer, Scope{District: ward}, *typed)
+		id, err := c.resolve(ctx, NounOfficer, ward, "", typed)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
 		if err != nil {
-			return err
+			return "", "", err
 		}
-		names, err := e.Names(ctx, ward)
+		names, err := c.displayNames(ctx, ward)
 		if err != nil {
-			return err
+			return "", "", err
 		}
-		found = id
+		district, officer = ward, id
 		matches.add(ward, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions
-		_, err := e.Resolve(ctx, NounOfficer, Scope{District: *district}, *typed)
-		return err
+		_, err := c.resolve(ctx, NounOfficer, "", "", typed)
+		return "", "", cmp.Or(err, candidates{}.unknown(NounOfficer, typed))
 	case 1:
-		*district, *typed = matches[0].id, found
-		return nil
+		return district, officer, nil
 	}
-	return &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", *typed, matches.list(maxSuggestions)),
-		Hint: bilingual("nêu địa phương", "name the district"),
+	return "", "", &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", typed, matches.list(maxSuggestions)),
+		Hint: bilingual("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
 }
 
-// ResolveFilters replaces the filters of a list with their ids, as [Engine.Resolve] and
-// [Engine.ResolveOfficer] do. Empty filters stay empty, except that an officer fills in the district.
-func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
-	in := Scope{District: *district}
+// officerFor is resolveOfficer for an officer on whose work the caller may perform op.
+func (c *call) officerFor(ctx context.Context, op Operation, typed string) (district, officer string, err error) {
+	if err := c.check(ctx, op, cmp.Or(c.client.district, c.client.who.District), ""); err != nil { // before any name is revealed
+		return "", "", err
+	}
+	if district, officer, err = c.resolveOfficer(ctx, typed); err != nil {
+		return "", "", err
+	}
+	return district, officer, c.check(ctx, op, district, officer)
+}
+
+// resolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty.
+func (c *call) resolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
+	ofProcedure := ""
 	for _, f := range []struct {
 		noun  Noun
 		typed *string
-	}{{NounProcedure, procedure}, {NounState, state}, {NounUnit, unit}} {
+	}{{NounProcedure, procedure}, {NounState, state}, {NounUnit, unit}, {NounOfficer, officer}} {
 		if *f.typed == "" {
 			continue
 		}
-		id, err := e.Resolve(ctx, f.noun, in, *f.typed)
+		id, err := c.resolve(ctx, f.noun, district, ofProcedure, strings.TrimSpace(*f.typed))
 		if err != nil {
-			return err
+			return asInvalid(err)
 		}
 		*f.typed = id
-		in.Procedure = *procedure
+		ofProcedure = *procedure
 	}
-	if *officer == "" {
-		return nil
-	}
-	return e.ResolveOfficer(ctx, district, officer)
+	return nil
 }
 
-// DistrictOf returns the district whose log holds a case, for callers that know only its
-// id or a dossier's code. If near is not empty, that ward is searched first.
-func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error) {
-	parsed, parseErr := parseCaseID(id)
-	for _, in := range slices.Compact([]string{near, ""}) {
-		logs, err := e.Logs(ctx, in)
-		if err != nil {
-			return "", err
-		}
-		for _, name := range logs {
-			if parseErr != nil { // perhaps the code of a watched dossier
-				_, err = e.watchedCase(ctx, name, id)
-			} else {
-				_, err = e.node.CaseRow(ctx, store.Key{District: name, Case: parsed})
-				err = wrap(err)
-			}
-			if !errors.Is(err, ErrNotFound) {
-				return name, err
-			}
-		}
+// asInvalid turns the error for an unknown name into ErrInvalid. What a query asks for exists,
+// and is empty; it is the filter that is wrong.
+func asInvalid(err error) error {
+	if unknown, ok := errors.AsType[*Error](err); ok && unknown.Kind == ErrNotFound && unknown.Noun != NounDistrict {
+		unknown.Kind = ErrInvalid
 	}
-	if parseErr != nil {
-		return "", parseErr
-	}
-	if e.present != nil { // so that the caller can be told when it was opened
-		return e.present.DistrictOf(ctx, near, id)
-	}
-	return "", newError(ErrNotFound, "không có hồ sơ «"+id+"»", "no case «"+id+"»").
-		withHint("xem motcua case list", "see motcua case list")
-}
-
-// ResolveNumber returns the district and id of the case or child case with exactly that
-// number. An empty district means all districts.
-func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in, id string, err error) {
-	unknown := newError(ErrNotFound, "không có hồ sơ «"+number+"»", "no case «"+number+"»").
-		withHint("xem motcua case list", "see motcua case list")
-	n, ok := store.ParseNumber(number)
-	if !ok {
-		return "", "", unknown
-	}
-	if parent, nth, isChild := n.Parent(); isChild {
-		if in, id, err = e.ResolveNumber(ctx, district, parent.String()); err != nil {
-			return "", "", err
-		}
-		c, _, err := e.loadCase(ctx, in, id)
-		if err != nil || nth > len(c.Children) {
-			return "", "", cmp.Or[error](err, unknown)
-		}
-		return c.Children[nth-1].District, c.Children[nth-1].ID, nil
-	}
-	logs, err := e.Logs(ctx, district)
-	if err != nil {
-		return "", "", err
-	}
-	for _, log := range logs {
-		found, err := e.store.CaseByNumber(ctx, log, n)
-		switch {
-		case errors.Is(err, store.ErrNotFound):
-		case err != nil:
-			return "", "", wrap(err)
-		case id != "":
-			one, other := e.districtTitle(ctx, in), e.districtTitle(ctx, log)
-			return "", "", newError(ErrInvalid,
-				one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»").
-				withHint("nêu địa phương", "name the district")
-		default:
-			in, id = log, found.String()
-		}
-	}
-	if id == "" {
-		return "", "", unknown
-	}
-	return in, id, nil
+	return err
 }

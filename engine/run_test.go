@@ -47,7 +47,7 @@ func TestRunFiresTimersAtTheirInstant(t *testing.T) {
 		time.Sleep(time.Until(monday))
 		c := newCity(t, memory.New(memory.Config{}), nil)
 		id := now(c)
-		due := c.caseOf("ward", id).Due
+		due := c.row("ward", id).Visit.Due
 		stop := running(t, c.Engine)
 		time.Sleep(time.Until(due))
 		synctest.Wait()
@@ -76,14 +76,14 @@ func TestANewTimerWakesTheSweeper(t *testing.T) {
 		time.Sleep(25 * time.Second) // between two polls
 		id := now(c)
 		do := func(event, actor string) {
-			if _, err := c.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: event, Actor: actor}); err != nil {
+			if _, err := c.Do(t.Context(), id, engine.Command{Event: event, Actor: actor}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		do("consult", "an") // requests a child, which opens without waiting for a poll
 		time.Sleep(50 * time.Millisecond)
-		children := c.caseOf("ward", id).Children
-		if len(children) != 1 || c.caseOf("police", children[0].ID).State != "asked" {
+		children := c.row("ward", id).Children
+		if len(children) != 1 || c.row("police", children[0].ID).State != "asked" {
 			t.Errorf("children: %+v", children)
 		}
 	})
@@ -123,7 +123,7 @@ func TestALastingFailureDoesNotFloodTheLog(t *testing.T) {
 		time.Sleep(time.Until(monday))
 		c := newCity(t, memory.New(memory.Config{}), nil)
 		id := now(c)
-		time.Sleep(time.Until(c.caseOf("ward", id).Due) + time.Minute)
+		time.Sleep(time.Until(c.row("ward", id).Visit.Due) + time.Minute)
 		var logged bytes.Buffer
 		e, err := engine.Open(t.Context(), engine.Config{
 			Store: &corruptCaseStore{Store: c.store, id: id}, Log: slog.New(slog.NewTextHandler(&logged, nil)),
@@ -172,17 +172,15 @@ func TestADistrictsFaultStopsNoOther(t *testing.T) {
 	// Nobody can hold a case at the desk any more: it is bound to an office
 	// whose officers left, and the role of the boss to nobody at all.
 	empty := strings.Replace(ward, "officers: {chi: [boss]}", "officers: {chi: []}", 1)
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(empty), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(empty)
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 7)); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.caseOf("police", child); v.State != "silent" {
+	if v := c.row("police", child); v.State != "silent" {
 		t.Errorf("the other district: %s", v.State)
 	}
-	if v := c.caseOf("ward", parent); v.State != "sign" || !v.Overdue {
-		t.Errorf("the emptied one: %s, overdue %v", v.State, v.Overdue)
+	if v := c.row("ward", parent); v.State != "sign" || !v.Visit.Expired {
+		t.Errorf("the emptied one: %s, overdue %v", v.State, v.Visit.Expired)
 	}
 	c.checkAudit()
 }
@@ -220,12 +218,12 @@ func TestConfigIsChecked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = e.OpenCase(t.Context(), engine.Opening{Command: engine.Command{District: "ward", At: monday}})
+	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Command: engine.Command{At: monday}})
 	if !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an instant on a real clock: %v", err)
 	}
-	_, err = e.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: "ward", Actor: "an"}})
-	if !errors.Is(err, engine.ErrNotFound) || !strings.Contains(err.Error(), "district load") {
+	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+	if known, ok := errors.AsType[*engine.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != engine.NounDistrict {
 		t.Errorf("no district: %v", err)
 	}
 }
@@ -236,22 +234,15 @@ func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday.Add(2 * time.Hour))) // 11:00
 		files := map[string]string{"waits": strings.Replace(waits, "within: 1 working day", "within: 5 minutes", 1)}
-		c := &city{t: t, store: memory.New(memory.Config{})}
-		var err error
-		c.Engine, err = engine.Open(t.Context(), engine.Config{Store: c.store, Calendars: procedures.Calendar, Poll: 24 * time.Hour,
+		c := openCity(t, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar, Poll: 24 * time.Hour,
 			Procedures: func(name string) ([]byte, error) { return []byte(files[name]), nil }})
-		if err != nil {
-			t.Fatal(err)
-		}
 		district := strings.Replace(strings.Replace(ward, "permit:", "waits:", 1), "  boss: [office]\n  police: [\"police:hq\"]\n", "", 1)
 		district = strings.Replace(district, "chi: [boss]", "chi: [desk]", 1)
-		if _, err := c.Load(t.Context(), "ward.yaml", []byte(district), nil); err != nil {
-			t.Fatal(err)
-		}
+		c.load(district)
 		stop := running(t, c.Engine)
 		defer stop()
 		synctest.Wait() // it sleeps
-		a, err := c.OpenCase(t.Context(), engine.Opening{Procedure: "waits", Command: engine.Command{District: "ward", Actor: "an"}})
+		a, err := c.OpenCase(t.Context(), engine.Opening{Procedure: "waits", Command: engine.Command{Actor: "an"}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,13 +5,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // minNameLength is the fewest letters with which a name is searched.
@@ -23,14 +24,9 @@ const minNameLength = 2
 // Personal values are searched where they are stored, outside the journal. So an erased
 // value finds nothing, and a caller who may not read a value cannot learn it by trying.
 func (l *lister) collectByText(ctx context.Context, district string) error {
-	watched, err := l.WatchedCases(ctx, district, time.Time{})
+	err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return l.matchesCode(d.Code()) || matchesListed(&l.search, d) })
 	if err != nil {
 		return err
-	}
-	for i := range watched {
-		if c := &watched[i]; l.matchesNumber(c) || c.Watched.matches(&l.search) {
-			l.addCases(*c)
-		}
 	}
 	ids, err := l.searchIDs(ctx, district, l.directBudget+1)
 	if err != nil {
@@ -40,13 +36,8 @@ func (l *lister) collectByText(ctx context.Context, district string) error {
 		l.directBudget = 0
 		return l.collectFromSummaries(ctx, district)
 	}
-	for _, id := range ids {
-		if err := l.project(ctx, store.Key{District: district, Case: id}); err != nil {
-			return err
-		}
-	}
 	before := len(l.loaded)
-	err = l.collectByID(ctx, district, ids)
+	err = l.collectProjected(ctx, district, ids)
 	l.directBudget -= len(l.loaded) - before
 	return err
 }
@@ -64,16 +55,16 @@ func parseSearch(text string) (terms store.SearchTerms) {
 	return terms
 }
 
-// matches reports whether a search finds the dossier by its applicant's name or telephone
+// matchesListed reports whether a search finds a dossier by its applicant's name or telephone
 // number, as it would find one of our cases.
-func (w *Watched) matches(terms *store.SearchTerms) bool {
-	last := &w.Seen[len(w.Seen)-1]
+func matchesListed(terms *store.SearchTerms, d *describe.Dossier) bool {
+	last := d.Last()
 	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), terms.Matches)
 }
 
 // searchIDs returns at most limit cases in a district's log that the text finds.
 func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids []uuid.UUID, err error) {
-	if id, err := parseCaseID(strings.TrimSpace(l.q.Text)); err == nil {
+	if id, err := uuid.Parse(strings.TrimSpace(l.q.Text)); err == nil {
 		return []uuid.UUID{id}, nil
 	}
 	if l.search.NumberEnd.Count > 0 {
@@ -95,17 +86,22 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 }
 
 // matchesNumber reports whether the text finds a case by its number, code or id, which are public.
-func (l *lister) matchesNumber(c *Case) bool {
-	text := strings.TrimSpace(l.q.Text)
+func (l *lister) matchesNumber(c *view.ListedCase) bool {
 	if c.Watched != nil {
-		code := i18n.Fold(text)
-		return len(code) >= minIDLength && strings.HasSuffix(i18n.Fold(c.ID), code)
+		return l.matchesCode(c.ID)
 	}
-	if id, err := parseCaseID(text); err == nil {
+	text := strings.TrimSpace(l.q.Text)
+	if id, err := uuid.Parse(text); err == nil {
 		return c.ID == id.String()
 	}
 	n, ok := store.ParseNumber(c.Number)
 	return ok && n.EndsWith(l.search.NumberEnd)
+}
+
+// matchesCode reports whether the code of a dossier ends with the text.
+func (l *lister) matchesCode(code string) bool {
+	end := i18n.Fold(strings.TrimSpace(l.q.Text))
+	return len(end) >= minIDLength && strings.HasSuffix(i18n.Fold(code), end)
 }
 
 // matchesText reports whether the text, if there is one, finds a case for this caller.
@@ -113,19 +109,13 @@ func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) 
 	if l.search == (store.SearchTerms{}) || l.matchesNumber(item.view) {
 		return true, nil
 	}
-	if l.q.MayRead != nil {
-		if may, err := l.q.MayRead(ctx, strings.TrimSuffix(item.log, watchedSuffix), item.id); err != nil || !may {
-			return false, err
-		}
+	if item.dossier != nil {
+		return l.mayReadDossier(ctx, item.dossier)
 	}
-	if !item.needsTextCheck {
-		return true, nil
+	if may, err := l.mayRead(ctx, item.own.Machine, item.own.File); err != nil || !may || !item.needsTextCheck {
+		return may, err
 	}
-	id, err := parseCaseID(item.id)
-	if err != nil {
-		return false, err
-	}
-	private, err := l.store.Private(ctx, item.log, id)
+	private, err := l.store.Private(ctx, item.log, uuid.MustParse(item.id))
 	return slices.ContainsFunc(private, l.search.Matches), wrap(err)
 }
 

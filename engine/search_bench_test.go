@@ -74,7 +74,7 @@ func BenchmarkFind(b *testing.B) {
 			} {
 				b.Run(q.name, func(b *testing.B) {
 					for b.Loop() {
-						p, err := c.Page(b.Context(), engine.Query{District: "ward", Text: q.text, Limit: 20})
+						p, err := c.Cases(b.Context(), engine.Query{Text: q.text, Limit: 20})
 						if err != nil || len(p.Cases) != q.found {
 							b.Fatal(len(p.Cases), err)
 						}

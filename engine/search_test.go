@@ -1,13 +1,12 @@
 package engine_test
 
 import (
-	"context"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A name shared by more cases than are read at a time finds all of them, in every order,
@@ -38,39 +37,31 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 	open(12, "Nguyễn Văn An", monday.Add(time.Hour))
 	open(12, "Lê Thị Út", monday.Add(time.Hour))
 
-	var all []engine.Case
-	for v, err := range c.List(t.Context(), engine.Query{District: "ward", Brief: true}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+	var all []view.Case
+	for _, v := range c.cases("ward", engine.Query{}) {
 		if slices.Contains(ids, v.ID) {
-			all = append(all, v)
+			all = append(all, v.Case)
 		}
 	}
 	for _, o := range engine.Orders {
-		if got, want := c.paged(engine.Query{Text: "van AN", Order: o, Brief: true}, 150), sortNaively(o, all); !slices.Equal(got, want) {
+		if got, want := c.paged(engine.Query{Text: "van AN", Order: o}, 150), sortNaively(o, all); !slices.Equal(got, want) {
 			t.Errorf("by %s: %d cases, want %d, or in another order", o, len(got), len(want))
 		}
 	}
 	if got := c.paged(engine.Query{Text: "nguyen", State: "sign"}, 9); !slices.Equal(got, ids[7:8]) {
 		t.Errorf("to be signed: %q", got)
 	}
-	then, err := c.AsOf(t.Context(), monday.Add(30*time.Minute))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := (&city{then, t, c.store}).listed(engine.Query{Text: "an van", Brief: true}); len(got) != before {
+	if got := c.asOf(monday.Add(30 * time.Minute)).listed(engine.Query{Text: "an van"}); len(got) != before {
 		t.Errorf("there were %d, want %d", len(got), before)
 	}
 
-	// A caller who may read the values of one case finds that one by name, and another only
-	// by its number.
-	one, number := ids[3], c.caseOf("ward", ids[0]).Number
-	only := func(_ context.Context, _, id string) (bool, error) { return id == one, nil }
-	if got := c.listed(engine.Query{Text: "nguyen van an", MayRead: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint([]string{one}) {
+	// Chi's office has held one case. She finds that one by name, and another only by its number.
+	chi := *c
+	chi.Client = c.As(engine.Identity{District: "ward", Officer: "chi"})
+	if got := chi.listed(engine.Query{Text: "nguyen van an"}); !slices.Equal(got, ids[7:8]) {
 		t.Errorf("by the name: %q", got)
 	}
-	if got := c.listed(engine.Query{Text: number, MayRead: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint(ids[:1]) {
+	if got := chi.listed(engine.Query{Text: c.caseOf("ward", ids[0]).Number}); !slices.Equal(got, ids[:1]) {
 		t.Errorf("by the number: %q", got)
 	}
 }

@@ -24,16 +24,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // listed returns the ids of the ward's cases that a query finds, in order.
 func (c *city) listed(q engine.Query) (ids []string) {
 	c.t.Helper()
-	q.District = "ward"
-	for v, err := range c.List(c.t.Context(), q) {
-		if err != nil {
-			c.t.Fatal(err)
-		}
+	for _, v := range c.cases("ward", q) {
 		ids = append(ids, v.ID)
 	}
 	return ids
@@ -42,15 +39,15 @@ func (c *city) listed(q engine.Query) (ids []string) {
 // paged is listed, read in pages.
 func (c *city) paged(q engine.Query, limit int) (ids []string) {
 	c.t.Helper()
-	for q.District, q.Limit = "ward", limit; len(ids) == 0 || q.After != ""; {
-		p, err := c.Page(c.t.Context(), q)
+	for q.Limit = limit; len(ids) == 0 || q.After != ""; {
+		p, err := c.Cases(c.t.Context(), q)
 		if err != nil {
 			c.t.Fatal(err)
 		}
 		for i := range p.Cases {
 			ids = append(ids, p.Cases[i].ID)
 		}
-		if q.After = p.Next; len(p.Cases) < limit {
+		if q.After = deref(p.Next); len(p.Cases) < limit {
 			break
 		}
 	}
@@ -58,17 +55,17 @@ func (c *city) paged(q engine.Query, limit int) (ids []string) {
 }
 
 // sortNaively sorts cases as a list must.
-func sortNaively(o engine.Order, cases []engine.Case) (ids []string) {
+func sortNaively(o engine.Order, cases []view.Case) (ids []string) {
 	by, latest := strings.CutPrefix(string(o), "-")
-	key := func(c engine.Case) string {
-		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: c.Earliest, engine.ByChange: c.At}[engine.Order(by)]
+	key := func(c view.Case) string {
+		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: deref(c.Due), engine.ByChange: c.At}[engine.Order(by)]
 		if at.IsZero() {
 			at = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
 		return at.Format("2006-01-02T15:04:05.000000 ") + fmt.Sprint(c.Watched != nil) + c.ID
 	}
 	cases = slices.Clone(cases)
-	slices.SortFunc(cases, func(a, b engine.Case) int { return strings.Compare(key(a), key(b)) })
+	slices.SortFunc(cases, func(a, b view.Case) int { return strings.Compare(key(a), key(b)) })
 	if latest {
 		slices.Reverse(cases)
 	}
@@ -85,34 +82,34 @@ func (c *city) checkLists(when string) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	all, err := c.WatchedCases(c.t.Context(), "ward", time.Time{})
-	if err != nil {
-		c.t.Fatal(err)
+	var all []view.Case
+	for _, code := range listedCodes {
+		all = append(all, c.caseOf("ward", code).Case)
 	}
 	for i := range rows {
-		all = append(all, c.caseOf("ward", rows[i].Case.String()))
+		all = append(all, c.caseOf("ward", rows[i].Case.String()).Case)
 	}
 	later := engine.Span{From: monday.Add(time.Minute)}
 	for name, x := range map[string]struct {
 		q    engine.Query
-		keep func(engine.Case) bool
+		keep func(view.Case) bool
 	}{
-		"all":          {engine.Query{}, func(engine.Case) bool { return true }},
-		"a state":      {engine.Query{State: "sign"}, func(v engine.Case) bool { return v.State == "sign" }},
-		"a unit":       {engine.Query{Unit: "desk"}, func(v engine.Case) bool { return v.Holder.Unit == "desk" }},
-		"open":         {engine.Query{Open: true, Procedure: "permit"}, func(v engine.Case) bool { return v.Outcome == "" && v.Procedure == "permit" }},
-		"ended":        {engine.Query{Ended: true}, func(v engine.Case) bool { return v.Outcome != "" }},
-		"an outcome":   {engine.Query{Outcome: "withdrawn"}, func(v engine.Case) bool { return v.Outcome == "withdrawn" }},
-		"overdue":      {engine.Query{Overdue: true}, func(v engine.Case) bool { return v.Overdue }},
-		"nobody's":     {engine.Query{Officer: "nobody"}, func(engine.Case) bool { return false }},
-		"not at all":   {engine.Query{State: "sign", Ended: true}, func(engine.Case) bool { return false }},
-		"due":          {engine.Query{Due: later}, func(v engine.Case) bool { return later.Contains(v.Earliest) }},
-		"changed":      {engine.Query{Changed: later}, func(v engine.Case) bool { return later.Contains(v.At) }},
-		"opened":       {engine.Query{Opened: later}, func(v engine.Case) bool { return later.Contains(v.Opened) }},
-		"for somebody": {engine.Query{WaitsFor: "applicant"}, func(v engine.Case) bool { return v.WaitsFor == "applicant" }},
-		"watched":      {engine.Query{Watched: true}, func(v engine.Case) bool { return v.Watched != nil }},
+		"all":               {engine.Query{}, func(view.Case) bool { return true }},
+		"a state":           {engine.Query{State: "sign"}, func(v view.Case) bool { return v.State == "sign" }},
+		"a unit":            {engine.Query{Unit: "desk"}, func(v view.Case) bool { return deref(v.Holder).Unit == "desk" }},
+		"open":              {engine.Query{Open: true, Procedure: "permit"}, func(v view.Case) bool { return v.Outcome == nil && v.Procedure == "permit" }},
+		"ended":             {engine.Query{Ended: true}, func(v view.Case) bool { return v.Outcome != nil }},
+		"an outcome":        {engine.Query{Outcome: "withdrawn"}, func(v view.Case) bool { return deref(v.Outcome) == "withdrawn" }},
+		"overdue":           {engine.Query{Overdue: true}, func(v view.Case) bool { return v.Overdue }},
+		"an idle officer's": {engine.Query{Officer: "chi"}, func(view.Case) bool { return false }},
+		"not at all":        {engine.Query{State: "sign", Ended: true}, func(view.Case) bool { return false }},
+		"due":               {engine.Query{Due: later}, func(v view.Case) bool { return later.Contains(deref(v.Due)) }},
+		"changed":           {engine.Query{Changed: later}, func(v view.Case) bool { return later.Contains(v.At) }},
+		"opened":            {engine.Query{Opened: later}, func(v view.Case) bool { return later.Contains(v.Opened) }},
+		"for somebody":      {engine.Query{WaitsFor: "applicant"}, func(v view.Case) bool { return deref(v.WaitsFor) == "applicant" }},
+		"watched":           {engine.Query{Watched: true}, func(v view.Case) bool { return v.Watched != nil }},
 	} {
-		kept := slices.DeleteFunc(slices.Clone(all), func(v engine.Case) bool { return !x.keep(v) })
+		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
 		for i, o := range engine.Orders {
 			if x.q.Order = o; i != len(name)%len(engine.Orders) && name != "all" {
 				continue // one order for each filter, and all for all
@@ -125,14 +122,21 @@ func (c *city) checkLists(when string) {
 	}
 }
 
-// overview returns the ward's overview, with its numbers of cases and of late cases.
-func (c *city) overview() (o engine.Overview, cases, late int64) {
+// summarised is what the summaries of the ward hold, and how many entries they lack.
+type summarised struct {
+	Groups []store.Count
+	Behind int64
+}
+
+// summaries returns what is summarised, with its numbers of cases and of late cases.
+func (c *city) summaries() (o summarised, cases, late int64) {
 	c.t.Helper()
-	all, err := c.Overview(c.t.Context(), engine.Grouping{Procedure: true, Month: true, Unit: true, Found: true}, "ward")
-	if err != nil || len(all) != 1 {
-		c.t.Fatal(len(all), err)
-	}
-	o = all[0]
+	h, err := c.Health(c.t.Context())
+	must(c.t, err)
+	counts, err := c.store.Count(c.t.Context(), []string{"ward"}, h.Now, store.Grouping{Procedure: true, Month: true, Unit: true, Found: true})
+	must(c.t, err)
+	i := slices.IndexFunc(h.Lags, func(l engine.Lag) bool { return l.District == "ward" && l.Reader == "summary" })
+	o = summarised{counts["ward"], h.Lags[i].Behind}
 	for _, g := range o.Groups {
 		cases, late = cases+g.Cases, late+g.Late
 	}
@@ -153,11 +157,11 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 		}
 		ids = append(ids, a.Case)
 	}
-	if err := c.Watch(t.Context(), "ward", "", officialLists()); err != nil {
+	if _, err := c.Watch(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
 	c.checkLists("before any summary")
-	if o, n, _ := c.overview(); n != 0 || o.Behind < 9 {
+	if o, n, _ := c.summaries(); n != 0 || o.Behind < 9 {
 		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 	}
 	settle := func() {
@@ -165,7 +169,7 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 		if err := c.Settle(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if o, n, _ := c.overview(); n != 9 || o.Behind != 0 {
+		if o, n, _ := c.summaries(); n != 9 || o.Behind != 0 {
 			t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 		}
 	}
@@ -174,9 +178,9 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 	for i, id := range ids[:6] {
 		c.do(id, []string{"pass", "withdraw"}[i%2], []string{"an", "applicant"}[i%2], monday.Add(time.Hour))
 	}
-	behind, _, _ := c.overview()
+	behind, _, _ := c.summaries()
 	c.checkLists("behind")
-	if o, _, _ := c.overview(); behind.Behind < 6 || o.Behind != behind.Behind {
+	if o, _, _ := c.summaries(); behind.Behind < 6 || o.Behind != behind.Behind {
 		t.Errorf("%d entries behind, after the questions %d", behind.Behind, o.Behind)
 	}
 	settle()
@@ -185,7 +189,7 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.checkLists("late")
-	if _, _, late := c.overview(); int(late) != len(c.listed(engine.Query{Overdue: true, Procedure: "permit"})) || late == 0 {
+	if _, _, late := c.summaries(); int(late) != len(c.listed(engine.Query{Overdue: true, Procedure: "permit"})) || late == 0 {
 		t.Errorf("%d are late", late)
 	}
 }
@@ -199,21 +203,21 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 		ids = append(ids, c.open("").Case)
 	}
 	for i, who := range []string{"an", "binh", "binh"} {
-		if _, err := c.Do(t.Context(), engine.Command{Event: engine.Claim, District: "ward", Case: ids[i], Actor: who, At: monday.Add(time.Minute)}); err != nil {
+		if _, err := c.Do(t.Context(), ids[i], engine.Command{Event: engine.Claim, Actor: who, At: monday.Add(time.Minute)}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	work := func(officer string, limit int) (all []string) {
-		q := engine.Query{District: "ward", Mine: officer, Limit: limit}
+		q := engine.Query{Mine: officer, Limit: limit, Details: true}
 		for more := true; more; more = q.After != "" {
-			p, err := c.Page(t.Context(), q)
+			p, err := c.Cases(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, x := range p.Cases {
-				all = append(all, fmt.Sprint(x.ID, " ", x.Why, " ", x.NeedsAnswer, " ", len(x.Next)))
+				all = append(all, fmt.Sprint(x.ID, " ", *x.Why, " ", x.Asked, " ", len(x.Next)))
 			}
-			q.After = p.Next
+			q.After = deref(p.Next)
 		}
 		return all
 	}
@@ -239,8 +243,8 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 	same("late", 8, 8, 1)
 }
 
-// An overview counts settled cases as a report that reads the log does.
-func TestAnOverviewCountsAsAReportDoes(t *testing.T) {
+// Summaries count settled cases as a report that reads the log does.
+func TestSummariesCountAsAReportDoes(t *testing.T) {
 	c := virtualCity(t)
 	early, late := c.open("").Case, c.open("").Case
 	c.open("")
@@ -253,16 +257,12 @@ func TestAnOverviewCountsAsAReportDoes(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	r, err := c.Report(t.Context(), engine.ReportOptions{District: "ward"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var sum engine.Group
-	o, _, _ := c.overview()
+	var sum store.Count
+	o, _, _ := c.summaries()
 	for _, g := range o.Groups {
 		sum.Late, sum.Settled, sum.SettledLate = sum.Late+g.Late, sum.Settled+g.Settled, sum.SettledLate+g.SettledLate
 	}
-	due := r.Sum.Filed.Due
+	due := c.report(view.ReportQuery{}).Cases.Due
 	if sum.Settled != int64(due.Settled()) || sum.SettledLate != int64(due.Late) || sum.SettledLate != 1 || sum.Late != int64(due.Overdue) {
 		t.Errorf("%+v, the report %+v", sum, due)
 	}
@@ -275,15 +275,15 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 40)); err != nil {
 		t.Fatal(err)
 	}
-	want, _, late := c.overview()
+	want, _, late := c.summaries()
 	if late != 1 || len(want.Groups[0].Found) == 0 {
 		t.Fatalf("%+v", want)
 	}
-	old := store.Summary{Case: id, Seq: c.caseOf("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: monday, Changed: monday}
+	old := store.Summary{Case: id, Seq: c.row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: monday, Changed: monday}
 	if err := c.store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{old}); err != nil {
 		t.Fatal(err)
 	}
-	if got := c.asOf(time.Time{}).listed(engine.Query{Procedure: "permit"}); len(got) != 1 {
+	if got := c.listed(engine.Query{Procedure: "permit"}); len(got) != 1 {
 		t.Errorf("asked before that, %d cases are listed", len(got))
 	}
 	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 41)); err != nil {
@@ -292,7 +292,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got, _, _ := c.overview(); !cmp.Equal(got, want) {
+	if got, _, _ := c.summaries(); !cmp.Equal(got, want) {
 		t.Error(cmp.Diff(want, got))
 	}
 }
@@ -335,9 +335,7 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	next("a case that has ended", "ward")
 	before := edition()
 	next("all is done")
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(strings.Replace(ward, "units:", closed, 1)), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(strings.Replace(ward, "units:", closed, 1))
 	next("a corrected calendar", "ward")
 	if edition() <= before {
 		t.Error("the summary is still that of the first calendar")
@@ -351,8 +349,8 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	}
 	c.do(a.Case, "consult", "an", o.At)
 	next("a child that was ordered", "police", "ward")
-	if got := c.caseOf("ward", a.Case); len(got.Children) != 1 {
-		t.Errorf("children: %+v", got.Children)
+	if got := c.rows("police"); len(got) != 1 {
+		t.Errorf("children: %+v", got)
 	}
 	next("the child is there")
 	if err := c.store.Advance(t.Context(), o.At.Add(16*time.Minute)); err != nil {
@@ -378,14 +376,14 @@ func BenchmarkSummaries(b *testing.B) {
 	id := c.open("").Case
 	for i := range 2 {
 		c.do(id, "pass", "an", monday.Add(time.Duration(2*i+1)*time.Hour))
-		if _, err := c.Do(b.Context(), engine.Command{District: "ward", Case: id, Event: "back", Actor: "chi", At: monday.Add(time.Duration(2*i+2) * time.Hour), Values: map[string]string{"reason": "x"}}); err != nil {
+		if _, err := c.Do(b.Context(), id, engine.Command{Event: "back", Actor: "chi", At: monday.Add(time.Duration(2*i+2) * time.Hour), Values: map[string]string{"reason": "x"}}); err != nil {
 			b.Fatal(err)
 		}
 	}
 	if err := c.Settle(b.Context()); err != nil {
 		b.Fatal(err)
 	}
-	model, like := c.journal("ward", id), c.caseOf("ward", id)
+	model, like := c.journal("ward", id), c.row("ward", id)
 	var batch []store.Change
 	for i := range cases {
 		ch, err := copyOfCase(model, uuid.Must(uuid.NewV7()))
@@ -406,7 +404,7 @@ func BenchmarkSummaries(b *testing.B) {
 		b.Fatal(err)
 	}
 	took := time.Since(began)
-	if o, n, _ := c.overview(); n != int64(cases)+1 || o.Behind != 0 || like.Seq < 5 {
+	if o, n, _ := c.summaries(); n != int64(cases)+1 || o.Behind != 0 || like.Seq < 5 {
 		b.Fatalf("%d cases counted, %d entries behind, of %d entries each", n, o.Behind, like.Seq)
 	}
 	b.ReportMetric(float64(cases)/took.Seconds(), "cases/s")
@@ -453,7 +451,7 @@ func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if o, n, _ := c.overview(); n != 1 || o.Behind != 0 {
+	if o, n, _ := c.summaries(); n != 1 || o.Behind != 0 {
 		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 	}
 }
@@ -493,7 +491,7 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 		if err := c.Settle(t.Context()); !errors.Is(err, wantErr) {
 			t.Errorf("after %s: %v, want %v", after, err, wantErr)
 		}
-		o, cases, _ := c.overview()
+		o, cases, _ := c.summaries()
 		var found int64
 		for _, g := range o.Groups {
 			if len(g.Found) > 0 {

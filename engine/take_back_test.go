@@ -16,13 +16,12 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	if v := c.caseOf("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
 		t.Errorf("%+v", v)
 	}
-	products, err := c.Products(t.Context(), "ward", "an", monday, monday.AddDate(0, 0, 1))
-	if err != nil || len(products) != 1 || products[0].Entry != 1 {
-		t.Errorf("%+v, %v", products, err)
+	done, err := c.Products(t.Context(), "an", "2026-03")
+	if err != nil || len(done.Products) != 1 || done.Products[0].Entry != 1 {
+		t.Errorf("%+v, %v", done, err)
 	}
-	parts, _, err := c.HolderTimes(t.Context(), "ward", id)
-	if err != nil || len(parts) != 1 || parts[0].Unit != "desk" {
-		t.Errorf("%+v, %v", parts, err)
+	if parts := c.caseOf("ward", id).Holders; len(parts) != 1 || parts[0].Unit != "desk" {
+		t.Errorf("%+v", parts)
 	}
 	c.checkAudit()
 }

@@ -16,24 +16,33 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Trial returns an engine in which a district runs a draft of a procedure, so that cases
+// Trial returns an engine in which the client's district runs a draft of a procedure, so that cases
 // can be tried before the draft binds anyone. It works in the store in, which must be
 // empty and have a virtual clock; that clock starts at the district's last change. Nothing
-// is written to e's store. A faulty draft gives an ErrInvalid that carries all faults.
+// is written to the client's store. A faulty draft gives an ErrInvalid that carries all faults.
 //
 // The officers, posts and calendar are the district's. A role that nobody there has is played
 // by a new unit with two officers, so that one can check the other's work. The district's
 // tightened limits are dropped, because they belong to the version that it runs. Other
 // districts that may receive child cases do not reveal their officers: two players staff each
 // of their units. The same commands at the same instants give the same ids and numbers.
-func (e *Engine) Trial(ctx context.Context, in store.Store, district string, draft File) (*Engine, error) {
+func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine, error) {
+	checkCtx, q, err := c.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	district, err := q.districtFor(checkCtx, OpDistrictShow)
+	if err != nil {
+		return nil, err
+	}
+	e := c.engine
 	config := e.config
 	config.Store, config.Papers, config.Random = in, nil, rand.NewChaCha8([32]byte{})
 	trial, err := Open(ctx, config)
 	if err != nil {
 		return nil, err
 	}
-	name, _ := e.node.Machines.Declares(draft)
+	name, _ := e.node.Machines.Declares(node.File{Name: draft.Name, Text: draft.Text})
 	others, err := e.copyTrialData(ctx, in, district, name)
 	if err != nil {
 		return nil, wrap(err)
@@ -44,15 +53,15 @@ func (e *Engine) Trial(ctx context.Context, in store.Store, district string, dra
 		}
 	}
 	trial.node.Machines.CopyFrom(e.node.Machines)
-	published, err := trial.Publish(ctx, nil, draft)
+	published, err := trial.publish(ctx, []File{draft})
 	if err != nil {
 		return nil, err
 	}
-	m, _, err := trial.Procedure(ctx, name, published[0].Version)
+	p, err := trial.published(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
-	return trial, trial.putInForce(ctx, district, m)
+	return trial, trial.putInForce(ctx, district, p.Machine)
 }
 
 // copyTrialData copies what a district's cases depend on into a store: the registers, the display
@@ -123,10 +132,11 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 
 // staffWithPlayers replaces all officers of a district with players.
 func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
-	org, err := e.Organisation(ctx, district)
+	state, err := e.register(ctx, district)
 	if err != nil {
 		return err
 	}
+	org := state.Timeline.Latest()
 	var f organisation.File
 	for _, u := range org.Units() {
 		var roles []string
@@ -143,10 +153,11 @@ func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
 
 // putInForce makes a district run a procedure, and staffs each of its vacant roles.
 func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
-	org, err := e.Organisation(ctx, district)
+	state, err := e.register(ctx, district)
 	if err != nil {
 		return err
 	}
+	org := state.Timeline.Latest()
 	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
 	for _, r := range m.Roles {
 		if !isStaffed(org, m.Name, r.Name) {
@@ -156,8 +167,10 @@ func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.M
 		}
 	}
 	var removals []organisation.Fact
-	for _, t := range tightenedLimits(org, m) {
-		removals = append(removals, organisation.Fact{Kind: organisation.TighteningFact, Key: m.Name + "/" + t.Name})
+	for _, fact := range state.Timeline.Facts() {
+		if fact.Kind == organisation.TighteningFact && strings.HasPrefix(fact.Key, m.Name+"/") {
+			removals = append(removals, organisation.Fact{Kind: fact.Kind, Key: fact.Key})
+		}
 	}
 	return e.amend(ctx, district, &f, removals...)
 }

@@ -17,25 +17,25 @@ import (
 func TestTrialLeavesNothingBehind(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
-	before, err := c.Status(t.Context())
+	before, err := c.Health(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	draft := engine.File{Name: "draft.yaml", Text: procedures.Skeleton("permit", i18n.VI)} // with the version that runs, and other content
 	walk := func() string {
-		trial, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), "ward", draft)
+		trial, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
 		if err != nil {
 			t.Fatal(err)
 		}
-		there, err := trial.District(t.Context(), "police")
-		if err != nil || len(there.Units[0].Officers) != 2 || there.Units[0].Officers[0].ID != "trial-hq-1" || there.Units[0].Head == "dung" {
+		there, err := trial.Operator().Within("police").District(t.Context())
+		if err != nil || len(there.Units[0].Officers) != 2 || there.Units[0].Officers["trial-hq-1"] == nil || deref(there.Units[0].Head) == "dung" {
 			t.Errorf("who serves elsewhere is shown: %+v, %v", there.Units, err)
 		}
 		if err := trial.Advance(t.Context(), monday); err != nil {
 			t.Fatal(err)
 		}
-		a, err := trial.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-			District: "ward", Actor: "trial-one_stop-1", Values: map[string]string{"applicant_name": "Trần Thị B"}, Documents: map[string]string{"application": scan},
+		a, err := trial.As(engine.Identity{District: "ward", Officer: "trial-one_stop-1"}).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+			Values: map[string]string{"applicant_name": "Trần Thị B"}, Documents: map[string]string{"application": scan},
 		}})
 		if err != nil {
 			t.Fatal(err)
@@ -43,8 +43,8 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		if err := trial.Advance(t.Context(), monday.Add(9*24*time.Hour)); err != nil {
 			t.Fatal(err)
 		}
-		now, err := trial.Case(t.Context(), "ward", a.Case)
-		if err != nil || now.UnitTitle.EN != "Responsible officer" || !now.Overdue {
+		now, err := trial.Operator().In(i18n.EN).Case(t.Context(), a.Case)
+		if err != nil || now.Holder.UnitTitle != "Responsible officer" || !now.Overdue {
 			t.Errorf("%+v, %v", now, err)
 		}
 		return a.Case + a.Number
@@ -52,12 +52,12 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	if a, b := walk(), walk(); a != b {
 		t.Errorf("the same walk gives %s, then %s", a, b)
 	}
-	after, err := c.Status(t.Context())
-	if m, _, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.At.Equal(before.At) || after.Positions["ward"] != before.Positions["ward"] || m.Title.EN == "Name of the procedure" {
+	after, err := c.Health(t.Context())
+	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || after.Positions["ward"] != before.Positions["ward"] || string(m.File) != files["permit"] {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}
 	draft.Text = []byte(strings.Replace(string(draft.Text), "to: sign}", "to: nowhere}", 1))
-	if _, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), "ward", draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
+	if _, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
 		t.Error("a faulty draft:", err)
 	}
 }

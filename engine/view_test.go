@@ -1,12 +1,14 @@
 package engine_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -37,19 +39,12 @@ states:
 `
 
 func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
-	c := &city{t: t, store: memory.New(memory.Config{Virtual: true})}
-	var err error
-	c.Engine, err = engine.Open(t.Context(), engine.Config{Store: c.store, Calendars: procedures.Calendar,
+	c := openCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(waits), nil }})
-	if err != nil {
-		t.Fatal(err)
-	}
 	district := strings.Replace(ward, "roles:\n  desk: [desk]\n  boss: [office]\n  police: [\"police:hq\"]", "roles: {desk: [desk, office]}", 1)
 	district = strings.Replace(strings.Replace(district, "permit:", "waits:", 1), "chi: [boss]", "chi: [desk]", 1)
-	if _, err := c.Load(t.Context(), "ward.yaml", []byte(district), nil); err != nil {
-		t.Fatal(err)
-	}
-	cmd := engine.Command{District: "ward", Actor: "an", At: monday}
+	c.load(district)
+	cmd := engine.Command{Actor: "an", At: monday}
 	if _, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"}); refusal(err) != "name_the_unit" {
 		t.Fatalf("two desks: %v", err)
 	}
@@ -68,23 +63,24 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 				t.Errorf("%s: nobody may %s", state, n.Event)
 			}
 		}
-		if v.State != state || v.Due.IsZero() == due || v.Wait.EN != wait || strings.Join(next, " ") != strings.Join(events, " ") {
-			t.Errorf("%s: due %s, wait %q, next %v", v.State, v.Due, v.Wait.EN, next)
+		if v.State != state || (v.Due != nil) != due || deref(v.Wait) != wait || strings.Join(next, " ") != strings.Join(events, " ") {
+			t.Errorf("%s: due %s, wait %q, next %v", v.State, v.Due, deref(v.Wait), next)
 		}
 	}
 	look("work", true, "", "put", "suspend", "claim", "assign", "forward", "note")
 	reason := map[string]string{engine.Reason: "mất điện"}
-	cmd = engine.Command{District: "ward", Case: a.Case, Event: "suspend", Actor: "an", At: monday.Add(time.Hour), Values: reason}
-	if _, err := c.Do(t.Context(), cmd); err != nil {
+	cmd = engine.Command{Event: "suspend", Actor: "an", At: monday.Add(time.Hour), Values: reason}
+	if _, err := c.Do(t.Context(), a.Case, cmd); err != nil {
 		t.Fatal(err)
 	}
 	look("work", false, "Until power is back", "take_back", "note", "resume")
-	options, err := c.Allowed(t.Context(), "ward", a.Case, "an", "")
-	if err != nil || len(options) != 3 || options[0].Event != "note" || options[1].Event != "resume" || options[2].Event != "take_back" {
-		t.Errorf("allowed: %+v, %v", options, err)
+	may, err := c.As(engine.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Opening{})
+	possible := events(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible }))
+	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"note", "resume", "take_back"}) {
+		t.Errorf("possible: %v, %v", possible, err)
 	}
 	c.do(a.Case, "resume", "an", monday.Add(2*time.Hour))
-	if _, err := c.Do(t.Context(), engine.Command{Event: engine.Forward, District: "ward", Case: a.Case, Actor: "an", Unit: "office", At: monday.Add(3 * time.Hour), Values: reason}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: engine.Forward, Actor: "an", Unit: "office", At: monday.Add(3 * time.Hour), Values: reason}); err != nil {
 		t.Fatal(err)
 	}
 	if due := c.listed(engine.Query{Unit: "office", Due: engine.Span{Until: monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
@@ -93,7 +89,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	if due := c.listed(engine.Query{Due: engine.Span{Until: monday}}); len(due) != 0 {
 		t.Errorf("due by now: %v", due)
 	}
-	if _, err := c.Do(t.Context(), engine.Command{District: "ward", Case: a.Case, Event: "put", Actor: "chi", Unit: "desk", At: monday.Add(4 * time.Hour)}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "put", Actor: "chi", Unit: "desk", At: monday.Add(4 * time.Hour)}); err != nil {
 		t.Fatal(err)
 	}
 	look("wait", false, "At any time", "give", "take_back", "claim", "assign", "forward", "note")

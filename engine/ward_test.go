@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // merged is a ward that continues another.
@@ -34,25 +36,25 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	broken := reopen(t, &tornStore{Store: c.store, left: 1}, nil)
-	if _, err := broken.Load(t.Context(), "merged.yaml", []byte(merged), nil); !errors.Is(err, engine.ErrUnavailable) {
+	if _, err := broken.tryLoad(merged, engine.LoadOptions{}); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatalf("the second register took it: %v", err)
 	}
-	if d, err := c.District(t.Context(), "ward"); err != nil || d.ContinuedBy != "" {
+	if d, err := c.District(t.Context()); err != nil || d.ContinuedBy != "" {
 		t.Fatalf("%+v, %v", d, err)
 	}
 	for _, want := range []int{2, 0} { // calendar and ward, then nothing is left to do
-		l, err := c.Load(t.Context(), "merged.yaml", []byte(merged), nil)
+		l, err := c.tryLoad(merged, engine.LoadOptions{})
 		if err != nil || l.Records != 0 || len(l.Continued) != 1 || l.Continued[0].Records != want {
 			t.Fatalf("%+v, %v", l, err)
 		}
 	}
 	// The file may forget whom the ward continues; the register does not.
-	l, err := c.Load(t.Context(), "merged.yaml", []byte(strings.Replace(merged, "continues: ward\n", "", 1)), nil)
+	l, err := c.tryLoad(strings.Replace(merged, "continues: ward\n", "", 1), engine.LoadOptions{})
 	if err != nil || l.Records != 0 || len(l.Continued) != 1 {
 		t.Fatalf("%+v, %v", l, err)
 	}
-	cmd := engine.Command{District: "city-ward", Case: id, Event: "pass", Actor: "binh", At: monday.Add(time.Hour)}
-	if _, err := c.Do(t.Context(), cmd); err != nil {
+	cmd := engine.Command{Event: "pass", Actor: "binh", At: monday.Add(time.Hour)}
+	if _, err := c.Within("city-ward").Do(t.Context(), id, cmd); err != nil {
 		t.Fatal(err)
 	}
 	c.checkAudit()
@@ -62,7 +64,7 @@ func TestTheAuthorOfAFileServedBeforeIt(t *testing.T) {
 	c := virtualCity(t)
 	load := func(by, file string, want error) {
 		t.Helper()
-		if _, err := c.LoadAs(t.Context(), by, "district.yaml", []byte(file), nil); !errors.Is(err, want) {
+		if _, err := c.tryLoad(file, engine.LoadOptions{By: by}); !errors.Is(err, want) {
 			t.Errorf("as %s: %v, want %v", by, err, want)
 		}
 	}
@@ -84,8 +86,8 @@ func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
 	}
 	without := strings.NewReplacer("permit: {version: 1}", "opinion: {version: 1}", "  boss: [office]\n  police: [\"police:hq\"]", "  expert: [desk]",
 		"  desk: [desk]\n", "", "[desk]}", "[expert]}", "an: [desk]", "an: [expert]", "[boss]", "[expert]").Replace(merged)
-	l, err := c.Load(t.Context(), "merged.yaml", []byte(without), nil)
-	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0].Text().EN, "open cases of «permit» in «ward»: 1;") {
+	l, err := c.tryLoad(without, engine.LoadOptions{})
+	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "open cases of «permit» in «ward»: 1;") {
 		t.Fatalf("%v, %v", l.Warnings, err)
 	}
 }
@@ -93,51 +95,46 @@ func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
 func TestAWardIsAskedForAsOne(t *testing.T) {
 	c := virtualCity(t)
 	old := c.open("").Case
-	if _, err := c.Load(t.Context(), "merged.yaml", []byte(merged), nil); err != nil {
-		t.Fatal(err)
-	}
-	names, err := c.Districts(t.Context())
-	if err != nil || !slices.Contains(names, "city-ward") || slices.Contains(names, "ward") {
-		t.Errorf("%v, %v", names, err)
+	c.load(merged)
+	c.Client = c.Within("city-ward")
+	all, err := c.Operator().Districts(t.Context())
+	if err != nil || len(all.Districts) != 2 || all.Districts[0].District != "city-ward" || all.Districts[1].District != "police" {
+		t.Errorf("%v, %v", all, err)
 	}
 	follow := opening("")
-	follow.Follows, follow.District, follow.At = old, "city-ward", monday.Add(2*time.Hour)
+	follow.Follows, follow.At = old, monday.Add(2*time.Hour)
 	next, err := c.OpenCase(t.Context(), follow)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, district := range []string{"ward", "city-ward"} {
-		if ids, err := c.Followers(t.Context(), district, old); err != nil || !slices.Equal(ids, []string{next.Case}) {
-			t.Errorf("in %s the first is followed by %v, %v", district, ids, err)
+		if ids := c.caseOf(district, old).Followers; !slices.Equal(ids, []string{next.Case}) {
+			t.Errorf("in %s the first is followed by %v", district, ids)
 		}
 	}
 	listed := map[string]string{}
-	for x, err := range c.List(t.Context(), engine.Query{District: "city-ward"}) {
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, x := range c.cases("city-ward", engine.Query{}) {
 		listed[x.ID] = x.District
 	}
 	if len(listed) != 2 || listed[old] != "ward" || listed[next.Case] != "city-ward" {
 		t.Errorf("listed %v", listed)
 	}
-	if r, err := c.Report(t.Context(), engine.ReportOptions{District: "city-ward"}); err != nil || r.Sum.Filed.Received() != 2 {
-		t.Errorf("reported %+v, %v", r.Sum.Filed, err)
+	if r := c.report(view.ReportQuery{}); r.Cases.Received != 2 {
+		t.Errorf("reported %+v", r.Cases)
 	}
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for _, asked := range [][]string{{"city-ward"}, nil} {
-		all, err := c.Overview(t.Context(), engine.Grouping{}, asked...)
-		counted := map[string]int64{}
-		for _, o := range all {
-			for _, g := range o.Groups {
-				counted[o.District] += g.Cases
-			}
+	coverage, err := c.Coverage(t.Context())
+	must(t, err)
+	counted := map[string]int64{}
+	for _, p := range coverage.Procedures {
+		for _, d := range p.Districts {
+			counted[d.District] += d.Cases
 		}
-		if err != nil || counted["city-ward"] != 2 || len(counted) != 1 {
-			t.Errorf("counted %v, %v", counted, err)
-		}
+	}
+	if !maps.Equal(counted, map[string]int64{"city-ward": 2, "police": 0}) {
+		t.Errorf("counted %v", counted)
 	}
 	c.checkAudit()
 }
@@ -147,12 +144,10 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 func TestNewCasesGoToWhoContinues(t *testing.T) {
 	c := virtualCity(t)
 	joined := strings.NewReplacer("district: police", "district: region\ncontinues: police", "  hq: {", "  centre: {succeeds: hq, ", "[hq]", "[centre]").Replace(police)
-	if _, err := c.Load(t.Context(), "region.yaml", []byte(joined), nil); err != nil {
-		t.Fatal(err)
-	}
+	c.load(joined)
 	for _, again := range []bool{false, true} {
 		if again {
-			if l, err := c.Load(t.Context(), "ward.yaml", []byte(ward), nil); err != nil || l.Records != 0 {
+			if l, err := c.tryLoad(ward, engine.LoadOptions{}); err != nil || l.Records != 0 {
 				t.Fatalf("the file of the ward says something new: %+v, %v", l, err)
 			}
 		}
@@ -166,8 +161,8 @@ func TestNewCasesGoToWhoContinues(t *testing.T) {
 		if err := c.Settle(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		asked := c.caseOf("ward", a.Case).Children
-		if len(asked) != 1 || asked[0].District != "region" || c.caseOf("region", asked[0].ID).Holder.Unit != "centre" {
+		asked := c.row("ward", a.Case).Children
+		if len(asked) != 1 || asked[0].District != "region" || c.row("region", asked[0].ID).Holder.Unit != "centre" {
 			t.Fatalf("%+v", asked)
 		}
 	}
@@ -191,12 +186,10 @@ func TestOnePersonOfTwoWards(t *testing.T) {
 			strings.Replace(ward, "an: [desk]", "an: {name: Trần Văn An, login: an.tv, roles: [desk]}", 1),
 			strings.Replace(police, "dung: [expert]", "dung: [expert], an: "+second.person, 1),
 		} {
-			if _, err := c.Load(t.Context(), "x.yaml", []byte(text), nil); err != nil {
-				t.Fatal(err)
-			}
+			c.load(text)
 		}
 		both := strings.NewReplacer("continues: ward", "continues: [ward, police]", "units:\n", "units:\n  hq: {title: Công an | Police, officers: {an: [expert], dung: [expert]}}\n", "police:hq", "hq").Replace(merged)
-		_, err := c.Load(t.Context(), "merged.yaml", []byte(both), nil)
+		_, err := c.tryLoad(both, engine.LoadOptions{})
 		if (err == nil) != second.one || err != nil && !strings.Contains(err.Error(), "the same name and login") {
 			t.Errorf("%s: %v", second.person, err)
 		}
@@ -216,12 +209,17 @@ func TestRolesOfAnOlderVersionCount(t *testing.T) {
 		return file(name)
 	}
 	next := strings.NewReplacer("permit: {version: 1}", "permit: {version: 2}", "chi: [boss]", "chi: [chief]", "  boss: [office]", "  chief: [office]").Replace(ward)
-	l, err := c.Load(t.Context(), "ward.yaml", []byte(next), beside)
-	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0].Text().EN, "open cases of «permit» in «ward»: 1; nobody has role «boss» of version 1") {
-		t.Fatalf("%v, %v", l.Warnings, err)
+	load := func() []string {
+		t.Helper()
+		l, err := c.LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(next), Beside: beside}, engine.LoadOptions{})
+		must(t, err)
+		return l.Districts[0].Warnings
+	}
+	if w := load(); len(w) != 1 || !strings.Contains(w[0], "open cases of «permit» in «ward»: 1; nobody has role «boss» of version 1") {
+		t.Fatal(w)
 	}
 	next = strings.NewReplacer("chi: [chief]", "chi: [chief, boss]", "  chief: [office]", "  chief: [office]\n  boss: [office]").Replace(next)
-	if l, err = c.Load(t.Context(), "ward.yaml", []byte(next), beside); err != nil || len(l.Warnings) != 0 {
-		t.Fatalf("%v, %v", l.Warnings, err)
+	if w := load(); len(w) != 0 {
+		t.Fatal(w)
 	}
 }

@@ -15,30 +15,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
-)
-
-// Watched is the part of a Case that describes a dossier in an official system. Only that
-// system changes the dossier; the engine knows it from the lists that people export. Its
-// Case.ID is its official code, and it has no journal.
-type Watched struct {
-	// System is the system of record.
-	System string
-	// Seen is the dossier's line in each list, the earliest first. It is never empty.
-	Seen []watch.Snapshot
-	// Signs are the warning signs to check while the dossier is open.
-	Signs []watch.Sign
-}
-
-// The outcomes of watched dossiers. Lists show no more than that.
-const (
-	OutcomeEnded    = "ended"    // its status says that it has ended
-	OutcomeUnlisted = "unlisted" // it was open, and the latest list does not name it
 )
 
 // listKind is the kind of the notes that hold lists.
@@ -50,13 +33,41 @@ type listNote struct {
 	watch.List
 }
 
-// Watch stores lists of an official system, so that its dossiers appear among the district's own
+// Watch stores lists of an official system, so that its dossiers appear among the client's own
 // cases. If system is empty, it is the office that issued the codes in a list. Lists may arrive
 // late or repeatedly: a list replaces the stored one with the same system, day and file name.
-func (e *Engine) Watch(ctx context.Context, district, system string, lists []watch.List) error {
-	if _, err := e.node.Districts.Refresh(ctx, district); err != nil {
-		return notFound(err, noDistrict(district))
+// It returns the counts of all watched dossiers of the district.
+//
+// Only the operator may store a list of a future date, which makes dossiers look late until then.
+func (c *Client) Watch(ctx context.Context, system string, lists []watch.List) (doc view.WatchedDistrict, err error) {
+	ctx, q, err := c.beginChange(ctx)
+	if err != nil {
+		return doc, err
 	}
+	name, err := q.districtFor(ctx, OpCaseWatch)
+	if err != nil {
+		return doc, err
+	}
+	d, err := q.district(ctx, name)
+	if err != nil {
+		return doc, err
+	}
+	if q.now, err = q.Now(ctx); err != nil {
+		return doc, err
+	}
+	for _, l := range lists {
+		if !c.isOperator && l.Day > d.Calendar().DateOf(q.now) {
+			return doc, newError(ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
+		}
+	}
+	if err := q.storeLists(ctx, name, norm.NFC.String(system), lists); err != nil {
+		return doc, err
+	}
+	all, err := q.dossiers(ctx, name)
+	return view.WatchedDistrict{District: name, Title: d.Title(), Systems: describe.CountSystems(all, "")}, err
+}
+
+func (e *Engine) storeLists(ctx context.Context, district, system string, lists []watch.List) error {
 	stored := map[string]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
@@ -140,20 +151,27 @@ func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, er
 	return fresh.lists, nil
 }
 
-// WatchedCases returns the dossiers in one district's lists as of an instant, sorted by
-// code. The zero instant means now.
-func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time) ([]Case, error) {
-	stored, err := e.loadLists(ctx, district)
+// dossiers returns the dossiers in one district's lists as of the call's instant, sorted by code.
+func (c *call) dossiers(ctx context.Context, district string) ([]describe.Dossier, error) {
+	return c.dossiersAt(ctx, district, time.Time{})
+}
+
+// dossiersAt is dossiers as of an earlier instant, unless that is zero.
+func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([]describe.Dossier, error) {
+	stored, err := c.loadLists(ctx, district)
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
-	state, err := e.node.Districts.Refresh(ctx, district)
-	if err != nil {
-		return nil, wrap(err)
+	d, err := c.district(ctx, district)
+	if errors.Is(err, ErrNotFound) { // it did not exist yet
+		return nil, nil
 	}
-	cal, isNow := state.LatestCalendar(), at.IsZero() && e.present == nil
+	if err != nil {
+		return nil, err
+	}
+	cal, isNow := d.Calendar(), at.IsZero() && c.present == nil
 	if at.IsZero() {
-		if at, err = e.Now(ctx); err != nil {
+		if at, err = c.Now(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -164,128 +182,48 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 		}
 		lists[l.System] = append(lists[l.System], l.List)
 	}
-	names, err := e.Names(ctx, district)
-	if err != nil {
-		return nil, err
-	}
 	framework, err := Framework("lists")
 	if err != nil {
 		return nil, err
 	}
-	var all []Case
-	units := state.Timeline.Latest().Units()
-	for _, system := range slices.Sorted(maps.Keys(lists)) {
+	var all []describe.Dossier
+	for _, system := range sortedKeys(lists) {
 		m, err := watch.Read(lists[system], cal, framework, at)
 		if err != nil { // the system has no list up to that instant
 			continue
 		}
 		signs := m.Signs
 		for seen := range m.All() {
-			w := &Watched{System: system, Seen: seen}
+			dossier := describe.Dossier{District: d, System: system, Morning: m, Seen: seen}
 			for len(signs) > 0 && signs[0].Code == seen[0].Code {
-				w.Signs, signs = append(w.Signs, signs[0]), signs[1:]
+				dossier.Signs, signs = append(dossier.Signs, signs[0]), signs[1:]
 			}
-			c := dossierAsCase(m, district, units, w)
-			c.DistrictTitle = names.District
-			all = append(all, c)
+			all = append(all, dossier)
 		}
 	}
 	// If two systems name a dossier, the later list wins.
-	slices.SortStableFunc(all, func(a, b Case) int { return cmp.Or(cmp.Compare(a.ID, b.ID), b.At.Compare(a.At)) })
-	return slices.CompactFunc(all, func(a, b Case) bool { return a.ID == b.ID }), nil
+	slices.SortStableFunc(all, func(a, b describe.Dossier) int {
+		return cmp.Or(cmp.Compare(a.Code(), b.Code()), cmp.Compare(b.Last().Day, a.Last().Day))
+	})
+	return slices.CompactFunc(all, func(a, b describe.Dossier) bool { return a.Code() == b.Code() }), nil
 }
 
-// dossierAsCase describes a watched dossier as a Case.
-func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit, w *Watched) Case {
-	last, cal := w.Seen[len(w.Seen)-1], m.Calendar
-	c := Case{
-		Number: last.Code, ID: last.Code, District: district,
-		Title: i18n.Verbatim(last.Procedure), StateTitle: i18n.Verbatim(last.Status), Watched: w,
-		Opened: cal.Midnight(w.Seen[0].Day), At: watch.ListTime(cal, last.Day), Offset: cal.Offset(),
+// addListedApplicant adds the applicant of a dossier to its document, and reports whether the
+// caller may read that.
+func (c *call) addListedApplicant(ctx context.Context, doc *view.Case, d *describe.Dossier) (bool, error) {
+	may, err := c.mayReadDossier(ctx, d)
+	if may {
+		doc.Watched.Applicant, doc.Watched.Phone = d.Last().Applicant, d.Last().Phone
 	}
-	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
-		c.Opened = t.Time(cal)
-		c.Received = c.Opened
-	}
-	until := m.Today()
-	switch {
-	case last.Condition == watch.Settled:
-		c.Outcome, until = OutcomeEnded, last.Day
-		if !last.Ended.IsZero() {
-			until = last.Ended.Date
-		}
-	case last.Day != m.Days[len(m.Days)-1]:
-		c.Outcome, until = OutcomeUnlisted, last.Day
-	}
-	c.Age = max(0, int(until-cal.DateOf(c.Opened)))
-	if c.Outcome != "" {
-		c.Ended = c.At
-		return c
-	}
-	c.Holder, c.UnitTitle = casefile.Holder{Unit: last.Unit, Officer: last.Officer}, i18n.Verbatim(last.Unit)
-	for i := range units {
-		if u := &units[i]; hasTitle(u, last.Unit) {
-			c.Holder.Unit, c.UnitTitle = u.ID, u.Title
-		}
-	}
-	switch {
-	case last.Condition != watch.InProgress:
-		c.Wait, c.Suspended = i18n.Verbatim(last.Status), last.Condition == watch.Suspended
-		if last.Condition.IsWaiting() {
-			c.WaitsFor = procedure.WaitsForApplicant
-		}
-	case last.Due.IsZero():
-		c.Wait = bilingual("danh sách không ghi hạn", "the list gives no due date")
-	default:
-		c.Due = last.Due.Deadline(cal)
-		c.Earliest, c.Limit = c.Due, c.Due
-		_, c.Overdue = slices.BinarySearchFunc(m.Overdue, c.ID, func(o watch.Owed, code string) int { return cmp.Compare(o.Code, code) })
-	}
-	return c
+	return may, err
 }
 
-// hasTitle reports whether a name in a list is the title of a unit.
-func hasTitle(u *organisation.Unit, name string) bool {
-	return name != "" && (strings.EqualFold(u.Title.VI, name) || strings.EqualFold(u.Title.EN, name))
-}
-
-// mayReadWatched is MayRead for a watched dossier. Lists name the units that held it and
-// the officer who holds it. Any officer may upload a list, so a list grants access only if
-// it contains the very values that would be shown.
-func (e *Engine) mayReadWatched(ctx context.Context, district, code, person string) (bool, error) {
-	c, err := e.watchedCase(ctx, district, code)
-	if err != nil {
-		return false, err
+// isListed reports whether the latest list names an officer as the holder of an open dossier.
+func isListed(d *describe.Dossier, officer string) bool {
+	last, days := d.Last(), d.Morning.Days
+	if last.Officer == "" || last.Condition == watch.Settled || last.Day != days[len(days)-1] {
+		return false
 	}
-	names, err := e.Names(ctx, district)
-	if err != nil {
-		return false, err
-	}
-	if c.isListed(names, person) {
-		return true, nil
-	}
-	org, err := e.Organisation(ctx, district)
-	if err != nil {
-		return false, err
-	}
-	last := &c.Watched.Seen[len(c.Watched.Seen)-1]
-	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
-		return u.HasMember(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Snapshot) bool {
-			return hasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
-		})
-	}), nil
-}
-
-// watchedCase returns one dossier of a district by its code, or ErrNotFound.
-func (e *Engine) watchedCase(ctx context.Context, district, code string) (Case, error) {
-	all, err := e.WatchedCases(ctx, district, time.Time{})
-	if err != nil {
-		return Case{}, err
-	}
-	i, found := slices.BinarySearchFunc(all, code, func(c Case, code string) int { return cmp.Compare(c.ID, code) })
-	if !found {
-		_, err := parseCaseID(code)
-		return Case{}, err
-	}
-	return all[i], nil
+	ownNames := []string{i18n.Fold(officer), i18n.Fold(d.Names.Officer(officer))}
+	return slices.ContainsFunc(strings.Split(last.Officer, ";"), func(name string) bool { return slices.Contains(ownNames, i18n.Fold(name)) })
 }

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -34,11 +36,14 @@ func officialLists() []watch.List {
 	}
 }
 
-func (c *city) watched(at time.Time) []engine.Case {
+// listedCodes are the dossiers of officialLists.
+var listedCodes = []string{"000.00.19.H47-260227-0001", "H47.2-260227-0002", "H47.2-260227-0003", "H47.2-260303-0004"}
+
+// watched returns the watched dossiers of the ward, each with its rows and findings.
+func (c *city) watched() (all []view.CaseDetail) {
 	c.t.Helper()
-	all, err := c.WatchedCases(c.t.Context(), "ward", at)
-	if err != nil {
-		c.t.Fatal(err)
+	for _, v := range c.cases("ward", engine.Query{Watched: true}) {
+		all = append(all, c.caseOf("ward", v.ID))
 	}
 	return all
 }
@@ -47,38 +52,39 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 	c := virtualCity(t)
 	own := c.open("").Case
 	c.do(own, "pass", "an", monday.Add(time.Hour))
-	if err := c.Watch(t.Context(), "ward", "", officialLists()); err != nil {
+	if _, err := c.Watch(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
-	const first, gone, done, last = "000.00.19.H47-260227-0001", "H47.2-260227-0002", "H47.2-260227-0003", "H47.2-260303-0004"
+	first, gone, done, last := listedCodes[0], listedCodes[1], listedCodes[2], listedCodes[3]
 	if got := c.listed(engine.Query{Procedure: "permit"}); len(got) != 1 || got[0] != own {
 		t.Errorf("ours: %v", got)
 	}
 
 	v := c.caseOf("ward", last)
-	if v.Watched.System != "H47" || v.Holder.Officer != "Lan" || !v.Due.Equal(time.Date(2026, 3, 5, 3, 0, 0, 0, time.UTC)) || v.Age != 5 {
+	if v.Watched.System != "H47" || deref(v.Holder.Officer) != "Lan" || !v.Due.Equal(time.Date(2026, 3, 5, 3, 0, 0, 0, time.UTC)) || v.AgeDays != 5 {
 		t.Errorf("%+v", v)
 	}
-	if district, err := c.DistrictOf(t.Context(), "", last); district != "ward" || err != nil {
+	if district, err := c.Operator().Resolve(t.Context(), engine.NounDistrict, engine.Scope{Case: last}, ""); district != "ward" || err != nil {
 		t.Errorf("find: %q %v", district, err)
 	}
 	for _, id := range []string{"H47.2-260303-0009", "ward"} {
-		if _, err := c.Case(t.Context(), "ward", id); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := c.Case(t.Context(), id); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("%s: %v", id, err)
 		}
 	}
-	cmd := engine.Command{District: "ward", Case: last, Event: "pass", Actor: "an", At: monday.Add(2 * time.Hour)}
-	if _, err := c.Do(t.Context(), cmd); refusal(err) != "watched" {
+	cmd := engine.Command{Event: "pass", Actor: "an", At: monday.Add(2 * time.Hour)}
+	if _, err := c.Do(t.Context(), last, cmd); refusal(err) != "watched" {
 		t.Errorf("do: %v", err)
 	}
-	if _, err := c.Extend(t.Context(), cmd, "visit", ""); refusal(err) != "watched" {
+	if _, err := c.Do(t.Context(), last, extension("visit", "1 hour")); refusal(err) != "watched" {
 		t.Errorf("extend: %v", err)
 	}
 
 	// As of an earlier day, that day's list counts.
+	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	then := map[string]string{}
-	for _, v := range c.watched(time.Date(2026, 3, 3, 5, 0, 0, 0, time.UTC)) {
-		then[v.ID] = v.StateTitle.VI + " " + v.Outcome
+	for _, v := range c.asOf(time.Date(2026, 3, 3, 5, 0, 0, 0, time.UTC)).watched() {
+		then[v.ID] = v.StateTitle + " " + deref(v.Outcome)
 	}
 	if diff := cmp.Diff(map[string]string{first: "Đang xử lý ", gone: "Yêu cầu bổ sung ", done: "Đã trả kết quả ended"}, then); diff != "" {
 		t.Errorf("on Tuesday (-want +got):\n%s", diff)
@@ -89,24 +95,24 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 // Lists give the same result if they arrive late, repeatedly or one by one.
 func TestTheOrderOfListsChangesNothing(t *testing.T) {
 	whole := virtualCity(t)
-	if err := whole.Watch(t.Context(), "ward", "", officialLists()); err != nil {
+	if _, err := whole.Watch(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
-	want := whole.watched(time.Time{})
+	want := whole.watched()
 	for range 5 {
 		c := virtualCity(t)
 		lists := slices.Concat(officialLists(), officialLists())
 		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
 		for chunk := range slices.Chunk(lists, 1+rand.IntN(len(lists))) {
-			if err := c.Watch(t.Context(), "ward", "", chunk); err != nil {
+			if _, err := c.Watch(t.Context(), "", chunk); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if diff := cmp.Diff(want, c.watched(time.Time{})); diff != "" || len(want) != 4 {
+		if diff := cmp.Diff(want, c.watched(), cmpopts.IgnoreTypes(&calendar.Calendar{})); diff != "" || len(want) != 4 {
 			t.Errorf("%d dossiers (-at once +in parts):\n%s", len(want), diff)
 		}
 	}
-	if err := whole.Watch(t.Context(), "nowhere", "", officialLists()); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := whole.Within("nowhere").Watch(t.Context(), "", officialLists()); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }

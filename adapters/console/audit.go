@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"net/http"
 
-	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/replay"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // auditPage offers the audit of a district and its exports.
 type auditPage struct {
 	layout
-	Districts []view.Choice // those that the user may audit; nil if there is only one
+	Districts []view.Choice // those that the user may audit
 	Audited   string        // the selected district
 	Result    *auditResult
 	Exports   []exportLink
@@ -35,36 +34,37 @@ var exportExtensions = map[string]string{"xes": ".xes.gz", "db": ".db"}
 
 // showAudit renders the audit page. It runs the audit only if the URL has ?now.
 func (req *request) showAudit() error {
-	if err := req.authorise(access.Audit, req.auditedDistrict()); err != nil {
-		return err
-	}
-	p := auditPage{layout: req.newLayout(req.say("Kiểm tra", "Audit"), "/audit"), Audited: req.auditedDistrict()}
-	all, err := req.Access.AllowedDistricts(req.ctx(), req.user, access.Audit)
+	district, err := req.auditedDistrict()
 	if err != nil {
 		return err
 	}
-	for _, name := range all {
-		names, err := req.Names(req.ctx(), name)
-		if err != nil {
-			return err
-		}
-		if len(all) > 1 {
-			p.Districts = append(p.Districts, view.Choice{Value: name, Title: names.District.In(req.lang)})
-		}
-	}
+	p := auditPage{Audited: district}
 	if req.r.URL.Query().Has("now") {
-		verdict, err := req.AuditDistrict(req.ctx(), p.Audited)
-		if err != nil {
-			return err
+		var doc view.CaseAudit
+		doc, err = req.client.Within(district).Audit(req.ctx(), "")
+		p.Result = req.newAuditResult(&doc.Audit)
+	} else {
+		err = req.client.Within(district).Can(req.ctx(), engine.OpAudit, "") // the page is only a button and links
+	}
+	if err != nil {
+		return err
+	}
+	p.layout = req.newLayout(req.say("Kiểm tra", "Audit"), "/audit")
+	all, err := req.client.Within("").Districts(req.ctx())
+	if err != nil {
+		return err
+	}
+	for _, d := range all.Districts {
+		if req.can(engine.OpAudit, d.District) {
+			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
 		}
-		p.Result = req.newAuditResult(&verdict)
 	}
 	if req.Export != nil {
 		p.Exports = append(p.Exports, exportLink{
 			"xes", req.say("Nhật ký của địa phương", "The district's journal"),
 			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for process mining tools (XES), without personal data"),
 		})
-		if req.authorise(access.Audit, allDistricts) == nil {
+		if req.can(engine.OpAudit, "") {
 			p.Exports = append(p.Exports, exportLink{
 				"db", req.say("Bản sao để kiểm tra", "Audit copy"),
 				req.say(
@@ -77,11 +77,15 @@ func (req *request) showAudit() error {
 }
 
 // auditedDistrict returns the district in the URL, or else the user's ward.
-func (req *request) auditedDistrict() string {
-	return cmp.Or(req.r.URL.Query().Get("district"), req.ward.Name)
+func (req *request) auditedDistrict() (string, error) {
+	if named := req.r.URL.Query().Get("district"); named != "" {
+		return named, nil
+	}
+	ward, err := req.ward()
+	return ward.District, err
 }
 
-func (req *request) newAuditResult(verdict *replay.Verdict) *auditResult {
+func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: view.ShortFingerprint(verdict.Fingerprint)}
 	if b := verdict.FirstDiscrepancy; b != nil {
 		result.Discrepancy = b.Message.In(req.lang)
@@ -96,11 +100,15 @@ func (req *request) newAuditResult(verdict *replay.Verdict) *auditResult {
 // export streams a download for auditors.
 func (req *request) export() error {
 	format := req.r.PathValue("as")
-	scope := req.auditedDistrict()
-	if format == "db" {
-		scope = allDistricts // the database holds every district's journals
+	district, err := req.auditedDistrict()
+	if err != nil {
+		return err
 	}
-	if err := req.authorise(access.Audit, scope); err != nil {
+	scope := district
+	if format == "db" {
+		scope = "" // the database holds every district's journals
+	}
+	if err := req.client.Within(scope).Can(req.ctx(), engine.OpAudit, ""); err != nil { // Export knows no caller
 		return err
 	}
 	extension, ok := exportExtensions[format]
@@ -108,8 +116,8 @@ func (req *request) export() error {
 		return errNoPage
 	}
 	req.w.Header().Set("Content-Type", "application/octet-stream")
-	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.auditedDistrict()+extension+`"`)
-	if err := req.Export(req.ctx(), req.w, format, req.auditedDistrict(), req.lang); err != nil {
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+district+extension+`"`)
+	if err := req.Export(req.ctx(), req.w, format, district, req.lang); err != nil {
 		req.Log.ErrorContext(req.ctx(), "an export was interrupted", "as", format, "error", err)
 		panic(http.ErrAbortHandler) // a partial download must not look complete
 	}

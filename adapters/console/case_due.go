@@ -4,9 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -28,8 +26,8 @@ type dueDetail struct {
 	Open         bool   // the derivation is expanded
 }
 
-// calendarCell is a day in the calendar of a dueDetail. Class is out, start, in, shut or
-// due.
+// calendarCell is a day in the calendar of a dueDetail. Class is start, in, shut or due, or
+// "" for a day outside the count.
 type calendarCell struct {
 	Class  string
 	Number int
@@ -39,15 +37,11 @@ type calendarCell struct {
 // maxWeeks limits that calendar. Longer counts are explained in text.
 const maxWeeks = 8
 
-func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar.Calendar) ([]dueDetail, error) {
-	doc, err := view.ShowCaseDues(req.ctx(), req.Engine, req.lang, c.District, c.ID, "")
-	if err != nil {
-		return nil, err
-	}
-	var dues []dueDetail
-	for i := range doc.Dues {
-		d := &doc.Dues[i]
-		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis, Open: i == 0 && c.Outcome == ""}
+func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
+	cal := c.Calendar
+	for i := range c.Dues {
+		d := &c.Dues[i]
+		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis, Open: i == 0 && c.Outcome == nil}
 		if d.Name == procedure.VisitClock {
 			due.Title = req.say("Hạn của bước này", "This step")
 		}
@@ -56,8 +50,8 @@ func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar
 		}
 		if d.Due != nil {
 			due.Due = view.LongDue(cal, *d.Due).In(req.lang)
-			if d.Running && c.Outcome == "" {
-				due.Left = view.TimeLeft(cal, *d.Due, req.now).In(req.lang)
+			if d.Running && c.Outcome == nil {
+				due.Left = view.TimeLeft(cal, *d.Due, c.AsOf.At).In(req.lang)
 			}
 		}
 		if d.Proof != nil {
@@ -72,10 +66,8 @@ func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar
 				due.Weekdays[w] = i18n.ShortWeekday(time.Weekday((w + 1) % 7)).In(req.lang)
 			}
 		}
-		for j := range h.Case.Clocks {
-			if k := &h.Case.Clocks[j]; k.Name == d.Name && !k.Active && !k.Stopped.IsZero() && !k.Due.IsZero() {
-				due.Ended = req.say("Kết thúc %s, %s", "Ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, k.Stopped, k.Due).In(req.lang))
-			}
+		if d.Stopped != nil && d.Due != nil {
+			due.Ended = req.say("Kết thúc %s, %s", "Ended at %s, %s", cal.Local(*d.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {
@@ -87,7 +79,7 @@ func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar
 		}
 		dues = append(dues, due)
 	}
-	return dues, nil
+	return dues
 }
 
 // calendarGrid lays out the count of a due date as calendar weeks, so that the user can
@@ -108,7 +100,7 @@ func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]c
 		for i := range week {
 			d := first + calendar.Date(i)
 			_, _, n := d.Civil()
-			week[i] = calendarCell{Class: "out", Number: n}
+			week[i] = calendarCell{Number: n}
 			if d == start {
 				week[i].Class, week[i].Label = "start", say(l, "nhận", "start")
 			}

@@ -1,15 +1,13 @@
 package console
 
 import (
-	"cmp"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -53,52 +51,41 @@ type findingNote struct {
 }
 
 // addJournal adds a row for each entry, with the findings in the margin.
-func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *view.Names, cal *calendar.Calendar, lang i18n.Lang) {
-	last := calendar.Date(0)
+func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
+	cal, last := doc.Calendar, calendar.Date(0)
+	p.Rows = make([]journalRow, len(doc.Journal))
 	for i := range doc.Journal {
 		e := &doc.Journal[i]
 		row := journalRow{
-			Seq: e.Seq, Clock: cal.Local(e.At).Format("15:04"), Actor: e.By, Reason: e.ReasonText, Erased: e.Erased,
-			Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
+			Seq: e.Seq, Clock: cal.Local(e.At).Format("15:04"), Actor: e.By, Title: capitalise(e.Brief.Action), To: e.Brief.Destination,
+			Reason: e.ReasonText, Erased: e.Erased, Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
 		}
 		if d := cal.DateOf(e.At); d != last {
 			row.Day, last = dayLabel(d, lang), d
 		}
-		row.Title, row.To = names.Summarise(e, lang)
-		row.Title = capitalise(row.Title)
 		for j := range doc.Children {
 			row.Title = strings.Replace(row.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)
 		}
 		if row.Auto {
 			row.Actor = say(lang, "tự động", "automatic")
 		}
-		for _, name := range e.Documents {
-			paper := paperLink{Title: cmp.Or(names.Labels.Documents[name].In(lang), name)}
-			if p.Values != nil {
-				paper.URL = "/api/v1/cases/" + url.PathEscape(doc.Number) + "/documents/" + url.PathEscape(name)
-			}
-			row.Papers = append(row.Papers, paper)
+		for _, paper := range e.Brief.Papers {
+			row.Papers = append(row.Papers, paperLink{paper.Title, paperURL(doc.Number, e.Seq, paper)})
 		}
-		var slips []view.SlipKind
-		if p.Values != nil {
-			slips = view.IssuedSlips(h.Entries[i].Entry)
-		}
-		for j, title := range names.Papers(e, lang) {
-			paper := paperLink{Title: title}
-			if j < len(e.Slips) && slices.Contains(slips, view.SlipKind(e.Slips[j])) {
-				paper.URL = slipURL(doc.Number, view.SlipKind(e.Slips[j]), e.Seq)
-			}
-			if paper.URL == "" && strings.Contains(uncapitalise(row.Title), title) {
-				continue // the title of the move already names it
-			}
-			row.Papers = append(row.Papers, paper)
-		}
-		if slices.Contains(slips, view.SlipStop) {
-			row.Papers = append(row.Papers, paperLink{uncapitalise(slipTitles[view.SlipStop].In(lang)), slipURL(doc.Number, view.SlipStop, e.Seq)})
-		}
-		p.Rows = append(p.Rows, row)
+		p.Rows[i] = row
 	}
 	p.addNotes(doc)
+}
+
+// paperURL returns the URL of a paper that an entry concerns, or "" if the user may not see it.
+func paperURL(number string, seq int64, paper view.EntryPaper) string {
+	switch {
+	case paper.Document != "":
+		return "/api/v1" + caseURL(number) + "/documents/" + url.PathEscape(paper.Document)
+	case paper.Slip != "":
+		return caseURL(number) + "/" + string(paper.Slip) + "?entry=" + strconv.FormatInt(seq, 10)
+	}
+	return ""
 }
 
 // addNotes places each finding beside the entries that it cites. Findings whose ranges
@@ -146,7 +133,7 @@ func (p *casePage) addNotes(doc *view.CaseDetail) {
 func newFindingNote(i int, f *view.Finding) findingNote {
 	note := findingNote{
 		ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message),
-		Praise: f.Severity == finding.Praise, Answers: f.Answers,
+		Praise: f.IsPraise(), Answers: f.Answers,
 	}
 	if len(f.Answers) == 0 {
 		note.AwaitedFrom = strings.Join(f.Asked, "; ")

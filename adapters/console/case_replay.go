@@ -1,7 +1,7 @@
 package console
 
 import (
-	"fmt"
+	"errors"
 	"html/template"
 	"net/http"
 	"net/url"
@@ -11,7 +11,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +26,7 @@ type replayPage struct {
 	Row                  journalRow
 	Findings             []findingNote // the findings that this entry completed
 	States               []replayState
-	Audit                *auditResult // covers the whole journal as it is now
+	Audit                *auditResult // of the whole journal as it is now; nil unless the user may audit
 	Chain                []chainLink
 }
 
@@ -49,31 +48,24 @@ type chainLink struct {
 
 // showReplay renders a read-only view of a case in the past, with the officers and due
 // dates of that time.
-func (req *request) showReplay(c *engine.Case, q url.Values) error {
-	pastEngine, err := req.engineAsOf(c, q)
+func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
+	client, err := req.clientAsOf(c, q)
 	if err != nil {
 		return err
 	}
-	past := *req
-	past.Engine = pastEngine
-	if past.now, err = pastEngine.Now(req.ctx()); err != nil {
-		return err
-	}
-	pastCase, err := pastEngine.Case(req.ctx(), c.District, c.ID)
+	past, err := client.Case(req.ctx(), c.ID)
 	if err != nil {
 		return err
 	}
 	p := replayPage{
-		Entry: pastCase.Seq, Last: max(c.Seq, pastCase.Seq), CaseURL: caseURL(c),
-		When: view.LongDue(req.home.Calendar, pastCase.At).In(req.lang),
+		casePage: req.newCasePage(&past), Entry: past.Seq, Last: max(c.Seq, past.Seq), CaseURL: caseURL(c.Number),
+		When: view.LongDue(c.Calendar, past.At).In(req.lang),
 	}
-	if p.casePage, err = past.buildCasePage(&pastCase); err != nil {
-		return err
-	}
+	p.layout = req.newLayout(p.Name+" "+p.Number, "")
 	p.Row = p.Rows[len(p.Rows)-1]
 	p.Row.Title = uncapitalise(p.Row.Title)
 	if q.Get("at") != "" {
-		p.At = capitalise(view.LongDue(req.home.Calendar, past.now.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
+		p.At = capitalise(view.LongDue(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
 	}
 	if p.Entry > 1 {
 		p.PreviousURL = p.entryURL(p.Entry - 1)
@@ -81,10 +73,11 @@ func (req *request) showReplay(c *engine.Case, q url.Values) error {
 	if p.Entry < p.Last {
 		p.NextURL = p.entryURL(p.Entry + 1)
 	}
-	if err := req.addFullThread(&past, &p, &pastCase); err != nil {
+	req.addFullThread(&p, c, &past)
+	if err := req.addStates(&p, &past); err != nil {
 		return err
 	}
-	if err := req.addChain(&p, c); err != nil {
+	if err := req.addChain(&p, c.ID); err != nil {
 		return err
 	}
 	return req.render(http.StatusOK, "case_replay.html", p)
@@ -95,79 +88,64 @@ func (p *replayPage) entryURL(entry int64) string {
 	return p.CaseURL + "?entry=" + strconv.FormatInt(entry, 10)
 }
 
-// engineAsOf returns an engine that reads as of the instant (?at) or entry (?entry) in
-// q.
-func (req *request) engineAsOf(c *engine.Case, q url.Values) (*engine.Engine, error) {
+// clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in q.
+func (req *request) clientAsOf(c *view.CaseDetail, q url.Values) (*engine.Client, error) {
 	if q.Get("at") != "" {
-		at, err := view.ParseAsOf(q.Get("at"), req.home.Calendar.Offset())
+		at, err := view.ParseAsOf(q.Get("at"), c.Offset)
 		if err != nil {
 			return nil, badDate(q.Get("at"))
 		}
-		return req.AsOf(req.ctx(), at)
+		return req.client.At(at), nil
 	}
 	n, _ := strconv.ParseInt(q.Get("entry"), 10, 64) // an invalid number means the first entry
-	return req.AsOfEntry(req.ctx(), c.District, c.ID, min(max(n, 1), c.Seq))
+	return req.client.AtEntry(c.ID, min(max(n, 1), c.Seq)), nil
 }
 
 // addFullThread draws the thread up to the present, so that the axis is the same for
 // every entry, and marks only the findings known at the time. It omits the time limits,
 // which the page gives as text.
-func (req *request) addFullThread(past *request, p *replayPage, pastCase *engine.Case) error {
-	h, err := req.History(req.ctx(), pastCase.District, pastCase.ID)
-	if err != nil {
-		return err
-	}
-	pastHistory, err := past.History(req.ctx(), pastCase.District, pastCase.ID)
-	if err != nil {
-		return err
-	}
-	names, err := view.FetchNames(req.ctx(), req.Engine, pastCase)
-	if err != nil {
-		return err
-	}
-	t := view.NewTimeline(h, &names, req.lang)
-	view.AnnotateTimeline(&t, pastCase, pastHistory, p.findings, req.lang)
-	t.Limits, t.Result, t.ViewedAt = nil, time.Time{}, past.now
-	req.drawThread(&p.casePage, &t, h.Calendar)
-	for i := range p.findings {
-		if f := &p.findings[i]; len(f.Entries) > 0 && slices.Max(f.Entries) == p.Entry {
+func (req *request) addFullThread(p *replayPage, present, past *view.CaseDetail) {
+	t := present.Timeline
+	t.Findings, t.ViewedAt = past.Timeline.Findings, past.AsOf.At
+	t.Limits, t.Result = nil, time.Time{}
+	req.drawThread(&p.casePage, &t, present.Calendar)
+	for i := range past.Findings {
+		if f := &past.Findings[i]; len(f.Entries) > 0 && slices.Max(f.Entries) == p.Entry {
 			p.Findings = append(p.Findings, newFindingNote(i, f))
 		}
 	}
-	return req.addStates(p, pastCase, pastHistory.Case.StateCounts)
 }
 
 // addStates adds the diagram of the procedure and marks the states visited so far.
-func (req *request) addStates(p *replayPage, c *engine.Case, entered []casefile.Tally) error {
-	m, d, err := req.Procedure(req.ctx(), c.Procedure, c.Version)
+func (req *request) addStates(p *replayPage, c *view.CaseDetail) error {
+	doc, err := req.client.Procedure(req.ctx(), c.Procedure, c.Version)
 	if err != nil {
 		return err
 	}
-	g := newDiagram(m, d).withGeometry(replayGeometry)
+	g := newDiagram(doc.Machine, doc.Definition).withGeometry(replayGeometry)
 	for i := range g.rows {
 		s := g.state(i)
-		visited := slices.ContainsFunc(entered, func(t casefile.Tally) bool { return t.Name == s.Name })
+		visited := slices.ContainsFunc(c.Stages, func(stage view.Stage) bool { return stage.State == s.Name })
 		p.States = append(p.States, replayState{Diagram: g.drawRow(i), Title: s.Duty.In(req.lang), Visited: visited, Current: c.State == s.Name})
 	}
-	end := replayState{Title: g.result.Title.In(req.lang), Diagram: g.drawEnd(), Current: c.Outcome != ""}
+	end := replayState{Title: g.result.Title.In(req.lang), Diagram: g.drawEnd(), Current: c.Outcome != nil}
 	if end.Current {
-		end.Title = c.StateTitle.In(req.lang)
+		end.Title = c.StateTitle
 	}
 	p.States = append(p.States, end)
 	return nil
 }
 
-// addChain audits the case and adds the hashes of its entries.
-func (req *request) addChain(p *replayPage, c *engine.Case) error {
-	verdict, err := req.AuditCase(req.ctx(), c.District, c.ID)
-	if err != nil {
-		return err
+// addChain adds the audit of a case and the hashes of its entries, if the user may audit.
+func (req *request) addChain(p *replayPage, id string) error {
+	doc, err := req.client.Audit(req.ctx(), id)
+	if errors.Is(err, engine.ErrDenied) {
+		return nil
 	}
-	p.Audit = req.newAuditResult(&verdict)
-	hashes, err := req.EntryHashes(req.ctx(), c.District, c.ID)
-	for i, h := range hashes {
+	p.Audit = req.newAuditResult(&doc.Audit)
+	for i, hash := range doc.Hashes {
 		seq := int64(i) + 1
-		p.Chain = append(p.Chain, chainLink{seq, fmt.Sprintf("%.5x", h)[:5], p.entryURL(seq), seq == p.Entry, seq > p.Entry})
+		p.Chain = append(p.Chain, chainLink{seq, hash[:5], p.entryURL(seq), seq == p.Entry, seq > p.Entry})
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"maps"
 	"net/url"
 	"path"
 	"slices"
@@ -10,10 +11,10 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // scenario guides a demo visitor through a few pages in the role of a suitable officer.
@@ -21,7 +22,7 @@ type scenario struct {
 	name           string
 	title, summary i18n.Text
 	// findOfficer returns a suitable officer of a district, or "" if there is none.
-	findOfficer func(context.Context, *engine.Engine, *engine.District) (string, error)
+	findOfficer func(context.Context, *engine.Client, *view.District) (string, error)
 	steps       []scenarioStep
 }
 
@@ -110,27 +111,23 @@ var scenarios = []scenario{
 // for which some district has a suitable officer. They work only if Config.Demo is set.
 func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, error) {
 	return func(ctx context.Context) (list []httpapi.Scenario, err error) {
-		names, err := eng.Districts(ctx)
+		all, err := eng.Operator().Districts(ctx)
 		if err != nil {
 			return nil, err
 		}
 		found := make([]httpapi.Scenario, len(scenarios))
-		for _, district := range names {
-			d, err := eng.District(ctx, district)
-			if err != nil {
-				return nil, err
-			}
+		for _, d := range all.Districts {
 			for i, s := range scenarios {
 				if found[i].Officer != "" {
 					continue
 				}
-				officer, err := s.findOfficer(ctx, eng, &d)
+				officer, err := s.findOfficer(ctx, eng.Operator(), &d)
 				if err != nil {
 					return nil, err
 				}
-				officerName := d.Names.Officer(officer)
+				officerName := d.OfficerName(officer)
 				found[i] = httpapi.Scenario{
-					District: district, Officer: officer, Title: s.title,
+					District: d.District, Officer: officer, Title: s.title,
 					Summary:  text(officerName+": "+s.summary.VI, officerName+": "+s.summary.EN),
 					StartURL: s.stepURL(1),
 				}
@@ -141,23 +138,25 @@ func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, er
 }
 
 // officerWithUrgentCase returns the officer who holds the case that is due first.
-func officerWithUrgentCase(ctx context.Context, eng *engine.Engine, d *engine.District) (string, error) {
-	c, err := firstCase(ctx, eng, engine.Query{District: d.Name, Open: true, Order: engine.ByDue}, needsOfficer)
-	return c.Holder.Officer, err
+func officerWithUrgentCase(ctx context.Context, client *engine.Client, d *view.District) (string, error) {
+	c, err := firstCase(ctx, client.Within(d.District), engine.Query{Open: true, Order: engine.ByDue}, needsOfficer)
+	return deref(deref(c.Holder).Officer), err
 }
 
 // needsOfficer reports whether a case is claimed and its officer has to act.
-func needsOfficer(c *engine.Case) (bool, error) {
-	return c.Holder.Officer != "" && c.WaitsFor == "" && !c.Suspended, nil
+func needsOfficer(c *view.Case) (bool, error) {
+	return deref(c.Holder).Officer != nil && c.WaitsFor == nil && !c.Suspended, nil
 }
 
 // officerWithRole returns a findOfficer function for a role, which is either built in or
 // defined by the sample districts.
-func officerWithRole(role string) func(context.Context, *engine.Engine, *engine.District) (string, error) {
-	return func(_ context.Context, _ *engine.Engine, d *engine.District) (string, error) {
+func officerWithRole(role string) func(context.Context, *engine.Client, *view.District) (string, error) {
+	return func(_ context.Context, _ *engine.Client, d *view.District) (string, error) {
 		for _, u := range d.Units {
-			if able := u.OfficersInRole(role); len(able) > 0 {
-				return able[0], nil
+			for _, officer := range slices.Sorted(maps.Keys(u.Officers)) {
+				if slices.Contains(u.Officers[officer], role) {
+					return officer, nil
+				}
 			}
 		}
 		return "", nil
@@ -166,29 +165,32 @@ func officerWithRole(role string) func(context.Context, *engine.Engine, *engine.
 
 // cityAdministrator returns an administrator of the city's offices, which run no procedures.
 // A ward's administrator could not publish one.
-func cityAdministrator(ctx context.Context, eng *engine.Engine, d *engine.District) (string, error) {
-	if len(d.Runs) > 0 {
+func cityAdministrator(ctx context.Context, client *engine.Client, d *view.District) (string, error) {
+	if len(d.Procedures) > 0 {
 		return "", nil
 	}
-	return officerWithRole(organisation.Administrator)(ctx, eng, d)
+	return officerWithRole(organisation.Administrator)(ctx, client, d)
 }
 
 // firstCase returns the first case of a query that fits, or the zero Case. It skips
 // watched dossiers. A nil fits accepts every case.
-func firstCase(ctx context.Context, eng *engine.Engine, q engine.Query, fits func(*engine.Case) (bool, error)) (engine.Case, error) {
-	q.Brief, q.Own = true, true
-	for c, err := range eng.List(ctx, q) {
-		if err != nil {
-			return engine.Case{}, err
+func firstCase(ctx context.Context, client *engine.Client, q engine.Query, fits func(*view.Case) (bool, error)) (view.Case, error) {
+	q.Own, q.Limit = true, 50
+	for {
+		page, err := client.Cases(ctx, q)
+		for _, c := range page.Cases {
+			if fits == nil {
+				return c.Case, nil
+			}
+			if found, err := fits(&c.Case); found || err != nil {
+				return c.Case, err
+			}
 		}
-		if fits == nil {
-			return c, nil
+		if page.Next == nil {
+			return view.Case{}, err
 		}
-		if found, err := fits(&c); found || err != nil {
-			return c, err
-		}
+		q.After = *page.Next
 	}
-	return engine.Case{}, nil
 }
 
 // urgentCaseURL returns the URL of the user's case that is due first.
@@ -212,7 +214,7 @@ func (req *request) flaggedCaseURL() (string, error) {
 // finding.
 func (req *request) flaggedEntryURL() (string, error) {
 	var seq int64
-	link, err := req.firstCaseURL(engine.Query{}, func(c *engine.Case) (_ bool, err error) {
+	link, err := req.firstCaseURL(engine.Query{}, func(c *view.Case) (_ bool, err error) {
 		seq, err = req.flaggedEntry(c)
 		return seq > 0, err
 	})
@@ -224,11 +226,11 @@ func (req *request) flaggedEntryURL() (string, error) {
 
 // flaggedEntry returns the entry that triggered a case's first finding, or 0. It ignores
 // praise and findings at the opening entry.
-func (req *request) flaggedEntry(c *engine.Case) (int64, error) {
-	found, err := req.Findings(req.ctx(), c.District, c.ID)
-	for i := range found {
-		if found[i].Severity != finding.Praise && found[i].Seq > 1 {
-			return found[i].Seq, err
+func (req *request) flaggedEntry(c *view.Case) (int64, error) {
+	doc, err := req.client.Case(req.ctx(), c.ID)
+	for _, f := range doc.Findings {
+		if n := len(f.Entries); !f.IsPraise() && n > 0 && f.Entries[n-1] > 1 {
+			return f.Entries[n-1], err
 		}
 	}
 	return 0, err
@@ -236,13 +238,16 @@ func (req *request) flaggedEntry(c *engine.Case) (int64, error) {
 
 // firstCaseURL returns the URL of the first case in the user's ward that fits, or
 // "".
-func (req *request) firstCaseURL(q engine.Query, fits func(*engine.Case) (bool, error)) (string, error) {
-	q.District = req.ward.Name
-	c, err := firstCase(req.ctx(), req.Engine, q, fits)
+func (req *request) firstCaseURL(q engine.Query, fits func(*view.Case) (bool, error)) (string, error) {
+	ward, err := req.ward()
+	if err != nil {
+		return "", err
+	}
+	c, err := firstCase(req.ctx(), req.client.Within(ward.District), q, fits)
 	if err != nil || c.ID == "" {
 		return "", err
 	}
-	return caseURL(&c), nil
+	return caseURL(c.Number), nil
 }
 
 // procedureURL, editorURL and trialURL return the three pages of the simplest procedure.
@@ -255,13 +260,17 @@ func (req *request) trialURL() (string, error) { return req.simplestProcedureURL
 // simplestProcedureURL appends to prefix the name of the procedure with the fewest
 // states, ignoring procedures that a parent case opens.
 func (req *request) simplestProcedureURL(prefix string) (string, error) {
+	ward, err := req.ward()
+	if err != nil {
+		return "", err
+	}
 	name, fewest := "", 0
-	for _, r := range req.ward.Runs {
-		m, _, err := req.Procedure(req.ctx(), r.Procedure, r.Version)
+	for _, r := range ward.Procedures {
+		doc, err := req.client.Procedure(req.ctx(), r.Procedure, r.Version)
 		if err != nil {
 			return "", err
 		}
-		if n := len(m.States); !slices.Contains(m.Open.By, procedure.ByParent) && (fewest == 0 || n < fewest) {
+		if n := len(doc.States); !slices.Contains(doc.Open.By, procedure.ByParent) && (fewest == 0 || n < fewest) {
 			name, fewest = r.Procedure, n
 		}
 	}

@@ -30,8 +30,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	for _, name := range []string{"phuong-xuan-huong", "xa-dong-anh", procedures.CityOffices} {
 		file, err := procedures.District(name)
 		p.check(err)
-		_, err = p.Load(t.Context(), name+".yaml", file, nil)
-		p.check(err)
+		p.load(string(file))
 	}
 	people, err := access.New(p.Engine, access.Config{})
 	p.check(err)

@@ -2,12 +2,12 @@ package console
 
 import (
 	"errors"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
@@ -22,69 +22,57 @@ type bulkForm struct {
 
 // newBulkForm offers the team members who are not on leave, and every unit to which at
 // least one of the cases can be forwarded.
-func (req *request) newBulkForm(team []colleague, cases []engine.Case) (*bulkForm, error) {
+func (req *request) newBulkForm(team []colleague, cases []*view.ListedCase) *bulkForm {
 	form := &bulkForm{}
 	for _, x := range team {
 		if x.Away == "" {
 			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, holds %d", x.Name, x.Cases)})
 		}
 	}
-	seen := map[[3]string]bool{} // the targets depend only on procedure, state and holding unit
-	for i := range cases {
-		c := &cases[i]
-		key := [3]string{c.Identity, c.State, c.Holder.Unit}
-		if c.Watched != nil || c.Suspended || seen[key] {
+	for _, c := range cases {
+		forward := findOption(c.Next, engine.Forward)
+		if forward == nil || !forward.Possible {
 			continue
 		}
-		seen[key] = true
-		options, err := req.Options(req.ctx(), engine.Opening{Command: engine.Command{
-			District: c.District, Case: c.ID, Actor: req.user.Officer, Event: casefile.EventForward,
-		}})
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range options[0].Fields {
+		for _, f := range forward.Fields {
 			for _, unit := range f.Choices {
-				if x := (view.Choice{Value: unit.Value, Title: unit.Title.In(req.lang)}); f.Kind == casefile.UnitField && !slices.Contains(form.Units, x) {
-					form.Units = append(form.Units, x)
+				if f.Kind == casefile.UnitField && !slices.Contains(form.Units, unit) {
+					form.Units = append(form.Units, unit)
 				}
 			}
 		}
 	}
-	return form, nil
+	return form
 }
 
 // postBulk applies one action to several cases. Each case is decided separately:
-// refusals are listed with their reasons and do not undo the rest.
+// refusals are listed with their reasons and do not undo the rest. The status is that of the
+// last refusal.
 func (req *request) postBulk() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	form, done := req.r.PostForm, 0
+	form, done, status := req.r.PostForm, 0, 0
 	notice := &banner{IsError: true}
 	for _, picked := range form["case"] {
 		number, seq, _ := strings.Cut(picked, " ")
-		c, err := req.findOwnCase(number)
-		if err != nil {
-			return err
-		}
-		cmd := req.newCommand(&c, form.Get("do"))
+		cmd := engine.Command{Event: form.Get("do")}
 		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 skips the concurrency check
 		switch cmd.Event {
-		case casefile.EventAssign:
+		case engine.Assign:
 			cmd.Officer = form.Get("officer")
-		case casefile.EventForward:
+		case engine.Forward:
 			cmd.Unit = form.Get("unit")
 			if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
 				cmd.Values = map[string]string{engine.Reason: reason}
 			}
 		}
-		_, err = req.doOnce(cmd)
+		_, err := req.doOnce(number, cmd)
 		var refused *engine.RefusedError
 		switch {
 		case errors.As(err, &refused):
-			refusal := req.describeRefusal(refused)
-			notice.Lines = append(notice.Lines, watch.Number(c.Number)+": "+uncapitalise(refusal.Reason))
+			_, status = web.Classify(refused)
+			notice.Lines = append(notice.Lines, watch.Number(number)+": "+uncapitalise(refused.Detail.Reason))
 		case err != nil:
 			return err
 		default:
@@ -95,5 +83,5 @@ func (req *request) postBulk() error {
 		return req.redirect("/?" + url.Values{"many": {"1"}, "recorded": {strconv.Itoa(done)}}.Encode())
 	}
 	notice.Text = req.say("Đã ghi %d hồ sơ; %d hồ sơ chưa ghi được:", "Recorded for %d case(s); %d could not be recorded:", done, len(notice.Lines))
-	return req.renderDesk(http.StatusUnprocessableEntity, notice, nil)
+	return req.renderDesk(status, notice, nil)
 }

@@ -17,7 +17,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -66,13 +65,10 @@ const maxEditorBytes = 1 << 20
 // placeholderName is the initial name of a new procedure.
 const placeholderName = "thu-tuc-moi"
 
-// editedFile checks the user's right and returns the file being edited: the submitted
+// editedFile returns the file being edited: the submitted
 // text, or a copy of a published procedure (?from) as its next version, or a skeleton.
 // It unpacks a form in the URL into req.r.PostForm.
 func (req *request) editedFile() (engine.File, error) {
-	if err := req.authorise(access.ProcedureLint, allDistricts); err != nil {
-		return engine.File{}, err
-	}
 	if req.r.Method == http.MethodPost {
 		req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxEditorBytes)
 		err := req.parseForm()
@@ -88,15 +84,15 @@ func (req *request) editedFile() (engine.File, error) {
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
 	version, _ := strconv.Atoi(q.Get("version")) // 0 means the latest
-	text, err := req.ProcedureFile(req.ctx(), q.Get("from"), version)
+	copied, err := req.client.Procedure(req.ctx(), q.Get("from"), version)
 	if err != nil {
 		return engine.File{}, err
 	}
-	last, _, err := req.Procedure(req.ctx(), q.Get("from"), 0)
+	last, err := req.client.Procedure(req.ctx(), q.Get("from"), 0)
 	if err != nil {
 		return engine.File{}, err
 	}
-	return newProcedureFile(versionLine.ReplaceAll(text, fmt.Appendf(nil, "version: %d", last.Version+1))), nil
+	return newProcedureFile(versionLine.ReplaceAll(copied.File, fmt.Appendf(nil, "version: %d", last.Version+1))), nil
 }
 
 var versionLine = regexp.MustCompile(`(?m)^version: *\d+`)
@@ -167,12 +163,13 @@ func (req *request) checkFile() error {
 // renderEditor renders the editor with the linter's faults or, if there are any, with
 // found instead.
 func (req *request) renderEditor(f engine.File, notice *banner, found ...source.Fault) error {
-	m, d, faults, err := req.Lint(req.ctx(), f)
+	doc, err := req.client.Lint(req.ctx(), f)
 	if err != nil {
 		return err
 	}
+	compiled := doc.Files[0].Compiled
 	if len(found) > 0 {
-		faults = found
+		doc = view.NewLint(&source.Error{Faults: found})
 	}
 	p := editorPage{
 		layout:      req.newLayout(req.say("Soạn thủ tục", "Write a procedure"), "/editor"),
@@ -182,16 +179,16 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	for i := range strings.Count(p.Text, "\n") + 1 {
 		p.Lines = append(p.Lines, i+1)
 	}
-	for _, fault := range faults {
-		p.Faults = append(p.Faults, faultLine{fault.Line, fault.Col, fault.Code, fault.Path, sentence(fault.Text().In(req.lang)), fault.Warning})
+	for _, file := range doc.Files {
+		for _, fault := range file.Faults {
+			p.Faults = append(p.Faults, faultLine{fault.Line, fault.Col, fault.Code, fault.Path, sentence(fault.Text.In(req.lang)), fault.Warning})
+		}
 	}
 	p.Confirming = notice != nil && !notice.IsError
-	p.Notice, p.CanPublish = notice, req.authorise(access.ProcedurePublish, allDistricts) == nil
-	p.Errors = faults.ErrorCount()
-	p.Warnings = len(faults) - p.Errors
-	if m != nil {
-		r := req.describeSteps(m, d)
-		p.Diagram = &r
+	p.Notice, p.CanPublish = notice, req.can(engine.OpProcedurePublish, "")
+	p.Errors, p.Warnings = doc.Errors, doc.Warnings
+	if compiled != nil {
+		p.Diagram = new(req.describeSteps(compiled))
 	}
 	if p.Templates, err = req.publishedProcedures(); err != nil {
 		return err
@@ -209,10 +206,10 @@ func (req *request) dropSelfLinks(l *layout) {
 
 // publishedProcedures returns the procedures that can be copied, sorted by title.
 func (req *request) publishedProcedures() (list []view.Choice, err error) {
-	all, err := req.Catalogue(req.ctx())
-	for i := range all {
-		if i+1 == len(all) || all[i+1].Name != all[i].Name { // the latest version
-			list = append(list, view.Choice{Value: all[i].Name, Title: all[i].Title.In(req.lang)})
+	doc, err := req.client.Procedures(req.ctx())
+	for i, v := range doc.Procedures {
+		if !isSuperseded(doc.Procedures, i) {
+			list = append(list, view.Choice{Value: v.Procedure, Title: v.Title})
 		}
 	}
 	slices.SortFunc(list, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
@@ -245,16 +242,14 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 // A district runs it only once its own file names that version.
 func (req *request) publishFile() error {
 	f, err := req.editedFile()
-	if err == nil {
-		err = req.authorise(access.ProcedurePublish, allDistricts)
-	}
 	if err != nil {
 		return err
 	}
-	m, _, _, err := req.Lint(req.ctx(), f)
+	doc, err := req.client.Lint(req.ctx(), f)
 	if err != nil {
 		return err
 	}
+	m := doc.Files[0].Compiled
 	if m == nil {
 		return req.renderEditor(f, nil) // the editor shows the errors
 	}
@@ -265,18 +260,17 @@ func (req *request) publishFile() error {
 		return req.renderEditor(f, &banner{Text: req.say("Công bố “%s”, bản %d, cho mọi địa phương? Bản đã công bố không sửa, không gỡ được nữa. Mỗi nơi chỉ áp dụng khi tệp của nơi ấy nêu bản này.",
 			"Publish “%s”, version %d, to every district? A published version cannot be changed or withdrawn. A district uses it only once its own file names this version.", m.Title.In(req.lang), m.Version)})
 	}
-	all, err := req.PublishCatalogue(req.ctx(), f)
+	_, err = req.client.Publish(req.ctx(), f)
 	var sourceErr *source.Error
-	var e *engine.Error
 	switch {
 	case errors.As(err, &sourceErr):
 		return req.renderEditor(f, nil, sourceErr.Faults...)
-	case errors.Is(err, engine.ErrInvalid) && errors.As(err, &e):
-		return req.renderEditor(f, &banner{IsError: true, Text: sentence(e.Message.In(req.lang))})
+	case errors.Is(err, engine.ErrInvalid):
+		return req.renderEditor(f, &banner{IsError: true, Text: req.explain(err)})
 	case err != nil:
 		return err
 	}
-	return req.redirect("/procedures/" + all[0].Name + "?version=" + strconv.Itoa(all[0].Version))
+	return req.redirect("/procedures/" + m.Procedure + "?version=" + strconv.Itoa(m.Version))
 }
 
 // downloadFile returns the edited file as an attachment.

@@ -62,8 +62,8 @@ func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	dated, err := procedures.Load("environmental-permit-receipt")
 	p.check(err)
 	p.expect(p.post("an", "/editor/check", url.Values{"text": {string(dated)}}), 200, "phải xong chậm nhất vào <b>hạn quyết định đã ghi vào sổ</b>, qua")
-	p.expect(p.post("an", "/editor", url.Values{"text": {strings.Repeat("x", 1<<20)}}), http.StatusBadRequest, "quá lớn")
-	p.expect(p.get("an", "/editor?form=abc"), http.StatusBadRequest, "không trọn vẹn")
+	p.expect(p.post("an", "/editor", url.Values{"text": {strings.Repeat("x", 1<<20)}}), http.StatusUnprocessableEntity, "quá lớn")
+	p.expect(p.get("an", "/editor?form=abc"), http.StatusUnprocessableEntity, "không trọn vẹn")
 }
 
 // A trial uses the ward's officers. Each request replays all steps against the current
@@ -111,9 +111,8 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	if strings.Contains(page.text, "/editor/publish") {
 		t.Error("an officer is offered to publish")
 	}
-	p.expect(p.post("an", "/editor/publish", formOf(page, nil)), http.StatusForbidden)
-	_, err := p.Load(t.Context(), "xa-a.yaml", []byte(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile)), nil)
-	p.check(err)
+	p.expect(p.post("an", "/editor/publish", formOf(page, url.Values{"sure": {"1"}})), http.StatusForbidden)
+	p.load(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile))
 	page = p.get("chi", "/editor?from=permit")
 	p.expect(page, 200, `formaction="/editor/publish"`)
 	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "4 lỗi phải sửa", "còn như trong mẫu", "procedure</small>", "title</small>", "legal.basis</small>", "clocks.legal.basis</small>")

@@ -13,10 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -42,33 +39,31 @@ const (
 // dateTimeLocal is the layout of an HTML datetime-local input.
 const dateTimeLocal = "2006-01-02T15:04"
 
-// trialRun replays a trial. Its request uses the temporary engine, and its user is the
-// current actor.
+// trialRun replays a trial. The client of its request is the operator of the temporary engine,
+// and its user is the current actor.
 type trialRun struct {
 	*request
-	current engine.Case // the case shown; only District and Procedure are set before it is opened
-	steps   []string    // the steps applied so far, URL-encoded
+	trial   *engine.Engine
+	current view.CaseDetail // the case shown; only District and Procedure are set before it is opened
+	steps   []string        // the steps applied so far, URL-encoded
 }
 
 func (req *request) runTrial() error {
 	f, err := req.editedFile()
-	if err == nil {
-		err = req.authorise(access.DistrictShow, req.user.District)
-	}
 	if err != nil || req.redirectToGet() {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(req.ctx(), trialTimeout)
 	defer cancel()
-	trial, err := req.Trial(ctx, memory.New(memory.Config{Virtual: true}), req.user.District, f)
+	trial, err := req.client.Trial(ctx, memory.New(memory.Config{Virtual: true}), f)
 	if errors.Is(err, engine.ErrInvalid) {
 		return req.renderEditor(f, nil) // the editor shows the errors
 	}
 	if err != nil {
 		return err
 	}
-	t := &trialRun{request: new(*req)}
-	t.Engine, t.r, t.isTrial = trial, req.r.WithContext(ctx), true
+	t := &trialRun{request: new(*req), trial: trial}
+	t.client, t.r = trial.Operator().In(req.lang).Within(req.user.District), req.r.WithContext(ctx)
 	t.current.District, t.current.Procedure = req.user.District, strings.TrimSuffix(f.Name, ".yaml")
 	p, err := t.advance(req.r.PostForm)
 	if err != nil {
@@ -96,7 +91,7 @@ func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
 			return p, badRequest(err, "trang gửi lên không đúng; hãy bắt đầu lại", "the submitted form is invalid; start again")
 		}
 		err = t.applyStep(step)
-		if reason, err := t.explain(err, nil); err != nil {
+		if reason, err := t.explainStep(err, nil); err != nil {
 			return p, err
 		} else if reason != "" {
 			notice = &banner{IsError: true, Text: t.say("Bước %d không còn làm được: %s", "Step %d is no longer possible: %s", i+1, reason)}
@@ -143,7 +138,7 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 			return open, nil, nil
 		}
 	}
-	reason, err := t.explain(t.applyStep(step), open)
+	reason, err := t.explainStep(t.applyStep(step), open)
 	if reason == "" {
 		return nil, nil, err
 	}
@@ -153,7 +148,7 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 // buildForm returns the form of an event. Checkboxes replace its file uploads.
 func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) {
 	f := &moveForm{moveButton: moveButton{Event: event}}
-	if err := t.loadForm(f, &t.current, given); err != nil {
+	if err := t.loadForm(f, t.current.ID, t.current.Procedure, given); err != nil {
 		return nil, err
 	}
 	for i := range f.Fields {
@@ -175,12 +170,12 @@ func (t *trialRun) applyStep(step url.Values) error {
 			return err
 		}
 	}
-	now, err := t.Now(t.ctx())
+	now, err := t.trial.Now(t.ctx())
 	if err != nil {
 		return err
 	}
-	if at, ok := calendar.ParseInstant(step.Get("at"), t.home.Calendar.Offset()); ok && at.After(now) {
-		if err := t.Advance(t.ctx(), at); err != nil {
+	if at, ok := calendar.ParseInstant(step.Get("at"), t.cal.Offset()); ok && at.After(now) {
+		if err := t.trial.Advance(t.ctx(), at); err != nil {
 			return err
 		}
 	}
@@ -196,13 +191,11 @@ func (t *trialRun) applyStep(step url.Values) error {
 // execute runs the command of a step, and then the work it triggers, such as opening
 // child cases.
 func (t *trialRun) execute(event string, step url.Values) error {
-	o := engine.Opening{Command: engine.Command{
-		District: t.current.District, Case: t.current.ID, Actor: step.Get("actor"), Documents: map[string]string{},
-	}}
+	o := engine.Opening{Command: engine.Command{Actor: step.Get("actor"), Documents: map[string]string{}}}
 	readFields(&o.Command, step)
 	for _, name := range slices.Sorted(maps.Keys(step)) { // sorted, because each paper consumes randomness that later ids depend on
 		if field, ok := strings.CutPrefix(name, documentPrefix); ok {
-			paper, err := t.Receive(t.ctx(), strings.NewReader(name))
+			paper, err := t.client.Receive(t.ctx(), strings.NewReader(name))
 			if err != nil {
 				return err
 			}
@@ -211,18 +204,18 @@ func (t *trialRun) execute(event string, step url.Values) error {
 	}
 	if t.current.ID == "" {
 		o.Procedure = t.current.Procedure
-		a, err := t.OpenCase(t.ctx(), o)
+		opened, err := t.client.OpenCase(t.ctx(), o)
 		if err != nil {
 			return err
 		}
-		t.current.Number = a.Number
-		return t.Settle(t.ctx())
+		t.current.Number = opened.Number
+		return t.trial.Settle(t.ctx())
 	}
 	o.Event = event
-	if _, err := t.Do(t.ctx(), o.Command); err != nil {
+	if _, err := t.client.Do(t.ctx(), t.current.ID, o.Command); err != nil {
 		return err
 	}
-	return t.Settle(t.ctx())
+	return t.trial.Settle(t.ctx())
 }
 
 // selectCase loads a case of the trial as the current one.
@@ -230,33 +223,27 @@ func (t *trialRun) selectCase(number string) error {
 	if number == "" {
 		return nil
 	}
-	district, id, err := t.ResolveNumber(t.ctx(), "", number)
-	if err != nil {
-		return err
+	c, err := t.client.Within("").Case(t.ctx(), number) // a child case can be in another district
+	if err == nil {
+		t.current, t.now, t.client = c, c.AsOf.At, t.client.Within(c.District)
 	}
-	if t.current, err = t.Case(t.ctx(), district, id); err != nil {
-		return err
-	}
-	t.now, err = t.Now(t.ctx())
 	return err
 }
 
-// explain turns the error of a step into a message for the user, or returns the error if
+// explainStep turns the error of a step into a message for the user, or returns the error if
 // it is unexpected. f is the submitted form and may be nil.
-func (t *trialRun) explain(err error, f *moveForm) (string, error) {
+func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 	var refused *engine.RefusedError
-	var e *engine.Error
 	switch {
 	case errors.As(err, &refused):
-		refusal := t.describeRefusal(refused)
 		if f == nil {
 			f = &moveForm{}
 		}
-		return t.explainRefusal(refusal, f), nil
+		return t.explainRefusal(&refused.Detail, f), nil
 	case errors.Is(t.ctx().Err(), context.DeadlineExceeded):
 		return t.say("Lần chạy thử kéo dài quá lâu; hãy chọn lúc gần hơn.", "The trial run takes too long; choose an earlier time."), nil
-	case errors.As(err, &e) && (errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound)):
-		return sentence(e.Message.In(t.lang)), nil
+	case errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound):
+		return t.explain(err), nil
 	}
 	return "", err
 }
@@ -264,14 +251,15 @@ func (t *trialRun) explain(err error, f *moveForm) (string, error) {
 // buildPage returns the page for the current case. It suggests the next actor and time
 // unless the user has chosen them.
 func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (p trialPage, err error) {
-	org, err := t.Organisation(t.ctx(), t.current.District)
+	district, err := t.client.District(t.ctx())
 	if err != nil {
 		return p, err
 	}
-	m, _, err := t.Procedure(t.ctx(), t.current.Procedure, cmp.Or(t.current.Version, org.Version(t.current.Procedure)))
+	doc, err := t.client.Procedure(t.ctx(), t.current.Procedure, cmp.Or(t.current.Version, district.Runs(t.current.Procedure).Version))
 	if err != nil {
 		return p, err
 	}
+	m := doc.Machine
 	if t.current.ID == "" && slices.Equal(m.Open.By, []string{procedure.ByParent}) {
 		message := t.say(
 			"Chỉ hồ sơ khác mới mở được hồ sơ loại này: hãy chạy thử thủ tục của hồ sơ ấy.",
@@ -279,10 +267,8 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		p.Name, p.Notice = m.Title.In(t.lang), &banner{Text: message}
 		return p, nil
 	}
-	if t.current.Outcome == "" {
-		if p.People, err = t.actors(m, org); err != nil {
-			return p, err
-		}
+	if t.current.Outcome == nil {
+		p.People = t.actors(m, &district)
 		guess, canAdvance, err := t.suggestActor(p.People)
 		if err != nil {
 			return p, err
@@ -290,31 +276,49 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		if !slices.ContainsFunc(p.People, func(c view.Choice) bool { return c.Value == actor }) {
 			actor = guess
 		}
-		hasOpenChild := slices.ContainsFunc(t.current.Children, func(c casefile.Child) bool { return c.Open() })
+		hasOpenChild := slices.ContainsFunc(t.current.Children, func(c view.Child) bool { return c.Outcome == nil })
 		p.Idle, t.user.Officer = !canAdvance && !hasOpenChild, actor
 	}
 	if t.current.ID != "" {
-		if p.casePage, err = t.buildCasePage(&t.current); err != nil {
+		if p.casePage, err = t.buildCasePage(); err != nil {
 			return p, err
 		}
-		if err = t.addMoves(&p.casePage, &t.current, open); err != nil {
-			return p, err
-		}
-		p.Since = t.home.Calendar.Local(t.now).Format(dateTimeLocal)
+		p.Form, p.Since = open, t.cal.Local(t.now).Format(dateTimeLocal)
 	} else if p.Form = open; open == nil {
 		if p.Form, err = t.buildForm(procedure.OpenEvent, url.Values{}); err != nil {
 			return p, err
 		}
 	}
 	p.Name, p.Notice, p.Case, p.Actor = m.Title.In(t.lang), notice, t.current.Number, actor
-	p.At = cmp.Or(at, t.home.Calendar.Local(t.suggestTime(p.Idle)).Format(dateTimeLocal))
+	p.At = cmp.Or(at, t.cal.Local(t.suggestTime(p.Idle)).Format(dateTimeLocal))
 	return p, nil
+}
+
+// buildCasePage returns the page of the current case, with the moves of the current actor.
+func (t *trialRun) buildCasePage() (casePage, error) {
+	p := t.newCasePage(&t.current)
+	p.Trial = true
+	for _, row := range p.Rows {
+		for i := range row.Papers {
+			row.Papers[i].URL = "" // the cases of a trial have no addresses
+		}
+	}
+	t.drawThread(&p, &t.current.Timeline, t.current.Calendar)
+	options, err := t.optionsOf(t.user.Officer)
+	p.addMoves(&t.current.Case, options)
+	return p, err
+}
+
+// optionsOf returns what an actor can do to the current case, or how they can open it.
+func (t *trialRun) optionsOf(actor string) ([]view.Option, error) {
+	doc, err := t.client.Options(t.ctx(), t.current.ID, engine.Opening{Procedure: t.current.Procedure, Command: engine.Command{Actor: actor}})
+	return doc.Options, err
 }
 
 // suggestTime proposes a time for the next step: within the time limit or, if only time
 // can advance the case, just after it.
 func (t *trialRun) suggestTime(idle bool) time.Time {
-	cal, due := t.home.Calendar, t.current.Due
+	cal, due := t.cal, deref(t.current.StepDue)
 	if t.current.ID == "" {
 		return cal.NextOpen(t.now)
 	}
@@ -331,40 +335,39 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 	return at
 }
 
-// actors returns everyone who has a role in the procedure, and the applicant.
-func (t *trialRun) actors(m *procedure.Machine, org *organisation.View) (list []view.Choice, err error) {
-	names, err := t.Names(t.ctx(), t.current.District)
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range m.Roles {
-		for _, unit := range org.BoundUnits(m.Name, r.Name) {
-			for _, officer := range org.OfficersInRole(unit, r.Name) {
-				if !slices.ContainsFunc(list, func(c view.Choice) bool { return c.Value == officer }) {
-					list = append(list, view.Choice{Value: officer, Title: names.Officer(officer) + ", " + org.Unit(unit).Title.In(t.lang)})
+// actors returns everyone in a district who has a role in the procedure, and the applicant.
+func (t *trialRun) actors(m *procedure.Machine, d *view.District) (list []view.Choice) {
+	for _, role := range m.Roles {
+		for _, id := range d.Runs(m.Name).Roles[role.Name] {
+			i := slices.IndexFunc(d.Units, func(u view.Unit) bool { return u.ID == id })
+			if i < 0 { // a unit of another district
+				continue
+			}
+			unit := &d.Units[i]
+			for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
+				isListed := slices.ContainsFunc(list, func(c view.Choice) bool { return c.Value == officer })
+				if !isListed && slices.Contains(unit.Officers[officer], role.Name) {
+					list = append(list, view.Choice{Value: officer, Title: d.OfficerName(officer) + ", " + unit.Title})
 				}
 			}
 		}
 	}
-	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("Người nộp", "The applicant")}), nil
+	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("Người nộp", "The applicant")})
 }
 
 // suggestActor proposes the next actor: the holder if they can advance the case, or else
 // the first person who can. canAdvance is false if nobody can.
 func (t *trialRun) suggestActor(people []view.Choice) (who string, canAdvance bool, err error) {
-	holder := t.current.Holder.Officer
+	holder := deref(deref(t.current.Holder).Officer)
 	for _, c := range append([]view.Choice{{Value: holder}}, people...) {
 		if c.Value == "" {
 			continue
 		}
-		options, err := t.Options(t.ctx(), engine.Opening{
-			Procedure: t.current.Procedure,
-			Command:   engine.Command{District: t.current.District, Case: t.current.ID, Actor: c.Value},
-		})
+		options, err := t.optionsOf(c.Value)
 		if err != nil {
 			return "", false, err
 		}
-		if slices.ContainsFunc(options, func(n engine.Option) bool { return n.Refusal == nil && n.Onward }) {
+		if slices.ContainsFunc(options, func(n view.Option) bool { return n.Possible && n.Onward }) {
 			return c.Value, true, nil
 		}
 	}

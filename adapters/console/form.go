@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -24,6 +22,10 @@ type moveButton struct {
 	From         string // the page to return to: "desk", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
 	Primary      bool   // the first move that leads towards the result
+}
+
+func newMoveButton(c *view.Case, option *view.Option) moveButton {
+	return moveButton{Case: c.Number, Seq: c.Seq, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For)}
 }
 
 // moveForm collects the input for a move.
@@ -57,69 +59,49 @@ const (
 	documentPrefix = "document."
 )
 
-// loadForm fills f with the fields of its move, which can depend on the given values. If
-// given is nil, the user's draft is used.
-func (req *request) loadForm(f *moveForm, c *engine.Case, given url.Values) error {
-	o := engine.Opening{
-		Procedure: c.Procedure,
-		Command:   engine.Command{District: c.District, Case: c.ID, Event: f.Event, Actor: req.user.Officer, For: f.For},
-	}
-	if given == nil {
-		var err error
-		if given, err = req.loadDraft(c, f.Event); err != nil {
-			return err
-		}
-	}
+// loadForm fills f with the fields of its move, which can depend on the given values. For an
+// empty ref it is the form that opens a case of a procedure.
+func (req *request) loadForm(f *moveForm, ref, procedure string, given url.Values) error {
+	o := engine.Opening{Procedure: procedure, Command: engine.Command{Event: f.Event, Actor: req.user.Officer, For: f.For}}
 	readFields(&o.Command, given)
-	options, err := view.ShowOptions(req.ctx(), req.Engine, req.lang, o)
-	if err != nil || len(options.Options) == 0 {
-		return err
+	doc, err := req.client.Options(req.ctx(), ref, o)
+	if option := findOption(doc.Options, f.Event); option != nil {
+		req.addFields(f, option, given)
 	}
-	req.addFields(f, &options.Options[0], given)
-	return req.addWarning(f, c)
+	return err
 }
 
-// nextMove returns the option that a case offers for an event, or the zero Option.
-func nextMove(c *engine.Case, event string) engine.Option {
-	if i := slices.IndexFunc(c.Next, func(n engine.Option) bool { return n.Event == event }); i >= 0 {
-		return c.Next[i]
-	}
-	return engine.Option{}
-}
-
-// addWarning warns if the move ends the case, or asks the applicant for papers a second
-// time.
-func (req *request) addWarning(f *moveForm, c *engine.Case) error {
-	var ends []string
-	for _, t := range nextMove(c, f.Event).Ends {
-		ends = append(ends, uncapitalise(t.In(req.lang)))
-	}
-	if len(ends) > 0 {
-		f.Warning = req.say(
-			"Hồ sơ sẽ kết thúc (%s), không mở lại được.",
-			"This ends the case (%s). It cannot be reopened.", strings.Join(ends, req.say(" hoặc ", " or ")))
-		return nil
-	}
-	if !slices.ContainsFunc(f.Fields, func(x formField) bool { return x.Name == "lacks" }) {
-		return nil
-	}
-	for e, err := range req.Journal(req.ctx(), c.District, c.ID, 0) {
-		if err != nil {
-			return err
-		}
-		if len(e.Lacks) > 0 && e.Event != casefile.EventErase {
-			f.Warning = req.say(
-				"Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.",
-				"Documents were already requested once (entry %d). The national portal counts a second request as late.", e.Seq)
-			return nil
-		}
+// findOption returns the option for an event, or nil.
+func findOption(options []view.Option, event string) *view.Option {
+	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Event == event }); i >= 0 {
+		return &options[i]
 	}
 	return nil
 }
 
+// warning returns the warning for a move that ends the case, or asks the applicant for
+// papers a second time, or else "".
+func (req *request) warning(option *view.Option) string {
+	var ends []string
+	for _, title := range option.Ends {
+		ends = append(ends, uncapitalise(title))
+	}
+	switch {
+	case len(ends) > 0:
+		return req.say(
+			"Hồ sơ sẽ kết thúc (%s), không mở lại được.",
+			"This ends the case (%s). It cannot be reopened.", strings.Join(ends, req.say(" hoặc ", " or ")))
+	case option.AskedBefore > 0:
+		return req.say(
+			"Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.",
+			"Documents were already requested once (entry %d). The national portal counts a second request as late.", option.AskedBefore)
+	}
+	return ""
+}
+
 // addFields fills f from an option and the values given so far.
 func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
-	f.Title = option.Title
+	f.Title, f.Warning = option.Title, req.warning(option)
 	if option.Refusal != nil {
 		f.Refusal = sentence(option.Refusal.Reason)
 	}
@@ -132,12 +114,7 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 
 func (req *request) newField(f *view.FormField) formField {
 	field := formField{Name: valuePrefix + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices}
-	if f.Min != nil {
-		field.Min = *f.Min
-	}
-	if f.Max != nil {
-		field.Max = *f.Max
-	}
+	field.Min, field.Max = deref(f.Min), deref(f.Max)
 	switch f.Kind {
 	case casefile.ReasonField:
 		field.Input = "long"
@@ -178,7 +155,7 @@ func (req *request) newField(f *view.FormField) formField {
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Values, cmd.Amounts, cmd.ChildUnits = map[string]string{}, map[string]string{}, map[string]string{}
 	for name := range form {
-		value := norm.NFC.String(strings.TrimSpace(form.Get(name))) // so that equal text compares equal
+		value := strings.TrimSpace(form.Get(name))
 		if value == "" {
 			continue
 		}
@@ -212,7 +189,7 @@ func (req *request) receivePapers(cmd *engine.Command) error {
 		if err != nil {
 			return fmt.Errorf("console: receive paper: %w", err)
 		}
-		paper, err := req.Receive(req.ctx(), file)
+		paper, err := req.client.Receive(req.ctx(), file)
 		if err := errors.Join(err, file.Close()); err != nil {
 			return err
 		}

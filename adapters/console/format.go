@@ -73,3 +73,11 @@ func btoi(b bool) int {
 }
 
 func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
+
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}

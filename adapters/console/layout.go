@@ -1,14 +1,14 @@
 package console
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -85,14 +85,14 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 // "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
-		Title: title, Demo: req.Demo, Scenario: req.currentHint(), District: req.home.Name, User: req.home.Name,
-		Day: view.LongDate(req.home.Calendar.DateOf(req.now)).In(req.lang), Clock: req.home.Calendar.Local(req.now).Format("15:04"),
+		Title: title, Demo: req.Demo, Scenario: req.currentHint(),
+		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
-	if req.home.Names != nil {
-		l.User, l.District = req.home.Names.Officer(req.user.Officer), req.home.Names.District.In(req.lang)
+	if req.cal != nil { // else this is the error page of load
+		l.Day, l.Clock = view.LongDate(req.cal.DateOf(req.now)).In(req.lang), req.cal.Local(req.now).Format("15:04")
 	}
-	if i := slices.IndexFunc(req.home.Units, func(u organisation.Unit) bool { return u.ListsOfficer(req.user.Officer) }); i >= 0 {
-		l.Unit = req.home.Units[i].Title.In(req.lang)
+	if i := slices.IndexFunc(req.home.Units, func(u view.Unit) bool { return u.Officers[req.user.Officer] != nil }); i >= 0 {
+		l.Unit = req.home.Units[i].Title
 	}
 	q := url.Values{}
 	if req.r.Method == "GET" {
@@ -109,8 +109,8 @@ func (req *request) newLayout(title, tab string) layout {
 			}
 		}
 		switch {
-		case t.address == "/reception" && len(req.openable) == 0: // hidden
-		case t.address == "/audit" && req.authorise(access.Audit, req.user.District) != nil: // hidden
+		case t.address == "/reception" && !req.canReceive(): // hidden
+		case t.address == "/audit" && !req.can(engine.OpAudit, req.user.District): // hidden
 		case t.title.IsZero():
 			last := &l.Tabs[len(l.Tabs)-1]
 			last.Current = last.Current || current

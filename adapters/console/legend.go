@@ -38,7 +38,7 @@ var lineStyles = []struct {
 }
 
 func (req *request) showLegend() error {
-	cal := req.home.Calendar
+	cal := req.cal
 	at := func(day, hour, minute int) time.Time {
 		return cal.Midnight(calendar.DateOf(2026, time.December, 7) + calendar.Date(day)).Add(time.Duration(hour*60+minute) * time.Minute)
 	}

@@ -2,17 +2,13 @@ package console
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -60,21 +56,12 @@ func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 	}
 	req, q := s.newRequest(w, r), r.URL.Query()
 	p := lookupPage{Number: q.Get("number"), Letters: q.Get("letters")}
-	status, err := http.StatusOK, error(nil)
-	if req.now, err = req.Now(req.ctx()); err == nil && p.Number != "" {
-		err = req.fillLookup(&p)
-	}
-	if err != nil {
-		e, known := errors.AsType[*engine.Error](err)
-		switch {
-		case known && e.Kind == access.ErrUnauthenticated:
-			status, p.Error = http.StatusNotFound, sentence(e.Text().In(req.lang))
-		case known && e.Kind == access.ErrTooManyAttempts:
-			status, p.Error = http.StatusTooManyRequests, sentence(e.Text().In(req.lang))
-			w.Header().Set("Retry-After", "60")
-		default:
-			status, p.Error = http.StatusServiceUnavailable, req.say("Chưa tra cứu được. Hãy thử lại.", "The lookup is unavailable. Please try again.")
-			s.Log.ErrorContext(r.Context(), "a page failed", "route", r.Pattern, "error", err)
+	status := http.StatusOK
+	if p.Number != "" {
+		if doc, err := s.Access.Receipt(req.ctx(), p.Number, p.Letters, r.RemoteAddr, req.lang); err == nil {
+			p.fill(&doc, req.lang)
+		} else {
+			status, p.Error = req.lookupFailure(err)
 		}
 	}
 	p.OtherLanguageURL = req.otherLanguageURL(q)
@@ -83,74 +70,47 @@ func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// fillLookup verifies the receipt and fills in the status of its case.
-func (req *request) fillLookup(p *lookupPage) error {
-	c, err := req.Access.CaseByReceipt(req.ctx(), p.Number, p.Letters, req.r.RemoteAddr)
-	if err != nil {
-		return err
+// lookupFailure returns the status and the message for a look-up that failed.
+func (req *request) lookupFailure(err error) (status int, message string) {
+	code, status := web.Classify(err)
+	switch code {
+	case web.CodeSignedOut: // nobody signs in here: the receipt names no case
+		status = web.Status(web.CodeNotFound)
+	case web.CodeTooManyAttempts:
+		req.w.Header().Set("Retry-After", "60")
+	default:
+		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+		return status, req.say("Chưa tra cứu được. Hãy thử lại.", "The lookup is unavailable. Please try again.")
 	}
-	h, err := req.History(req.ctx(), c.District, c.ID)
-	if err != nil {
-		return err
+	return status, sentence(i18n.ErrorText(err).In(req.lang))
+}
+
+// fill fills in the status of a case, with the stages behind it and those ahead.
+func (p *lookupPage) fill(c *view.Progress, lang i18n.Lang) {
+	p.District, p.Number, p.Title, p.Unit = c.DistrictTitle, c.Number, shortTitle(c.Title), deref(c.Holder).UnitTitle
+	p.Late, p.Ready, p.Awaits, p.Lacks = c.IsLate, c.IsReady, c.Awaits, c.Lacks
+	if c.Promised != nil {
+		p.Promised = view.LongDue(c.Calendar, *c.Promised).In(lang)
 	}
-	p.District, p.Number = c.DistrictTitle.In(req.lang), c.Number
-	p.Title, p.Unit, p.Late = shortTitle(c.Title.In(req.lang)), c.UnitTitle.In(req.lang), c.Overdue
-	if c.Outcome != "" {
-		p.Result = c.StateTitle.In(req.lang)
-	} else if due := promisedDue(&c); !due.IsZero() {
-		p.Promised = view.LongDue(h.Calendar, due).In(req.lang)
-		p.Late = due.Before(req.now) // the applicant sees only the promised date, not internal delays
-	}
-	p.Ready = c.Outcome == "" && !h.Settled.IsZero()
-	if c.WaitsFor == procedure.WaitsForApplicant {
-		p.Awaits = uncapitalise(c.StateTitle.In(req.lang))
-		if status := h.Machine.State(c.State).NationalStatus; status.NeedsApplicant() {
-			p.Awaits = status.Text().In(req.lang)
-		}
-	}
-	for _, name := range h.Case.Lacks {
-		if i := slices.IndexFunc(h.Machine.Documents, func(d procedure.Document) bool { return d.Name == name }); i >= 0 {
-			p.Lacks = append(p.Lacks, h.Machine.Documents[i].Title.In(req.lang))
-		}
-	}
-	m, d, err := req.Procedure(req.ctx(), c.Procedure, c.Version)
-	if err != nil {
-		return err
-	}
-	g, reached := newDiagram(m, d), 0
-	for i := range h.Entries {
-		e := &h.Entries[i]
-		if e.To == "" {
-			continue
-		}
-		if at := g.rowOf(e.To); at >= 0 && g.rows[at].onMainPath {
+	g, reached := newDiagram(c.Procedure.Machine, c.Procedure.Definition), 0
+	for _, s := range c.Stages {
+		if at := g.rowOf(s.State); at >= 0 && g.rows[at].onMainPath {
 			reached = at
 		}
-		visited := stage{Title: shortTitle(h.Machine.State(e.To).Title.In(req.lang)), Date: h.Calendar.Local(e.At).Format("02/01")}
+		visited := stage{Title: shortTitle(s.Title), Date: c.Calendar.Local(s.Since).Format("02/01")}
 		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == visited.Title }) // keep only the latest visit
 		p.Stages = append(p.Stages, visited)
 	}
 	if n := len(p.Stages); n > 0 {
 		p.Stages[n-1].Current = true
 	}
-	if c.Outcome != "" {
-		return nil
+	if c.Outcome != nil {
+		p.Result = c.StateTitle
+		return
 	}
 	for i := g.nextOnMainPath(reached); i < len(g.rows); i = g.nextOnMainPath(i) {
-		title := shortTitle(g.state(i).Title.In(req.lang))
+		title := shortTitle(g.state(i).Title.In(lang))
 		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == title && !s.Current }) // the case was sent back and will pass it again
 		p.Stages = append(p.Stages, stage{Title: title})
 	}
-	return nil
-}
-
-// promisedDue returns when the applicant can collect the result: the latest due date of
-// the running clocks, as on the receipt, or a later date promised in an apology.
-func promisedDue(c *engine.Case) (due time.Time) {
-	for _, k := range c.Clocks {
-		if at := calendar.Later(k.Due, k.Promised); k.On && at.After(due) {
-			due = at
-		}
-	}
-	return due
 }

@@ -6,16 +6,29 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
+
+// permitWithReceipt issues the receipt as soon as the case is opened.
+var permitWithReceipt = strings.Replace(permit, "needs: [owner],", "needs: [owner], issues: receipt,", 1)
+
+// receiptCode returns the eight letters on the receipt of a case.
+func (act *fixture) receiptCode(number string) string {
+	act.t.Helper()
+	slip, err := act.Operator().Slip(act.t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: number})
+	act.check(err)
+	return slip.Code
+}
 
 // Anyone with the receipt sees where the case is, but no name.
 func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
-	p := newFixture(t)
+	p := newFixtureWith(t, permitWithReceipt)
 	number, other := p.fileCase("Hồ Quang Khánh"), p.fileCase("Đỗ Minh")
-	letters, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number))
-	p.check(err)
-	if again, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number)); err != nil || again != letters || len(letters) != 8 {
-		t.Fatalf("%q, then %q, %v", letters, again, err)
+	letters := p.receiptCode(number)
+	if again := p.receiptCode(number); again != letters || len(letters) != 8 {
+		t.Fatalf("%q, then %q", letters, again)
 	}
 	at := func(number, letters string) string {
 		return "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
@@ -25,8 +38,7 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 	p.move(number, "an", "ask")
 	p.expect(p.get("", at(number, letters)), http.StatusOK, "Hồ sơ đang chờ", "người nộp bổ sung: Bản vẽ")
 	p.move(other, "an", "submit")
-	lettersOfOther, err := p.ReceiptCode(t.Context(), "xa-a", p.id(other))
-	p.check(err)
+	lettersOfOther := p.receiptCode(other)
 	p.expect(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "tám chữ cái <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
 	page := p.get("", at(other, lettersOfOther))
 	p.expect(page, http.StatusOK, "Đến nhận kết quả", "23/11", "Lãnh đạo đang giữ hồ sơ và chưa trễ hạn")
@@ -74,11 +86,10 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
     within: Đến nhận lúc nào cũng được | It may be collected at any time
     moves:
       give: {title: Trả kết quả | Hand over, to: done}
-  done: {`).Replace(permit)
+  done: {`).Replace(permitWithReceipt)
 	p := newFixtureWith(t, text)
 	number := p.fileCase("Đỗ Minh")
-	letters, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number))
-	p.check(err)
+	letters := p.receiptCode(number)
 	receipt := "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")

@@ -309,7 +309,7 @@ func (b *morningBuilder) drawThread(code string) template.HTML {
 	if len(snapshots) == 0 {
 		return ""
 	}
-	t, hasGaps := watchedThread(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)
+	t, hasGaps := view.ListTimeline(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)
 	b.hasGaps = b.hasGaps || hasGaps
 	t.Label = say(b.lang, "Đường đi hồ sơ ", "Timeline of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
 	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package view escapes its text

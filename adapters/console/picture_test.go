@@ -67,7 +67,7 @@ func (act *fixture) pictures(who string, pages ...string) {
 
 // newSampleWard is a one-stop desk of a sample ward on a Friday morning, with the shipped
 // procedures.
-func newSampleWard(t *testing.T) *fixture {
+func newSampleWard(t testing.TB) *fixture {
 	t.Helper()
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
@@ -80,8 +80,7 @@ func newSampleWard(t *testing.T) *fixture {
 		p.check(p.Advance(t.Context(), time.Date(2026, 12, day, hour-7, minute, 0, 0, time.UTC)))
 	}
 	at(1, 8, 0)
-	_, err = eng.Load(t.Context(), "phuong-hoan-kiem.yaml", file, nil)
-	p.check(err)
+	p.load(string(file))
 	for _, c := range []struct {
 		day, hour, minute int
 		procedure, who    string
@@ -100,7 +99,7 @@ func newSampleWard(t *testing.T) *fixture {
 		at(c.day, c.hour, c.minute)
 		id := p.fileAs("em", c.procedure, c.who)
 		if c.claimed {
-			_, err := p.Do(t.Context(), engine.Command{Event: engine.Claim, District: "phuong-hoan-kiem", Case: id, Actor: "em"})
+			_, err := p.Operator().Do(t.Context(), id, engine.Command{Event: engine.Claim, Actor: "em"})
 			p.check(err)
 		}
 	}
@@ -116,12 +115,12 @@ func newSampleWard(t *testing.T) *fixture {
 		lists = append(lists, l)
 	}
 	at(4, 9, 0)
-	p.check(eng.Watch(t.Context(), "phuong-hoan-kiem", "Cổng Dịch vụ công", lists))
+	p.check(p.watch("phuong-hoan-kiem", "Cổng Dịch vụ công", lists))
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
-	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (access.Identity, bool) {
+	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (engine.Identity, bool) {
 		officer, _ := ctx.Value(userKey{}).(string)
-		return access.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
+		return engine.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
 	}})
 	p.check(err)
 	return p
@@ -130,26 +129,27 @@ func newSampleWard(t *testing.T) *fixture {
 // fileAs opens a case with all required fields filled in, and returns its id.
 func (act *fixture) fileAs(officer, name, applicant string) string {
 	act.t.Helper()
-	o := engine.Opening{Procedure: name, Command: engine.Command{District: "phuong-hoan-kiem", Actor: officer, Values: map[string]string{}, Documents: map[string]string{}}}
-	options, err := act.Options(act.t.Context(), o)
+	o := engine.Opening{Procedure: name, Command: engine.Command{Actor: officer, Values: map[string]string{}, Documents: map[string]string{}}}
+	ward := act.in("phuong-hoan-kiem")
+	doc, err := ward.Options(act.t.Context(), "", o)
 	act.check(err)
-	for _, f := range options[0].Fields {
+	for _, f := range doc.Options[0].Fields {
 		switch {
 		case f.Need == casefile.Optional:
 		case f.Kind == casefile.DocumentField:
-			paper, err := act.Receive(act.t.Context(), strings.NewReader(f.Name+applicant))
+			paper, err := act.Operator().Receive(act.t.Context(), strings.NewReader(f.Name+applicant))
 			act.check(err)
 			o.Documents[f.Name] = paper.ID
 		case len(f.Choices) > 0:
 			o.Values[f.Name] = f.Choices[0].Value
 		default:
-			o.Values[f.Name] = map[procedure.Type]string{procedure.String: applicant, procedure.Boolean: "false"}[f.Type]
+			o.Values[f.Name] = map[procedure.Type]string{procedure.String: applicant, procedure.Boolean: "false"}[procedure.Type(*f.Type)]
 			if o.Values[f.Name] == "" {
 				o.Values[f.Name] = "2"
 			}
 		}
 	}
-	a, err := act.OpenCase(act.t.Context(), o)
+	a, err := ward.OpenCase(act.t.Context(), o)
 	act.check(err)
 	return a.Case
 }
@@ -160,25 +160,24 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	p := newSampleWard(t)
 	file, err := procedures.District("xa-dong-anh")
 	p.check(err)
-	_, err = p.Load(t.Context(), "xa-dong-anh.yaml", file, nil)
-	p.check(err)
-	o := engine.Opening{Procedure: "certified-copy", Applicant: "Lê Thị Xa", Command: engine.Command{District: "xa-dong-anh", Actor: "kieu", Values: map[string]string{"requester": "Lê Thị Xa", "copies": "1"}, Documents: map[string]string{}}}
+	p.load(strings.ReplaceAll(string(file), "kieu", "em")) // an id that this ward has too
+	o := engine.Opening{Procedure: "certified-copy", Applicant: "Lê Thị Xa", Command: engine.Command{Actor: "em", Values: map[string]string{"requester": "Lê Thị Xa", "copies": "1"}, Documents: map[string]string{}}}
 	for _, name := range []string{"original", "copy"} {
-		paper, err := p.Receive(t.Context(), strings.NewReader(name))
+		paper, err := p.Operator().Receive(t.Context(), strings.NewReader(name))
 		p.check(err)
 		o.Documents[name] = paper.ID
 	}
-	a, err := p.OpenCase(t.Context(), o)
+	a, err := p.in("xa-dong-anh").OpenCase(t.Context(), o)
 	p.check(err)
 	for _, got := range []response{ // a user of this ward whose id also exists in the other
-		p.get("kieu", "/cases/"+a.Number), p.get("kieu", "/cases/"+a.Number+"/receipt"), p.post("kieu", "/cases/"+a.Number, url.Values{"do": {"claim"}}),
-		p.post("kieu", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1"}}),
+		p.get("em", "/cases/"+a.Number), p.get("em", "/cases/"+a.Number+"/receipt"), p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}}),
+		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1"}}),
 	} {
 		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {
 			t.Errorf("status %d, or the page tells of a case elsewhere", got.Code)
 		}
 	}
-	if c, err := p.Case(t.Context(), a.District, a.Case); err != nil || c.Seq != a.Entry.Seq {
+	if c, err := p.Operator().Case(t.Context(), a.Case); err != nil || c.Seq != a.Entry.Seq {
 		t.Errorf("the case was moved: %+v, %v", c.Seq, err)
 	}
 }

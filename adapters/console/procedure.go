@@ -3,13 +3,13 @@ package console
 import (
 	"cmp"
 	"html/template"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -28,26 +28,30 @@ type catalogueRow struct {
 }
 
 func (req *request) showCatalogue() error {
-	all, err := req.Catalogue(req.ctx())
+	doc, err := req.client.Procedures(req.ctx())
 	if err != nil {
 		return err
 	}
 	p := cataloguePage{layout: req.newLayout(req.say("Thủ tục", "Procedures"), "/procedures")}
-	for i := range all {
-		c := &all[i]
-		if i+1 < len(all) && all[i+1].Name == c.Name && len(c.Runs) == 0 {
-			continue // superseded and no longer in use
+	for i, v := range doc.Procedures {
+		if isSuperseded(doc.Procedures, i) && len(v.Districts) == 0 {
+			continue
 		}
 		list := &p.Others
-		if slices.ContainsFunc(c.Runs, func(r engine.Adoption) bool { return r.District == req.home.Name }) {
+		if slices.Contains(v.Districts, req.home.District) {
 			list = &p.Own
 		}
-		*list = append(*list, catalogueRow{c.Name, c.Title.In(req.lang), c.Code, c.Version})
+		*list = append(*list, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
 	}
 	for _, list := range [][]catalogueRow{p.Own, p.Others} {
 		slices.SortFunc(list, func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) })
 	}
 	return req.render(http.StatusOK, "catalogue.html", p)
+}
+
+// isSuperseded reports whether a catalogue has a later version of its i-th procedure.
+func isSuperseded(all []view.CatalogueVersion, i int) bool {
+	return i+1 < len(all) && all[i+1].Procedure == all[i].Procedure
 }
 
 // procedurePage shows a published procedure.
@@ -74,19 +78,15 @@ type districtUse struct {
 }
 
 func (req *request) showProcedure() error {
+	name := req.r.PathValue("name")
 	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 means the district's version, or else the latest
-	if version == 0 {
-		if i := slices.IndexFunc(req.home.Runs, func(r engine.DistrictProcedure) bool { return r.Procedure == req.r.PathValue("name") }); i >= 0 {
-			version = req.home.Runs[i].Version
-		}
-	}
-	m, d, err := req.Procedure(req.ctx(), req.r.PathValue("name"), version)
+	doc, err := req.client.Procedure(req.ctx(), name, cmp.Or(version, req.home.Runs(name).Version))
 	if err != nil {
 		return err
 	}
-	doc := view.NewProcedure(m, d)
+	m := doc.Machine
 	p := procedurePage{
-		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(m, d),
+		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(&doc),
 		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
 		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified,
 	}
@@ -96,18 +96,16 @@ func (req *request) showProcedure() error {
 	for _, f := range doc.Documents {
 		p.Papers = append(p.Papers, f.Title.In(req.lang))
 	}
-	all, err := req.Catalogue(req.ctx())
+	all, err := req.client.Procedures(req.ctx())
 	if err != nil {
 		return err
 	}
-	for i := range all {
-		if all[i].Name != m.Name {
+	for _, v := range all.Procedures {
+		if v.Procedure != m.Name {
 			continue
 		}
-		for _, r := range all[i].Runs {
-			if err := req.addDistrictUse(&p, &all[i], &r); err != nil {
-				return err
-			}
+		for _, a := range v.Adoptions {
+			req.addDistrictUse(&p, v.Version, a)
 		}
 	}
 	return req.render(http.StatusOK, "procedure.html", p)
@@ -115,34 +113,25 @@ func (req *request) showProcedure() error {
 
 // addDistrictUse adds a district that runs a version, with the date of adoption and the
 // limits it has tightened. A tightened limit of a state is shown at that state.
-func (req *request) addDistrictUse(p *procedurePage, c *engine.CatalogueVersion, r *engine.Adoption) error {
-	names, err := req.Names(req.ctx(), r.District)
-	if err != nil {
-		return err
+func (req *request) addDistrictUse(p *procedurePage, version int, a view.Adoption) {
+	use := districtUse{District: a.DistrictTitle}
+	if !a.Since.IsZero() {
+		use.Since = req.cal.Local(a.Since).Format("02/01/2006")
 	}
-	use := districtUse{District: names.District.In(req.lang)}
-	if r.Since.Year() > 1970 { // sample districts have no real start date
-		use.Since = req.home.Calendar.Local(r.Since).Format("02/01/2006")
-	}
-	if c.Version != p.Version {
-		use.Version = c.Version
+	if version != p.Version {
+		use.Version = version
 		p.Runs = append(p.Runs, use)
-		return nil
+		return
 	}
-	for _, t := range r.Within {
-		var limits []string
-		for _, item := range t.Items {
-			limits = append(limits, item.Limit.Text().In(req.lang))
-		}
-		tightened := strings.Join(limits, req.say(" hoặc ", " or "))
-		if i := slices.IndexFunc(p.Rows, func(s stateRow) bool { return s.Name == t.Name }); i >= 0 {
+	for _, name := range slices.Sorted(maps.Keys(a.Tightened)) {
+		tightened := strings.Join(a.Tightened[name], req.say(" hoặc ", " or "))
+		if i := slices.IndexFunc(p.Rows, func(s stateRow) bool { return s.Name == name }); i >= 0 {
 			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Rút ngắn ở %s: %s", "Shortened in %s: %s", use.District, tightened))
 		} else {
 			use.Tightened = tightened
 		}
 	}
 	p.Runs = append(p.Runs, use)
-	return nil
 }
 
 // procedureSteps shows the states of a procedure: a diagram with the rules beside it.
@@ -178,15 +167,16 @@ type moveRule struct {
 }
 
 // describeSteps draws a procedure and describes each of its states.
-func (req *request) describeSteps(m *procedure.Machine, d *procedure.Definition) procedureSteps {
-	doc, g, p := view.NewProcedure(m, d), newDiagram(m, d), procedureSteps{Name: m.Title.In(req.lang)}
+func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
+	m, d := doc.Machine, doc.Definition
+	g, p := newDiagram(m, d), procedureSteps{Name: m.Title.In(req.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
 		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
 			p.Within, p.Dated = uncapitalise(date.In(req.lang)), true
 		}
 	}
-	describer, narrow := moveDescriber{request: req, diagram: g, doc: &doc}, g.withGeometry(phoneGeometry)
+	describer, narrow := moveDescriber{request: req, diagram: g, doc: doc}, g.withGeometry(phoneGeometry)
 	for i := range g.rows {
 		s := g.state(i)
 		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -27,6 +27,7 @@ type receptionPage struct {
 	Chosen        view.Choice
 	Form          *moveForm
 	IssuesReceipt bool // the receipt follows immediately if nothing is missing
+	MayCheckLater bool // the receipt is issued by a move of its own, which may wait
 	Fee           string
 	CommandID     string // makes a double submission open only one case
 }
@@ -37,12 +38,11 @@ const procedureCookie = "procedure"
 func (req *request) showReception() error { return req.renderReception(http.StatusOK, nil, nil) }
 
 func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
-	if err := req.authorise(access.CaseOpen, req.user.District); err != nil {
-		return err
-	}
 	p := receptionPage{layout: req.newLayout(req.say("Tiếp nhận", "Reception"), "/reception"), Notice: notice}
-	for _, r := range req.openable {
-		p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title.In(req.lang)})
+	for _, r := range req.home.Procedures {
+		if r.MayOpen {
+			p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
+		}
 	}
 	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
 	p.choose(req.r.FormValue("procedure"))
@@ -52,27 +52,36 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	if p.Chosen.Value == "" {
 		return req.render(status, "reception.html", p)
 	}
-	i := slices.IndexFunc(req.openable, func(r engine.DistrictProcedure) bool { return r.Procedure == p.Chosen.Value })
-	m, _, err := req.Procedure(req.ctx(), req.openable[i].Procedure, req.openable[i].Version)
+	doc, err := req.procedureInForce(p.Chosen.Value)
 	if err != nil {
 		return err
 	}
-	if warning := view.ExpiryWarning(m, req.home.Calendar.DateOf(req.now)); notice == nil && !warning.IsZero() {
+	if warning := view.ExpiryWarning(doc.Machine, req.cal.DateOf(req.now)); notice == nil && !warning.IsZero() {
 		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
-	p.Fee, p.IssuesReceipt = m.Fee.In(req.lang), receiptEvent(m) != "" || issuesReceipt(m.Open)
-	if p.CommandID, err = req.NewID(req.ctx()); err != nil {
+	p.Fee, p.IssuesReceipt = deref(doc.Fee).In(req.lang), doc.ReceiptEvent() != ""
+	p.MayCheckLater = p.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
+	if p.CommandID, err = req.engine.NewID(req.ctx()); err != nil {
 		return err
 	}
 	if p.Form = open; open == nil {
-		p.Form = &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
-		options, err := view.ShowOptions(req.ctx(), req.Engine, req.lang, req.newOpening(p.Chosen.Value, nil))
-		if err != nil {
+		if p.Form, err = req.openingForm(p.Chosen.Value, nil); err != nil {
 			return err
 		}
-		req.addFields(p.Form, &options.Options[0], nil)
 	}
 	return req.render(status, "reception.html", p)
+}
+
+// procedureInForce returns the version of a procedure that the user's district runs, or else
+// the latest.
+func (req *request) procedureInForce(name string) (view.Procedure, error) {
+	return req.client.Procedure(req.ctx(), name, req.home.Runs(name).Version)
+}
+
+// openingForm returns the form that opens a case of a procedure, with the values given so far.
+func (req *request) openingForm(name string, given url.Values) (*moveForm, error) {
+	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
+	return form, req.loadForm(form, "", name, given)
 }
 
 // choose selects a procedure by its name, its title, or a part of the title that is
@@ -94,133 +103,69 @@ func (p *receptionPage) choose(input string) {
 	}
 }
 
-// openableProcedures returns the procedures for which the user may open a case.
-func (req *request) openableProcedures() (list []engine.DistrictProcedure, err error) {
-	org, err := req.Organisation(req.ctx(), req.user.District)
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range req.home.Runs {
-		m, _, err := req.Procedure(req.ctx(), r.Procedure, r.Version)
-		if err != nil {
-			return nil, err
-		}
-		if slices.ContainsFunc(m.Open.By, func(role string) bool {
-			return slices.ContainsFunc(org.BoundUnits(r.Procedure, role), func(unit string) bool {
-				return org.HasRole(req.user.Officer, unit, role)
-			})
-		}) {
-			list = append(list, r)
-		}
-	}
-	return list, nil
-}
-
-// newOpening builds the command that opens a case from the fields of a form.
-func (req *request) newOpening(name string, form url.Values) engine.Opening {
-	o := engine.Opening{
-		Procedure: name,
-		Command:   engine.Command{District: req.user.District, Actor: req.user.Officer, Channel: req.user.Channel},
-	}
-	readFields(&o.Command, form)
-	return o
-}
-
-// receiptEvent returns the move that issues the receipt of a new case. It returns "" if
-// the opening itself issues it, or no first move does.
-func receiptEvent(m *procedure.Machine) string {
-	if issuesReceipt(m.Open) {
-		return ""
-	}
-	for _, b := range m.Open.Branches {
-		if s := m.State(b.To); s != nil {
-			for _, mv := range s.Moves {
-				if issuesReceipt(mv) {
-					return mv.Event
-				}
-			}
-		}
-	}
-	return ""
-}
-
-// issuesReceipt reports whether a move issues the receipt.
-func issuesReceipt(mv *procedure.Move) bool {
-	return slices.Contains(mv.Issues, procedure.Receipt) ||
-		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Receipt) })
-}
-
 // postReception opens a case and, unless the user chose to check it later, also makes
 // the move that issues the receipt. At the counter these are one act, so the case need
 // not be claimed first.
 func (req *request) postReception() error {
-	if err := req.authorise(access.CaseOpen, req.user.District); err != nil {
-		return err
-	}
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	name := req.r.PostFormValue("procedure")
-	o := req.newOpening(name, req.r.PostForm)
-	o.ID = req.commandID(req.r.PostFormValue("id"))
+	form := req.r.PostForm
+	o := engine.Opening{Procedure: form.Get("procedure"), Command: engine.Command{ID: form.Get("id")}}
+	readFields(&o.Command, form)
 	if err := req.receivePapers(&o.Command); err != nil {
 		return err
 	}
-	answer, err := req.OpenCase(req.ctx(), o)
-	var refused *engine.RefusedError
-	if errors.As(err, &refused) || errors.Is(err, engine.ErrConflict) {
-		form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
-		o.ID = ""
-		options, err := view.ShowOptions(req.ctx(), req.Engine, req.lang, o)
-		if err != nil {
-			return err
-		}
-		req.addFields(form, &options.Options[0], req.r.PostForm)
-		if refused == nil { // an old page was reused for another case; the new form gets a fresh id
-			return req.renderReception(http.StatusConflict, &banner{IsError: true, Text: req.say(
-				"Chưa ghi gì: trang này đã dùng để tiếp nhận một hồ sơ có nội dung khác. Nếu đây là hồ sơ mới, hãy bấm tiếp nhận lần nữa.",
-				"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}, form)
-		}
-		refusal := req.describeRefusal(refused)
-		return req.renderReception(http.StatusUnprocessableEntity, &banner{Text: req.explainRefusal(refusal, form), IsError: true}, form)
+	opened, err := req.client.OpenCase(req.ctx(), o)
+	if errors.Is(err, engine.ErrRefused) || errors.Is(err, engine.ErrConflict) {
+		return req.renderRefusedOpening(o.Procedure, err)
 	}
 	if err != nil {
 		return err
 	}
-	setCookie(req.w, procedureCookie, name, "/reception", aboutTwelveDays)
-	c, err := req.Case(req.ctx(), answer.District, answer.Case)
-	if err != nil {
-		return err
-	}
-	received := slices.Contains(answer.Entry.Issued, procedure.Receipt)
-	if !received && req.r.PostFormValue("later") == "" {
-		if received, err = req.issueReceipt(&c); err != nil {
+	setCookie(req.w, procedureCookie, o.Procedure, "/reception", aboutTwelveDays)
+	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
+	if !hasReceipt && form.Get("later") == "" {
+		if hasReceipt, err = req.issueReceipt(o.Procedure, opened.Case); err != nil {
 			return err
 		}
 	}
-	to := caseURL(&c)
-	if received {
-		to += "/receipt"
+	if hasReceipt {
+		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
 	}
-	return req.redirect(to)
+	return req.redirect(caseURL(opened.Number))
 }
 
-// issueReceipt makes the move that issues the receipt, and reports whether it succeeded.
-// If the move is refused, for example because it needs input, it is left for the case
-// page.
-func (req *request) issueReceipt(c *engine.Case) (bool, error) {
-	m, _, err := req.Procedure(req.ctx(), c.Procedure, c.Version)
+// renderRefusedOpening shows the form again, with a fresh id and the reason why it opened no case.
+func (req *request) renderRefusedOpening(name string, cause error) error {
+	form, err := req.openingForm(name, req.r.PostForm)
+	if err != nil {
+		return err
+	}
+	notice := &banner{IsError: true, Text: req.say(
+		"Chưa ghi gì: trang này đã dùng để tiếp nhận một hồ sơ có nội dung khác. Nếu đây là hồ sơ mới, hãy bấm tiếp nhận lần nữa.",
+		"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}
+	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
+		notice.Text = req.explainRefusal(&refused.Detail, form)
+	}
+	_, status := web.Classify(cause)
+	return req.renderReception(status, notice, form)
+}
+
+// issueReceipt makes the move that issues the receipt of a new case, and reports whether it
+// succeeded. If the move is refused, for example because it needs input, it is left for the
+// case page.
+func (req *request) issueReceipt(name, caseID string) (bool, error) {
+	doc, err := req.procedureInForce(name)
 	if err != nil {
 		return false, err
 	}
-	event := receiptEvent(m)
-	if event == "" {
+	event := doc.ReceiptEvent()
+	if event == "" || event == procedure.OpenEvent {
 		return false, nil
 	}
-	cmd := req.newCommand(c, event)
-	cmd.ID = req.commandID(c.ID, event)
-	_, err = req.Do(req.ctx(), cmd)
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && refused.Refusal.Code != casefile.CodeClosed {
+	_, err = req.client.Do(req.ctx(), caseID, engine.Command{ID: caseID + "/" + event, Event: event})
+	if errors.Is(err, engine.ErrRefused) {
 		return false, nil
 	}
 	return err == nil, err

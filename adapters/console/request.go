@@ -2,70 +2,62 @@ package console
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
 	"net/url"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // request is one request for a page. The handlers are its methods. On the public look-up
-// page, user, home, ward and openable are not set.
+// page, user, client, now, home and cal are not set.
 type request struct {
 	*server
-	// Engine is the server's, except in a replay or a trial run.
-	*engine.Engine
 	w    http.ResponseWriter
 	r    *http.Request
-	user access.Identity
 	lang i18n.Lang
-	now  time.Time
-	home engine.District // the user's district
-	// ward is home, or for someone of a city's offices the first district in their care.
-	ward engine.District
-	// openable lists the procedures for which the user may open a case.
-	openable []engine.DistrictProcedure
-	// isTrial is set in a trial run, whose cases have no pages, papers or access rights.
-	isTrial bool
+	user engine.Identity
+	// client asks as the user, in their language. In a trial run it is the trial's operator.
+	client *engine.Client
+	now    time.Time
+	home   view.District      // the user's district
+	cal    *calendar.Calendar // of home
 }
 
 func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	return &request{server: s, Engine: s.engine, w: w, r: r, lang: requestLanguage(r)}
+	return &request{server: s, w: w, r: r.WithContext(engine.WithRegisterCache(r.Context())), lang: requestLanguage(r)}
 }
 
 // load reads what every signed-in page needs.
 func (req *request) load() (err error) {
-	if req.now, err = req.Now(req.ctx()); err != nil {
+	req.client = req.engine.As(req.user).In(req.lang)
+	if req.now, err = req.engine.Now(req.ctx()); err != nil {
 		return err
 	}
-	if req.home, err = req.District(req.ctx(), req.user.District); err != nil {
+	if req.home, err = req.client.District(req.ctx()); err != nil {
 		return err
 	}
-	if req.ward, err = req.findWard(); err != nil {
-		return err
-	}
-	req.openable, err = req.openableProcedures()
+	req.cal, err = req.client.Calendar(req.ctx(), "")
 	return err
 }
 
-// findWard returns the first district that runs procedures among those in which the user has a
-// post, their own first. If none does, it returns their own.
-func (req *request) findWard() (engine.District, error) {
-	if len(req.home.Runs) > 0 {
+// ward returns the district whose cases concern the user first: their own or, for someone
+// of a city's offices, which run no procedures, the first one in their care.
+func (req *request) ward() (view.District, error) {
+	if len(req.home.Procedures) > 0 {
 		return req.home, nil
 	}
-	names, err := req.Access.AllowedDistricts(req.ctx(), req.user, access.DistrictShow)
-	for _, name := range names {
-		if d, err := req.District(req.ctx(), name); err != nil || len(d.Runs) > 0 {
-			return d, err
-		}
+	all, err := req.client.Within("").Districts(req.ctx())
+	if i := slices.IndexFunc(all.Districts, func(d view.District) bool { return len(d.Procedures) > 0 }); i >= 0 {
+		return all.Districts[i], err
 	}
 	return req.home, err
 }
@@ -74,62 +66,17 @@ func (req *request) ctx() context.Context { return req.r.Context() }
 
 func (req *request) say(vi, en string, args ...any) string { return say(req.lang, vi, en, args...) }
 
-// allDistricts is the district to pass to authorise for an operation that concerns them all.
-const allDistricts = ""
-
-// authorise returns an error unless the user may perform an operation in a district.
-func (req *request) authorise(op access.Operation, district string) error {
-	return req.Access.Authorise(req.ctx(), req.user, op, access.Target{District: district})
+// can reports whether to offer the user a link to an operation in a district, or in all for "".
+func (req *request) can(op engine.Operation, district string) bool {
+	return req.client.Within(district).Can(req.ctx(), op, "") == nil
 }
 
-// allowedDistricts returns the districts in which the user may perform an operation,
-// their own first. If there are none, the error says why.
-func (req *request) allowedDistricts(op access.Operation) ([]string, error) {
-	names, err := req.Access.AllowedDistricts(req.ctx(), req.user, op)
-	if err == nil && len(names) == 0 {
-		err = req.authorise(op, req.user.District)
-	}
-	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(btoi(b == req.user.District), btoi(a == req.user.District)) })
-	return names, err
+// canReceive reports whether the user may open cases of some procedure.
+func (req *request) canReceive() bool {
+	return slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool { return p.MayOpen })
 }
 
-// canReadPersonal reports whether the user may see the personal values of a case.
-func (req *request) canReadPersonal(c *engine.Case) (bool, error) {
-	return req.Access.CanReadPersonal(req.ctx(), req.user, c.District, c.ID)
-}
-
-// findCase returns the case with the given number, id or official code, in any district.
-// A case that the user may not see is reported as not found.
-func (req *request) findCase(number string) (engine.Case, error) {
-	district, id, err := req.ResolveNumber(req.ctx(), req.user.District, number)
-	if errors.Is(err, engine.ErrNotFound) { // a child case, or one that an auditor opens, can be in another district
-		district, id, err = req.ResolveNumber(req.ctx(), "", number)
-	}
-	if errors.Is(err, engine.ErrNotFound) {
-		district, id, err = req.user.District, number, nil
-	}
-	if err != nil {
-		return engine.Case{}, err
-	}
-	c, err := req.Case(req.ctx(), district, id)
-	if err == nil {
-		err = req.authorise(access.CaseShow, c.District)
-	}
-	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
-		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
-	}
-	return c, err
-}
-
-// findOwnCase is like findCase, for commands. It refuses a case of another district,
-// where the user's officer id would name someone else.
-func (req *request) findOwnCase(number string) (engine.Case, error) {
-	c, err := req.findCase(number)
-	if err != nil {
-		return c, err
-	}
-	return c, req.authorise(access.CaseDo, c.District)
-}
+func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
 
 // maxFormBytes limits a form, including its uploaded papers.
 const maxFormBytes = 64 << 20
@@ -147,11 +94,16 @@ func (req *request) parseForm() error {
 	return nil
 }
 
+// pageBuffers holds the buffers of render.
+var pageBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
 // render writes a page. It buffers the output, so that nothing is sent if the template
 // fails.
 func (req *request) render(status int, name string, model any) error {
-	var b bytes.Buffer
-	if err := execute(&b, name, req.lang, model); err != nil {
+	b := pageBuffers.Get().(*bytes.Buffer)
+	defer pageBuffers.Put(b)
+	b.Reset()
+	if err := execute(b, name, req.lang, model); err != nil {
 		return err
 	}
 	h := req.w.Header()

@@ -7,8 +7,8 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
-	"sync"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -18,8 +18,8 @@ import (
 type Config struct {
 	// Caller returns the signed-in user from the context of a request. If it reports false,
 	// the browser is redirected to /sign-in. Required.
-	Caller func(context.Context) (access.Identity, bool)
-	// Access checks the user's rights. Required.
+	Caller func(context.Context) (engine.Identity, bool)
+	// Access limits the attempts at the public look-up. Required.
 	Access *access.Access
 	// PublicURL is the server's address, used for the QR code on a receipt. If it is empty,
 	// the address is taken from the request.
@@ -40,8 +40,7 @@ type Config struct {
 // server is the state that requests share.
 type server struct {
 	Config
-	engine   *engine.Engine
-	activity sync.Map // caches *districtActivity by district and language
+	engine *engine.Engine
 }
 
 // New returns the console's handler, which is safe for concurrent use. It must be served
@@ -115,7 +114,7 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 
 var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: text("không có trang này", "there is no such page")}
 
-// badRequest returns an error that is shown with status 400. The cause may be nil.
+// badRequest returns the error for input that cannot be used. The cause may be nil.
 func badRequest(cause error, vi, en string) error {
 	return &engine.Error{Kind: engine.ErrInvalid, Message: text(vi, en), Err: cause}
 }
@@ -131,28 +130,24 @@ type errorPage struct {
 
 // renderError renders the error page. Details of server errors are logged, not shown.
 func (req *request) renderError(err error) {
-	status := http.StatusInternalServerError
+	_, status := web.Classify(err)
 	message := req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
-	for _, k := range []struct {
-		kind   error
-		status int
-	}{
-		{access.ErrDenied, http.StatusForbidden}, {engine.ErrNotFound, http.StatusNotFound}, {engine.ErrInvalid, http.StatusBadRequest},
-		{engine.ErrConflict, http.StatusConflict}, {engine.ErrUnavailable, http.StatusServiceUnavailable},
-	} {
-		if errors.Is(err, k.kind) {
-			status = k.status
-			break
-		}
-	}
-	var e *engine.Error
-	if status < http.StatusInternalServerError && errors.As(err, &e) {
-		message = sentence(e.Message.In(req.lang)) // without the hint, which is meant for the command line
-	} else if status >= http.StatusInternalServerError {
+	if status < http.StatusInternalServerError {
+		message = req.explain(err)
+	} else {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 	}
 	page := errorPage{req.newLayout(req.say("Không xem được", "Cannot show this page"), ""), message}
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, message, status)
 	}
+}
+
+// explain returns what went wrong as a sentence. It leaves out the engine's hint, which is
+// meant for whoever writes commands.
+func (req *request) explain(err error) string {
+	if e, ok := errors.AsType[*engine.Error](err); ok {
+		return sentence(e.Message.In(req.lang))
+	}
+	return sentence(i18n.ErrorText(err).In(req.lang))
 }

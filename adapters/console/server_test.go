@@ -18,7 +18,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
@@ -82,7 +81,7 @@ procedures: {permit: {version: 1}}
 type fixture struct {
 	http.Handler
 	*engine.Engine
-	store *memory.Store
+	store *countingStore
 	t     testing.TB
 }
 
@@ -98,7 +97,7 @@ func newFixture(t testing.TB) *fixture {
 // newFixtureWith is like newFixture, with another text for the procedure permit.
 func newFixtureWith(t testing.TB, text string) *fixture {
 	t.Helper()
-	st := memory.New(memory.Config{Virtual: true})
+	st := &countingStore{Store: memory.New(memory.Config{Virtual: true})}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: st, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}),
 		Procedures: func(string) ([]byte, error) { return []byte(text), nil },
@@ -106,13 +105,15 @@ func newFixtureWith(t testing.TB, text string) *fixture {
 	p := &fixture{Engine: eng, store: st, t: t}
 	p.check(err)
 	p.check(eng.Advance(t.Context(), monday))
-	_, err = eng.Load(t.Context(), "xa-a.yaml", []byte(wardFile), nil)
-	p.check(err)
+	p.load(wardFile)
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
-	p.Handler, err = console.New(eng, console.Config{Access: people, Caller: func(ctx context.Context) (access.Identity, bool) {
+	p.Handler, err = console.New(eng, console.Config{Access: people, Caller: func(ctx context.Context) (engine.Identity, bool) {
 		officer, known := ctx.Value(userKey{}).(string)
-		return access.Identity{District: "xa-a", Officer: officer}, known
+		if district, officer, isElsewhere := strings.Cut(officer, ":"); isElsewhere {
+			return engine.Identity{District: district, Officer: officer}, known
+		}
+		return engine.Identity{District: "xa-a", Officer: officer}, known
 	}})
 	p.check(err)
 	return p
@@ -125,17 +126,33 @@ func (act *fixture) check(err error) {
 	}
 }
 
+// in returns the operator's client for a district.
+func (act *fixture) in(district string) *engine.Client { return act.Operator().Within(district) }
+
+// load loads a district file.
+func (act *fixture) load(text string) {
+	act.t.Helper()
+	_, err := act.Operator().LoadDistrict(act.t.Context(), engine.File{Name: "district.yaml", Text: []byte(text)}, engine.LoadOptions{})
+	act.check(err)
+}
+
+// watch stores lists of an official system.
+func (act *fixture) watch(district, system string, lists []watch.List) error {
+	_, err := act.in(district).Watch(act.t.Context(), system, lists)
+	return err
+}
+
 // fileCase opens a case for an applicant and returns its number.
 func (act *fixture) fileCase(owner string) string {
 	act.t.Helper()
-	a, err := act.OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"owner": owner}}})
+	a, err := act.in("xa-a").OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": owner}}})
 	act.check(err)
 	return a.Number
 }
 
 func (act *fixture) id(number string) string {
 	act.t.Helper()
-	_, id, err := act.ResolveNumber(act.t.Context(), "xa-a", number)
+	id, err := act.Operator().Resolve(act.t.Context(), engine.NounCase, engine.Scope{}, number)
 	act.check(err)
 	return id
 }
@@ -143,7 +160,7 @@ func (act *fixture) id(number string) string {
 // move makes a move, supplying whatever it needs.
 func (act *fixture) move(number, officer, event string) {
 	act.t.Helper()
-	cmd := engine.Command{District: "xa-a", Case: act.id(number), Event: event, Actor: officer}
+	cmd := engine.Command{Event: event, Actor: officer}
 	if event == "send_back" || event == "ask" {
 		cmd.Values = map[string]string{"reason": "Thiếu bản vẽ"}
 	}
@@ -151,11 +168,11 @@ func (act *fixture) move(number, officer, event string) {
 	case "ask":
 		cmd.Lacks = []string{"drawing"}
 	case "bring":
-		paper, err := act.Receive(act.t.Context(), strings.NewReader(number))
+		paper, err := act.Operator().Receive(act.t.Context(), strings.NewReader(number))
 		act.check(err)
 		cmd.Documents = map[string]string{"drawing": paper.ID}
 	}
-	_, err := act.Do(act.t.Context(), cmd)
+	_, err := act.in("xa-a").Do(act.t.Context(), number, cmd)
 	act.check(err)
 }
 
@@ -165,7 +182,7 @@ type response struct {
 	text string
 }
 
-// get requests a page as an officer, or anonymously for "".
+// get requests a page as an officer of the ward, as "district:officer", or anonymously for "".
 func (act *fixture) get(officer, address string) response {
 	return act.do(officer, http.MethodGet, address, nil)
 }
@@ -258,7 +275,7 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
 	p.expect(p.press("an", asked, number, "take_back", nil), 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Lấy lại bước vừa làm”")
 
-	p.expect(p.press("an", desk, number, "submit", nil), http.StatusConflict, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
+	p.expect(p.press("an", desk, number, "submit", nil), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
 }
 
 // After each entry the thread is in the holder's lane, and its style shows how they hold
@@ -266,22 +283,22 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 func TestThreadFollowsTheHolder(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	if name, err := p.ApplicantName(t.Context(), "xa-a", p.id(number), "chi"); name != "" || err != nil {
-		t.Errorf("whose unit never had the case reads %q, %v", name, err)
+	if c, err := p.As(engine.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number); c.Applicant != "" || err != nil {
+		t.Errorf("whose unit never had the case reads %q, %v", c.Applicant, err)
 	}
 	for i, step := range []struct{ actor, event string }{{"an", "claim"}, {"an", "submit"}, {"chi", "send_back"}, {"an", "ask"}} {
 		p.check(p.Advance(t.Context(), monday.Add(time.Duration(i+1)*time.Hour)))
 		p.move(number, step.actor, step.event)
 	}
 	p.check(p.Advance(t.Context(), monday.Add(5*time.Hour)))
-	h, err := p.History(t.Context(), "xa-a", p.id(number))
+	c, err := p.Operator().Case(t.Context(), number)
 	p.check(err)
-	way, got := view.NewTimeline(h, &view.Names{}, i18n.VI), ""
+	way, got := c.Timeline, ""
 	for _, s := range way.Segments {
 		got += fmt.Sprintf("%d/%d/%v ", s.Lane, s.Kind, s.Returned)
 	}
 	want := fmt.Sprintf("0/%[1]d/false 0/%[2]d/false 1/%[1]d/false 0/%[1]d/true 0/%[3]d/false ", view.SegmentUnclaimed, view.SegmentClaimed, view.SegmentWaitsForApplicant)
-	if got != want || len(way.Lanes) != 2 || len(way.Entries) != 5 || !way.Now.Equal(h.Until) {
+	if got != want || len(way.Lanes) != 2 || len(way.Entries) != 5 || !way.Now.Equal(c.AsOf.At) {
 		t.Errorf("got %s, want %s in %d lanes with %d entries", got, want, len(way.Lanes), len(way.Entries))
 	}
 }
@@ -365,7 +382,7 @@ func TestCaseIsReplayed(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number+"?entry=99"), 200, "Mục 3/3", `rel="next" role="link" aria-disabled="true">Mục sau`)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
 	p.expect(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "<dt>Hết thứ hai 16/11</dt>", "còn 2 ngày", "lúc đó ")
-	p.expect(p.get("an", "/cases/"+number+"?at=yesterday"), http.StatusBadRequest, "yesterday")
+	p.expect(p.get("an", "/cases/"+number+"?at=yesterday"), http.StatusUnprocessableEntity, "yesterday")
 	p.expect(p.get("an", "/cases/"+number+"?at=2026-11-15"), http.StatusNotFound, "chưa tiếp nhận hồ sơ «"+number+"»: hồ sơ vào sổ 16/11/2026 09:00")
 }
 
@@ -438,12 +455,11 @@ func TestCityOrdersEqualPairsTheSameWay(t *testing.T) {
 	twoDesks := strings.Replace(wardFile, "roles: {desk: [mot-cua],",
 		"  tiep-dan: {title: Tiếp dân | Reception, level: commune, head: nga, officers: {nga: {name: Ngô Nga, roles: [desk]}}}\n"+
 			"roles: {desk: [mot-cua, tiep-dan],", 1)
-	_, err := p.Load(t.Context(), "xa-a.yaml", []byte(twoDesks), nil)
-	p.check(err)
+	p.load(twoDesks)
 	p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
 	for officer, unit := range map[string]string{"an": "mot-cua", "nga": "tiep-dan"} {
-		cmd := engine.Command{District: "xa-a", Actor: officer, Unit: unit, Values: map[string]string{"owner": "Lê Văn Tám"}}
-		opened, err := p.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: cmd})
+		cmd := engine.Command{Actor: officer, Unit: unit, Values: map[string]string{"owner": "Lê Văn Tám"}}
+		opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: cmd})
 		p.check(err)
 		p.move(opened.Number, officer, "submit")
 		p.move(opened.Number, "chi", "send_back")
@@ -480,18 +496,13 @@ func TestLedgerNamesTheResultOnce(t *testing.T) {
 // and the columns after the user's own go to the districts with the most late cases.
 func TestCityOfManyDistricts(t *testing.T) {
 	p := newFixture(t)
-	load := func(name, text string) {
-		t.Helper()
-		_, err := p.Load(t.Context(), name+".yaml", []byte(text), nil)
-		p.check(err)
-	}
-	load("xa-a", strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n", "roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
+	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n", "roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
 	late := map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1, "xa-h": 0}
 	for i, name := range []string{"xa-g", "xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-h"} { // the first opens the oldest case
-		load(name, strings.NewReplacer("xa-a", name, "Xã A | Ward A", "Xã "+name+" | Ward "+name, "roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`).Replace(wardFile))
+		p.load(strings.NewReplacer("xa-a", name, "Xã A | Ward A", "Xã "+name+" | Ward "+name, "roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`).Replace(wardFile))
 		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, min(i, 1))))
 		for range late[name] {
-			_, err := p.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: name, Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}}})
+			_, err := p.in(name).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}}})
 			p.check(err)
 		}
 	}
@@ -500,7 +511,8 @@ func TestCityOfManyDistricts(t *testing.T) {
 	page := p.get("dung", "/city")
 	p.expect(page, 200, "10 hồ sơ đang trễ", `<th scope="col">Xã A</th><th scope="col">Xã xa-e</th><th scope="col">Xã xa-c</th><th scope="col">Xã xa-f</th></tr>`)
 	const notCounted = "không tính hồ sơ của hệ thống chính thức"
-	p.expect(page, 200, notCounted)
+	p.expect(page, 200, notCounted, `href="/cases?own"`)
+	p.expect(p.get("dung", "/cases?own"), 200, "<b>10 hồ sơ</b>", ", Xã xa-e")
 	if strings.Contains(p.get("an", "/city").text, notCounted) {
 		t.Error("the overview of one district claims to leave out watched dossiers")
 	}
@@ -541,7 +553,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	}
 	p.move(b, "an", "submit")
 	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {a + " 1", b + " 1"}})
-	p.expect(got, http.StatusUnprocessableEntity, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
+	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
 	p.expect(p.get("binh", "/"), 200, "Đang giữ <b>1 hồ sơ</b>")
 	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
 	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.fileCase("Vũ Nam") + " 1"}})
@@ -550,8 +562,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 		t.Error("who leads nobody sees who has how much")
 	}
 	p.fileCase("Đỗ Minh")
-	_, err := p.Load(t.Context(), "xa-a.yaml", []byte(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile)), nil)
-	p.check(err)
+	p.load(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile))
 	p.expect(p.get("an", "/?many=1"), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
 }
 
@@ -570,11 +581,11 @@ func TestAFormComesAgain(t *testing.T) {
 	for range 2 { // pressed twice
 		p.expect(send("Thiếu bản vẽ"), http.StatusOK, "Đã ghi “Yêu cầu bổ sung”")
 	}
-	p.expect(send("Thiếu mặt cắt"), http.StatusConflict, "Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì", "<q>Thiếu bản vẽ</q>")
+	p.expect(send("Thiếu mặt cắt"), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì", "<q>Thiếu bản vẽ</q>")
 	p.move(number, "an", "take_back")
-	p.expect(send("Thiếu bản vẽ"), http.StatusConflict, "nên chưa ghi gì", "Lấy lại bước vừa làm")
+	p.expect(send("Thiếu bản vẽ"), http.StatusPreconditionFailed, "nên chưa ghi gì", "Lấy lại bước vừa làm")
 	corrected := send("Thiếu mặt cắt")
-	p.expect(corrected, http.StatusConflict, "nên chưa ghi gì", ">Thiếu mặt cắt</textarea>")
+	p.expect(corrected, http.StatusPreconditionFailed, "nên chưa ghi gì", ">Thiếu mặt cắt</textarea>")
 	p.expect(p.press("an", corrected, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}}), http.StatusOK, "<q>Thiếu mặt cắt</q>")
 
 	page := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Hồ Quang Khánh"}}
@@ -647,7 +658,7 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 func TestAWatchedDossierIsCalledByItsApplicant(t *testing.T) {
 	p := newFixture(t)
 	today := calendar.DateOf(2026, time.November, 16)
-	p.check(p.Watch(t.Context(), "xa-a", "", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
+	p.check(p.watch("xa-a", "", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh"},
 		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: watch.Moment{Date: today - 3}},
 	}}}))
@@ -756,7 +767,7 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 	p.move(number, "chi", "send_back")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	today := calendar.DateOf(2026, time.November, 20)
-	p.check(p.Watch(t.Context(), "xa-a", "iGate", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
+	p.check(p.watch("xa-a", "iGate", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: watch.Moment{Date: today - 9}},
 	}}}))
 	link := func(page, pattern string) string {

@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -32,7 +31,7 @@ type slipPage struct {
 // Row returns the number of the register row with index i.
 func (p slipPage) Row(i int) int { return p.First + i }
 
-// slipTitles holds the titles of slips for links and page titles.
+// slipTitles holds the titles of slips for page titles.
 var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipReceipt:    text("Giấy hẹn", "Receipt"),
 	view.SlipSupplement: text("Phiếu yêu cầu bổ sung", "Supplement request"),
@@ -43,11 +42,6 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipRegister:   text("Sổ theo dõi hồ sơ", "Case register"),
 }
 
-// slipURL returns the URL of the slip that an entry issued.
-func slipURL(number string, kind view.SlipKind, seq int64) string {
-	return "/cases/" + url.PathEscape(number) + "/" + string(kind) + "?entry=" + strconv.FormatInt(seq, 10)
-}
-
 // showSlip renders a slip of a case for printing.
 func (req *request) showSlip() error {
 	kind := view.SlipKind(req.r.PathValue("slip"))
@@ -55,35 +49,15 @@ func (req *request) showSlip() error {
 	if !known || kind == view.SlipRegister {
 		return errNoPage
 	}
-	c, err := req.findCase(req.r.PathValue("case"))
+	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // a missing or invalid number means the latest slip
+	slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: kind, Case: req.r.PathValue("case"), Entry: seq})
 	if err != nil {
 		return err
 	}
-	if kind != view.SlipControl { // the control sheet names no applicant
-		may, err := req.canReadPersonal(&c)
-		if err != nil {
-			return err
-		}
-		if !may {
-			return &engine.Error{
-				Kind: access.ErrDenied,
-				Message: text(
-					"chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp",
-					"only units that have worked on the case can see slips that name the applicant"),
-			}
-		}
-	}
-	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // a missing or invalid number means the latest slip
-	p := slipPage{layout: req.newLayout(title.In(req.lang), ""), CaseURL: caseURL(&c)}
-	if p.Slip, err = view.ShowSlip(req.ctx(), req.Engine, kind, c.District, c.ID, seq); err != nil {
-		return err
-	}
-	if kind == view.SlipReceipt {
-		if p.Letters, err = req.ReceiptCode(req.ctx(), c.District, c.ID); err != nil {
-			return err
-		}
+	p := slipPage{layout: req.newLayout(title.In(req.lang), ""), Slip: slip, CaseURL: caseURL(slip.Case), Letters: slip.Code}
+	if slip.Code != "" {
 		p.Site = req.siteURL()
-		code, err := view.QRCode(lookupURL(p.Site, c.Number, p.Letters))
+		code, err := view.QRCode(lookupURL(p.Site, slip.Case, slip.Code))
 		if err != nil {
 			return err
 		}
@@ -98,11 +72,8 @@ const registerPageSize = 200
 // showRegister lists the cases that the district received on a day or in a month (?on).
 // The default is today.
 func (req *request) showRegister() error {
-	if err := req.authorise(access.CaseList, req.user.District); err != nil {
-		return err
-	}
 	q := req.r.URL.Query()
-	day, on := req.home.Calendar.DateOf(req.now), q.Get("on")
+	day, on := req.cal.DateOf(req.now), q.Get("on")
 	if on == "" {
 		on = day.String()
 	}
@@ -120,13 +91,13 @@ func (req *request) showRegister() error {
 	p.First, _ = strconv.Atoi(q.Get("first"))
 	p.First = max(p.First, 1)
 	var err error
-	var next string
-	p.Slip, next, err = view.ShowRegisterSlip(
-		req.ctx(), req.Engine, req.user.District, req.user.Officer, from, until, q.Get("after"), registerPageSize)
+	p.Slip, err = req.client.Slip(req.ctx(), engine.SlipQuery{
+		Kind: view.SlipRegister, From: from, Until: until, After: q.Get("after"), Limit: registerPageSize,
+	})
 	if err != nil {
 		return err
 	}
-	if next != "" {
+	if next := p.Slip.Next; next != "" {
 		p.NextURL = buildURL("/register", url.Values{"on": {on}, "after": {next}, "first": {strconv.Itoa(p.First + len(p.Slip.Cases))}})
 	}
 	return req.render(http.StatusOK, "slip.html", p)

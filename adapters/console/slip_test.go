@@ -19,7 +19,7 @@ func TestPapersArePrintedFromTheJournal(t *testing.T) {
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
       sign: {title`,
 	).Replace(permit)+"  refused: {title: Đã từ chối | Refused, outcome: refused}\n")
-	opened, err := p.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{
+	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{
 		"owner": "Trần Thị Nở", "address": "12 Hàng Bông", "phone": "0912 345 678", "result_by": "post",
 	}}})
 	p.check(err)
@@ -33,7 +33,7 @@ func TestPapersArePrintedFromTheJournal(t *testing.T) {
 			values = map[string]string{}
 		}
 		values["reason"] = reason
-		_, err := p.Do(t.Context(), engine.Command{District: "xa-a", Case: p.id(number), Event: event, Actor: "chi", Values: values})
+		_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: event, Actor: "chi", Values: values})
 		p.check(err)
 	}
 	p.expect(p.get("an", at+"receipt"), http.StatusNotFound)
@@ -67,5 +67,5 @@ func TestPapersArePrintedFromTheJournal(t *testing.T) {
 		t.Errorf("the register names somebody to who may not read it:\n%s", day.text)
 	}
 	p.expect(p.get("an", "/register?on=2026-11-17"), http.StatusOK, "Không tiếp nhận hồ sơ nào")
-	p.expect(p.get("an", "/register?on=x"), http.StatusBadRequest)
+	p.expect(p.get("an", "/register?on=x"), http.StatusUnprocessableEntity)
 }

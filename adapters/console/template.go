@@ -13,6 +13,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"text/template/parse"
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
@@ -40,13 +41,58 @@ var templates = map[i18n.Lang]func() *template.Template{i18n.VI: lazyTemplates(i
 
 func lazyTemplates(l i18n.Lang) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
-		return template.Must(template.New("").Funcs(template.FuncMap{
+		all := template.Must(template.New("").Funcs(template.FuncMap{
 			"say":        func(vi, en string, args ...any) string { return say(l, vi, en, args...) },
 			"lang":       func() i18n.Lang { return l },
 			"inlineHead": inlineHead,
 			"linkedHead": linkedHead,
 		}).ParseFS(templateFiles, "*.html"))
+		for _, t := range all.Templates() {
+			if t.Tree != nil {
+				translate(t.Tree.Root, l)
+			}
+		}
+		return all
 	})
+}
+
+// translate replaces each say that has nothing to format with its text, so that it costs no
+// calls by reflection whenever a page is written.
+func translate(list *parse.ListNode, l i18n.Lang) {
+	if list == nil {
+		return
+	}
+	for i, node := range list.Nodes {
+		var branch parse.BranchNode
+		switch n := node.(type) {
+		case *parse.IfNode:
+			branch = n.BranchNode
+		case *parse.WithNode:
+			branch = n.BranchNode
+		case *parse.RangeNode:
+			branch = n.BranchNode
+		case *parse.ActionNode:
+			if words, ok := constantText(n.Pipe); ok {
+				list.Nodes[i] = &parse.TextNode{NodeType: parse.NodeText, Pos: n.Pos, Text: []byte(template.HTMLEscapeString(words.In(l)))}
+			}
+		}
+		translate(branch.List, l)
+		translate(branch.ElseList, l)
+	}
+}
+
+// constantText returns the text of a pipeline that is just say with two strings.
+func constantText(pipe *parse.PipeNode) (_ i18n.Text, ok bool) {
+	args := pipe.Cmds[0].Args
+	if len(pipe.Decl) > 0 || len(pipe.Cmds) > 1 || len(args) != 3 || args[0].String() != "say" {
+		return i18n.Text{}, false
+	}
+	vi, isVI := args[1].(*parse.StringNode)
+	en, isEN := args[2].(*parse.StringNode)
+	if !isVI || !isEN {
+		return i18n.Text{}, false
+	}
+	return text(vi.Text, en.Text), true
 }
 
 // execute runs the named template. Any language other than English means Vietnamese.

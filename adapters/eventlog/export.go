@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"iter"
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -29,17 +31,17 @@ type Export struct {
 	// its district.
 	Districts []string
 	Case      uuid.UUID
-	// Titles returns the titles of a procedure's events, given its identity. They name the
-	// activities, in Lang.
-	Titles func(ctx context.Context, identity string) (map[string]i18n.Text, error)
-	Lang   i18n.Lang
+	// Machine returns a version of a procedure. The titles of its events name the activities,
+	// in Lang.
+	Machine func(ctx context.Context, name string, version int) (*procedure.Machine, error)
+	Lang    i18n.Lang
 	// Progress, if set, is called with the number of entries read and the total.
 	Progress func(entries, of int)
 
 	// Cases and Entries count what was written.
 	Cases, Entries int
 
-	titles map[string]map[string]i18n.Text
+	titles map[string]map[string]i18n.Text // by identity, then by event
 }
 
 // ReadError is an error in reading the store, as opposed to writing the log.
@@ -126,7 +128,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 			return nil, readError(err)
 		}
 		if titles == nil {
-			if titles, err = j.titlesOf(ctx, c.Identity); err != nil {
+			if titles, err = j.titlesOf(ctx, c); err != nil {
 				return nil, err
 			}
 		}
@@ -143,15 +145,23 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 	return j.relatives(c), nil
 }
 
-func (j *Export) titlesOf(ctx context.Context, identity string) (map[string]i18n.Text, error) {
-	if _, known := j.titles[identity]; !known {
-		titles, err := j.Titles(ctx, identity)
-		if err != nil {
-			return nil, readError(err)
-		}
-		j.titles[identity] = titles
+// titlesOf returns the titles of the events of a case, the built-in ones included.
+func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18n.Text, error) {
+	if titles, known := j.titles[c.Identity]; known {
+		return titles, nil
 	}
-	return j.titles[identity], nil
+	m, err := j.Machine(ctx, c.Procedure, c.Version)
+	if err != nil {
+		return nil, readError(err)
+	}
+	titles := map[string]i18n.Text{}
+	for _, e := range m.Events {
+		titles[e.Name] = e.Title
+	}
+	titles[procedure.OpenEvent] = m.Open.Title
+	maps.Copy(titles, casefile.BuiltinTitles)
+	j.titles[c.Identity] = titles
+	return titles, nil
 }
 
 // relatives returns the parent and the predecessor of a case, if they are exported too.

@@ -17,6 +17,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -59,7 +60,7 @@ func (c *call) readBody(isJSON bool) error {
 	if scanner.fault.IsZero() {
 		return nil
 	}
-	p := newProblem(codeBody, c.lang)
+	p := newProblem(web.CodeBody, c.lang)
 	p.Detail, p.Place = scanner.fault.In(c.lang), c.safePlace(scanner.place)
 	return p
 }
@@ -71,12 +72,12 @@ func (c *call) readProblem(err error) error {
 		return err
 	}
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return newProblem(codeTooLarge, c.lang)
+		return newProblem(web.CodeTooLarge, c.lang)
 	}
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
-		return newProblem(codeSlow, c.lang)
+		return newProblem(web.CodeSlow, c.lang)
 	}
-	return newProblem(codeBody, c.lang)
+	return newProblem(web.CodeBody, c.lang)
 }
 
 // jsonScanner checks a JSON document more strictly than encoding/json, which would

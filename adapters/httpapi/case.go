@@ -1,10 +1,12 @@
 package httpapi
 
 import (
-	"errors"
+	"cmp"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -14,19 +16,10 @@ func (c *call) showCase(in *struct {
 	AsOfParam
 	Entry int64 `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
 }) (doc view.CaseDetail, err error) {
-	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
-		return doc, err
-	}
-	reader, err := c.readerID(in.district, in.id)
-	if err != nil {
-		return doc, err
-	}
-	doc, err = view.ShowCase(c.ctx(), c.Engine, c.lang, in.district, in.id, reader)
+	c.rewind(in.Case, in.Entry)
+	doc, err = c.client.Case(c.ctx(), in.Case)
 	if in.At == "" && in.Entry == 0 {
 		c.seq = doc.Seq
-	}
-	if w := doc.Watched; w != nil && reader != "" {
-		w.Applicant, w.Phone = "", ""
 	}
 	return doc, err
 }
@@ -37,17 +30,26 @@ func (c *call) showDues(in *struct {
 	Entry int64  `query:"entry" minimum:"1" doc:"Show the case as it was after this journal entry"`
 	Clock string `query:"clock" maxLength:"64" doc:"Only this time limit; visit is the limit of the current step"`
 }) (doc view.CaseDues, err error) {
-	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
-		return doc, err
-	}
-	return view.ShowCaseDues(c.ctx(), c.Engine, c.lang, in.district, in.id, in.Clock)
+	c.rewind(in.Case, in.Entry)
+	return c.client.Dues(c.ctx(), in.Case, in.Clock)
 }
 
 func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
-	if err := c.authorisePersonal(in.district, in.id); err != nil {
+	detail, err := c.client.Case(c.ctx(), in.Case)
+	if err != nil {
 		return doc, err
 	}
-	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, in.district, in.id)
+	stateOf(c.r).noteDocument(detail)
+	switch { // in both cases, an empty list would say that there are none
+	case detail.Watched != nil:
+		return doc, newProblem(string(casefile.CodeWatched), c.lang)
+	case !detail.IsReadable:
+		p := newProblem(web.CodeDenied, c.lang)
+		p.Detail = text("chỉ đơn vị đã tiếp nhận hoặc đã xử lý hồ sơ mới đọc được thông tin cá nhân",
+			"personal values are only for the units that received or held the case").In(c.lang)
+		return doc, p
+	}
+	return detail.PersonalValues(), nil
 }
 
 // ListParams are the filters, order and paging of a list of cases.
@@ -56,7 +58,7 @@ type ListParams struct {
 	District     string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Procedure    string `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
 	State        string `query:"state" maxLength:"64" doc:"Only cases in this state"`
-	Outcome      string `query:"outcome" maxLength:"64" doc:"Only cases with this outcome"`
+	Outcome      string `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
 	Unit         string `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
 	Officer      string `query:"officer" maxLength:"64" doc:"Only cases claimed by this officer"`
 	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date" doc:"Only cases waiting for this"`
@@ -78,11 +80,11 @@ type ListParams struct {
 
 // queryCases returns one page of cases. The caller sets in q whose work is wanted or
 // what to search for; the rest comes from in.
-func (c *call) queryCases(in *ListParams, district string, q engine.Query) (doc view.Cases, err error) {
-	q.District, q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = district, in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
+func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err error) {
+	q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
-	dates := view.DateFilters{
+	dates := engine.DateFilters{
 		DueFrom: in.DueFrom, DueUntil: in.DueUntil,
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
@@ -90,60 +92,23 @@ func (c *call) queryCases(in *ListParams, district string, q engine.Query) (doc 
 	if err := dates.Apply(&q, calendar.Vietnam); err != nil {
 		return doc, err
 	}
-	if err := c.resolveFilters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
-		return doc, err
-	}
-	doc, err = view.ShowCases(c.ctx(), c.Engine, c.lang, q)
-	for i := range doc.Cases { // only an officer's own work list names the applicants of watched dossiers
-		if w := doc.Cases[i].Watched; w != nil && q.Mine == "" {
-			w.Applicant, w.Phone = "", ""
-		}
-	}
-	return doc, err
-}
-
-// resolveFilters resolves filter names in place. An unknown name is invalid input, not a
-// filter that matches nothing.
-func (c *call) resolveFilters(district string, procedure, state, unit, officer *string) error {
-	err := c.ResolveFilters(c.ctx(), &district, procedure, state, unit, officer)
-	if !errors.Is(err, engine.ErrNotFound) {
-		return err
-	}
-	p, unknown := newProblem(codeInvalid, c.lang), c.toProblem(err)
-	p.Detail, p.Place = unknown.Detail, unknown.Place
-	return p
+	return c.within(in.District).Cases(c.ctx(), q)
 }
 
 func (c *call) listCases(in *ListParams) (doc view.Cases, err error) {
-	district, err := c.authoriseDistrict(in.District)
-	if err != nil {
-		return doc, err
-	}
-	return c.queryCases(in, district, engine.Query{})
+	return c.queryCases(in, engine.Query{})
 }
 
 func (c *call) searchCases(in *struct {
 	ListParams
 	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"The end of a case number; or a name (without diacritics), ID number or phone number, for cases whose personal values the caller may see" example:"nguyen van a"`
 }) (doc view.Cases, err error) {
-	district, err := c.authoriseDistrict(in.District)
-	if err != nil {
-		return doc, err
-	}
-	doc, err = c.queryCases(&in.ListParams, district, engine.Query{Text: in.Text, MayRead: c.Access.PersonalChecker(c.caller)})
-	if err != nil {
-		return doc, err
-	}
-	return doc, doc.NameApplicants(c.ctx(), c.Engine, c.readerID)
+	return c.queryCases(&in.ListParams, engine.Query{Text: in.Text})
 }
 
 func (c *call) listWork(in *struct {
 	ListParams
 	As string `query:"as" maxLength:"64" doc:"The officer whose work to list; defaults to the caller"`
 }) (doc view.Cases, err error) {
-	district, officer, err := c.authoriseOfficer(in.District, in.As)
-	if err != nil {
-		return doc, err
-	}
-	return c.queryCases(&in.ListParams, district, engine.Query{Mine: officer})
+	return c.queryCases(&in.ListParams, engine.Query{Mine: cmp.Or(in.As, c.caller.Officer)})
 }

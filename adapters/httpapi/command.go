@@ -1,13 +1,11 @@
 package httpapi
 
 import (
+	"errors"
 	"regexp"
 	"strconv"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -52,87 +50,45 @@ type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
 }
 
-// newCommand builds the caller's command. Values are normalised to NFC, like the choices
-// of a procedure, so that equal text compares equal.
-func (c *call) newCommand(district string, f *Form, key string) engine.Command {
-	cmd := engine.Command{
-		District: district, Actor: c.actor(district), Channel: c.caller.Channel,
-		For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
-		Values: normalise(f.Values), Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
+// command returns the engine's command for a form. key is the Idempotency-Key, or "".
+func (f *Form) command(event, key string) engine.Command {
+	return engine.Command{
+		ID: key, Event: event, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
+		Values: f.Values, Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
-	if key != "" { // keys are scoped to the caller
-		cmd.ID = c.caller.District + "/" + c.caller.Officer + "/" + key
-	}
-	return cmd
 }
 
-func normalise(values map[string]string) map[string]string {
-	out := make(map[string]string, len(values))
-	for name, v := range values {
-		out[norm.NFC.String(name)] = norm.NFC.String(v)
-	}
-	return out
-}
-
-// newOpening checks the caller's right and builds the command that opens a case.
-func (c *call) newOpening(in *Opening, key string) (engine.Opening, error) {
-	district, err := c.authoriseDistrict(in.District)
-	c.procedure = in.Procedure
-	o := engine.Opening{Command: c.newCommand(district, &in.Form, key), Procedure: in.Procedure, Applicant: norm.NFC.String(in.Applicant)}
-	if err != nil || in.Follows == "" {
-		return o, err
-	}
-	_, o.Follows, err = c.findCase(in.Follows)
-	return o, err
+// opening returns the engine's command that opens the case.
+func (o *Opening) opening(key string) engine.Opening {
+	return engine.Opening{Command: o.command("", key), Procedure: o.Procedure, Follows: o.Follows, Applicant: o.Applicant}
 }
 
 func (c *call) openCase(in *struct {
 	IdempotencyParam
 	Body Opening
 }) (doc view.Answer, err error) {
-	o, err := c.newOpening(&in.Body, in.Key)
-	if err != nil {
-		return doc, err
-	}
-	a, err := c.OpenCase(c.ctx(), o)
-	return c.showAnswer(&a, err)
+	return c.answer(c.within(in.Body.District).OpenCase(c.ctx(), in.Body.opening(in.Key)))
 }
 
-// showAnswer turns the result of a command into the response.
-func (c *call) showAnswer(a *engine.Answer, err error) (doc view.Answer, _ error) {
+// answer turns the result of a command into the response.
+func (c *call) answer(r engine.Result, err error) (doc view.Answer, _ error) {
 	if err != nil {
 		return doc, err
 	}
-	c.createdID = a.Case
-	doc, err = view.ShowAnswer(c.ctx(), c.Engine, c.lang, a)
-	c.seq = doc.Seq
+	doc, err = c.client.Answer(c.ctx(), r)
+	c.createdID, c.seq = doc.ID, doc.Seq
 	return doc, err
 }
 
 func (c *call) showOpeningOptions(in *struct{ Body Opening }) (doc view.Options, err error) {
-	o, err := c.newOpening(&in.Body, "")
-	if err != nil {
-		return doc, err
-	}
-	return c.describeOptions(o)
+	return c.redactOptions(c.within(in.Body.District).Options(c.ctx(), "", in.Body.opening("")))
 }
 
-// describeOptions returns the possible moves, with the caller's input redacted from
-// refusals. An event that the procedure does not define is an error; one that is defined
-// but not possible now is listed with its refusal.
-func (c *call) describeOptions(o engine.Opening) (view.Options, error) {
-	doc, err := view.ShowOptions(c.ctx(), c.Engine, c.lang, o)
-	known := c.declaredNames(o.District, o.Case)
+// redactOptions removes the caller's input from the refusals of options.
+func (c *call) redactOptions(doc view.Options, err error) (view.Options, error) {
 	for i := range doc.Options {
-		r := doc.Options[i].Refusal
-		if r == nil {
-			continue
-		}
-		place := c.redactRefusal(r, known)
-		if doc.Options[i].Title == "" {
-			p := newProblem(string(r.Code), c.lang)
-			p.Detail, p.Place, p.Allowed = r.Reason, place, r.Allowed
-			return doc, p
+		if r := doc.Options[i].Refusal; r != nil {
+			c.redactRefusal(r)
 		}
 	}
 	return doc, err
@@ -143,9 +99,7 @@ func (c *call) showOptions(in *struct {
 	AsOfParam
 	Body Draft
 }) (doc view.Options, err error) {
-	cmd := c.newCommand(in.district, &in.Body.Form, "")
-	cmd.Case, cmd.Event = in.id, in.Body.Event
-	return c.describeOptions(engine.Opening{Command: cmd})
+	return c.redactOptions(c.client.Options(c.ctx(), in.Case, engine.Opening{Command: in.Body.command(in.Body.Event, "")}))
 }
 
 // etagPattern matches the ETag of a case, which is its quoted sequence number.
@@ -157,18 +111,15 @@ func (c *call) doCommand(in *struct {
 	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it; the command fails with 412 if the case has changed since" example:"\"3\""`
 	Body  Command
 }) (doc view.Answer, err error) {
-	cmd := c.newCommand(in.district, &in.Body.Form, in.Key)
-	cmd.Case, cmd.Event = in.id, in.Body.Event
+	cmd := in.Body.command(in.Body.Event, in.Key)
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
 		cmd.Expect, _ = strconv.ParseInt(match[1], 10, 64) // at most 18 digits
 	} else if in.Match != "" && in.Match != "*" {
 		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `must be an ETag of the case, such as "3"`)
 	}
-	var a engine.Answer
-	if cmd.Event == casefile.EventErase && len(cmd.Lacks) == 1 {
-		a, err = c.Erase(c.ctx(), cmd, cmd.Lacks[0])
-	} else {
-		a, err = c.Do(c.ctx(), cmd)
+	result, err := c.client.Do(c.ctx(), in.Case, cmd)
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		stateOf(c.r).caseID = refused.Case
 	}
-	return c.showAnswer(&a, err)
+	return c.answer(result, err)
 }

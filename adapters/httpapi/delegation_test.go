@@ -11,8 +11,7 @@ import (
 func TestAWardDoesNotAppointTheAuditorOfAnother(t *testing.T) {
 	w := newFixture(t)
 	inspected := strings.Replace(ward("xa-a", "Nguyễn Văn An"), "roles: {", `roles: {auditor: ["xa-b:lanh-dao"], `, 1)
-	_, err := w.Load(t.Context(), "xa-a", []byte(inspected), nil)
-	check(t, err)
+	w.load(t, inspected)
 	file := strings.Replace(ward("xa-b", "Trần An"), "[signer, administrator]", "[signer, administrator, auditor]", 1)
 
 	w.send(t, "xa-b/chi", http.MethodPut, "/api/v1/districts/xa-b", file).expect(http.StatusForbidden)

@@ -1,6 +1,7 @@
 // Package httpapi serves the engine as an HTTP API under /api/v1, and provides the
-// sign-in pages. It holds no rules: package access decides who may read what, and the
-// procedure decides whether a case moves.
+// sign-in pages. It holds no rules: each operation parses its request, asks an
+// engine.Client as the caller, and sends the document or the error that it gets. README.md
+// in this folder is a guide for those who write a client.
 //
 //	h, err := httpapi.New(eng, httpapi.Config{Access: people})
 //	http.ListenAndServe("127.0.0.1:8080", h)
@@ -8,7 +9,11 @@
 // Responses are the documents of package view, the same that the command line prints
 // with --json. Errors are RFC 9457 problems (see [Problem]), which never echo the
 // caller's input. One table, in operation.go, defines the routes, the OpenAPI
-// description (/api/v1/openapi.json) and the reference page (/api/v1/docs).
+// description (/api/v1/openapi.json) and the reference page (/api/v1/docs). What they say of
+// a document is taken from the comments of its fields, and their enums from the constants.
+// After a change to either, write descriptions.json anew:
+//
+//	go test ./adapters/httpapi -run FollowTheSource -update
 //
 // Every caller is an officer of a district, identified by a bearer token or a session
 // cookie. These request headers matter:

@@ -1,10 +1,10 @@
 package httpapi
 
-import "github.com/motcua/motcua/engine/access"
+import "github.com/motcua/motcua/engine"
 
 // RightsOf returns the right that each operation requires, by operation id.
-func RightsOf() map[string]access.Operation {
-	all := map[string]access.Operation{}
+func RightsOf() map[string]engine.Operation {
+	all := map[string]engine.Operation{}
 	for _, o := range operations {
 		all[o.id] = o.right
 	}

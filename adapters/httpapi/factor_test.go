@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // offeredKey returns the secret of the second factor that an invitation's page shows.
@@ -48,13 +49,12 @@ func TestTheLinkDoesNotRevealTheSecondFactor(t *testing.T) {
 	check(t, err)
 	otherNode, err := httpapi.New(w.Engine, httpapi.Config{Access: people})
 	check(t, err)
-	invite := func(officer string) (secret, link string) {
-		secret, _, err := w.people.Invite(t.Context(), "xa-a", officer, access.Identity{})
-		check(t, err)
+	newLink := func(officer string) (secret, link string) {
+		secret = invite(t, w.people.Operator(i18n.EN), officer)
 		return secret, "/password?invitation=" + secret
 	}
-	secret, link := invite("an")
-	_, colleaguesLink := invite("binh")
+	secret, link := newLink("an")
+	_, colleaguesLink := newLink("binh")
 
 	officer := newBrowser(w, base)
 	others := []string{offeredKey(t, newBrowser(w, base).send(t, link, nil)), offeredKey(t, officer.send(t, colleaguesLink, nil))}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -86,8 +87,9 @@ func (s *server) subscribe(k tailKey, from int64) (t *tail, unsubscribe func()) 
 func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
+	reader := s.engine.Operator().In(k.lang).Within(k.district) // each subscriber's right is checked before they get an event
 	for {
-		more, err := s.readEvents(ctx, k, t.end)
+		more, err := readEvents(ctx, reader, t.end)
 		if err != nil && ctx.Err() == nil {
 			s.Log.ErrorContext(ctx, "cannot follow a log", "district", k.district, "error", err)
 		}
@@ -121,9 +123,9 @@ func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffe
 	return t.events[min(position-first, int64(len(t.events))):], t.grown, true
 }
 
-// readEvents reads up to maxEvents entries of a log and encodes them.
-func (s *server) readEvents(ctx context.Context, k tailKey, after int64) ([]event, error) {
-	found, err := view.ShowFeedEvents(ctx, s.engine, k.lang, k.district, after, maxEvents)
+// readEvents reads up to maxEvents entries of the log of a client's district, and encodes them.
+func readEvents(ctx context.Context, client *engine.Client, after int64) ([]event, error) {
+	found, err := client.Feed(ctx, after, maxEvents)
 	events := make([]event, len(found))
 	for i := range found {
 		data, err := json.Marshal(found[i])
@@ -141,7 +143,7 @@ func mountFeed(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "Server-sent events named entry; each has its log position as id and a JSON document as data",
 		Content: map[string]*huma.MediaType{"text/event-stream": {
-			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.FeedEvent](), true, ""),
+			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.Event](), true, ""),
 		}},
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
@@ -150,15 +152,16 @@ func mountFeed(s *server, op huma.Operation) {
 		Last     string `header:"Last-Event-ID" pattern:"^[0-9]{1,18}$" doc:"The same as after; browsers send it when they reconnect"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
-		district, err := c.authoriseDistrict(in.District)
-		var status engine.Status
+		district := cmp.Or(in.District, c.caller.District)
+		err := c.within(district).Can(ctx, engine.OpFeed, "")
+		var health engine.Health
 		if err == nil {
-			status, err = s.engine.Status(ctx)
+			health, err = s.engine.Health(ctx)
 		}
 		if err != nil {
 			return nil, c.toProblem(err)
 		}
-		position := status.Positions[district]
+		position := health.Positions[district]
 		for _, seen := range []string{in.After, in.Last} { // on a reconnect the header overrides the URL
 			if seen != "" {
 				position, _ = strconv.ParseInt(seen, 10, 64) // at most 18 digits
@@ -166,7 +169,7 @@ func mountFeed(s *server, op huma.Operation) {
 		}
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
-			c.stream(w, district, min(position, status.Positions[district]))
+			c.stream(w, district, min(position, health.Positions[district]))
 		}}, nil
 	})
 }
@@ -186,7 +189,7 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 		events, grown, buffered := t.after(position)
 		if !buffered {
 			var err error
-			if events, err = c.readEvents(ctx, k, position); err != nil {
+			if events, err = readEvents(ctx, c.within(district), position); err != nil {
 				return
 			}
 		}
@@ -224,5 +227,5 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 // the right to follow the district.
 func (c *call) mayFollow(district string) bool {
 	who, err := c.identify(c.r)
-	return err == nil && who == c.caller && c.authorise(district, "") == nil
+	return err == nil && who == c.caller && c.within(district).Can(c.ctx(), engine.OpFeed, "") == nil
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -38,7 +39,7 @@ func (w *fixture) follow(t testing.TB, url, who, last string) feed {
 func newFeed(a *http.Response) feed { return feed{a, bufio.NewScanner(a.Body)} }
 
 // next waits for an event.
-func (f feed) next(t testing.TB) (id int64, e view.FeedEvent) {
+func (f feed) next(t testing.TB) (id int64, e view.Event) {
 	t.Helper()
 	for f.lines.Scan() {
 		name, value, _ := strings.Cut(f.lines.Text(), ": ")
@@ -98,11 +99,12 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 	defer close(stop)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/tokens", `{"days": 1}`).expect(http.StatusForbidden)
 	followed := w.follow(t, server.URL, "xa-a/an", "0")
-	made, err := w.people.Tokens(t.Context(), "xa-a")
+	operator := w.people.Operator(i18n.EN)
+	made, err := operator.Tokens(t.Context(), "xa-a")
 	check(t, err)
-	for _, token := range made {
+	for _, token := range made.Tokens {
 		if token.Officer == "an" {
-			check(t, w.people.RevokeToken(t.Context(), "xa-a", token.ID))
+			check(t, operator.RevokeToken(t.Context(), "xa-a", token.ID))
 		}
 	}
 	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)

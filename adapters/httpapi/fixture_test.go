@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,8 @@ import (
 	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -93,11 +96,9 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	w := &fixture{Engine: eng, people: people, tokens: map[string]string{}}
 	for _, d := range [][2]string{{"xa-a", "Nguyễn Văn An"}, {"xa-b", "Trần An"}} {
 		name := d[0]
-		_, err := eng.Load(ctx, name, []byte(ward(name, d[1])), nil)
-		check(t, err)
+		w.load(t, ward(name, d[1]))
 		for _, officer := range []string{"an", "binh", "chi", "dung"} {
-			w.tokens[name+"/"+officer], _, err = people.NewToken(ctx, name, officer, 24*time.Hour)
-			check(t, err)
+			w.tokens[name+"/"+officer] = w.newToken(t, name, officer, 24*time.Hour).Secret
 		}
 	}
 	c := httpapi.Config{Access: people, Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))}
@@ -107,6 +108,38 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	w.Handler, err = httpapi.New(eng, c)
 	check(t, err)
 	return w
+}
+
+// load loads a district file as the operator.
+func (w *fixture) load(t testing.TB, file string) {
+	t.Helper()
+	_, err := w.Operator().LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, engine.LoadOptions{})
+	check(t, err)
+}
+
+func (w *fixture) newToken(t testing.TB, district, officer string, life time.Duration) view.Token {
+	t.Helper()
+	token, err := w.people.Operator(i18n.EN).NewToken(t.Context(), district, officer, life)
+	check(t, err)
+	return token
+}
+
+// invite returns the secret of an invitation that a client issues to an officer of xa-a.
+func invite(t testing.TB, by *access.Client, officer string) string {
+	t.Helper()
+	invitation, err := by.Invite(t.Context(), "xa-a", officer, "")
+	check(t, err)
+	link, err := url.Parse(invitation.Address)
+	check(t, err)
+	return link.Query().Get("invitation")
+}
+
+// open opens a case of extract for Đỗ Minh, as An of xa-a.
+func (w *fixture) open(t testing.TB) (opened view.Answer) {
+	t.Helper()
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
+		`{"procedure": "extract", "applicant": "Đỗ Minh", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &opened)
+	return opened
 }
 
 func check(t testing.TB, err error) {
@@ -142,6 +175,7 @@ func (w *fixture) send(t testing.TB, who, method, path, body string, headers ...
 	}
 	out := httptest.NewRecorder()
 	w.ServeHTTP(out, r)
+	w.checkDescribed(t, r, out)
 	return response{out, t}
 }
 

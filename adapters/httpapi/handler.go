@@ -1,15 +1,17 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -18,17 +20,15 @@ import (
 // call is one request to an operation. The handlers are its methods.
 type call struct {
 	*server
-	// Engine serves reads, as of the instant or entry that the request names. The server's
-	// engine field always works in the present.
-	*engine.Engine
+	// client asks the engine as the caller, in their language, and about the district and the
+	// instant that the request names.
+	client    *engine.Client
 	operation *huma.Operation
 	r         *http.Request
 	w         http.ResponseWriter
-	caller    access.Identity
+	caller    engine.Identity
 	lang      i18n.Lang
-	right     access.Operation // the right that the operation requires
-	bodyTexts []inputText      // the strings of a JSON body, or the whole of a file
-	procedure string           // the procedure of the case being opened
+	bodyTexts []inputText // the strings of a JSON body, or the whole of a file
 
 	// Handlers set these for the response headers.
 	createdID string // for Location
@@ -37,6 +37,12 @@ type call struct {
 
 func (c *call) ctx() context.Context { return c.r.Context() }
 
+// within returns the client for a district that the request names, or for the caller's own if
+// it names none.
+func (c *call) within(district string) *engine.Client {
+	return c.client.Within(cmp.Or(district, c.caller.District))
+}
+
 // callKey is the context key of the call.
 type callKey struct{}
 
@@ -44,13 +50,13 @@ type callKey struct{}
 // and repeated query parameters, and reads the body unless it is a streamed upload.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	c := &call{server: s, Engine: s.engine, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
-	c.right = c.operation.Metadata["right"].(access.Operation)
+	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
 	var signedIn bool
 	if c.caller, signedIn = Caller(r.Context()); !signedIn {
-		s.reject(w, r, codeSignedOut)
+		s.reject(w, r, web.CodeSignedOut)
 		return
 	}
+	c.client = s.engine.As(c.caller).In(c.lang)
 	for name, values := range r.URL.Query() {
 		if len(values) > 1 { // a proxy might act on a different one than we do
 			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "the parameter appears twice"))
@@ -88,6 +94,7 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			if err != nil {
 				return nil, c.toProblem(err)
 			}
+			stateOf(c.r).noteDocument(out.Body)
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}
@@ -99,24 +106,15 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 	}
 }
 
-// guardedParam is a parameter that checks the caller's right to what it names.
-type guardedParam interface{ resolve(*call) error }
-
-// prepare would silently skip a parameter that lost its method.
-var _, _ guardedParam = (*DistrictParam)(nil), (*CaseParam)(nil)
-
-// prepare handles the parameters that an input embeds, before its handler runs: first
-// [AsOfParam], then [DistrictParam] or [CaseParam], which check the caller's right.
+// prepare narrows the client by the [AsOfParam] that an input embeds, before its handler runs.
 func (c *call) prepare(in any) error {
-	if p, ok := in.(interface{ apply(*call) error }); ok {
-		if err := p.apply(c); err != nil {
-			return err
-		}
+	p, ok := in.(interface{ instant() (time.Time, error) })
+	if !ok {
+		return nil
 	}
-	if p, ok := in.(guardedParam); ok {
-		return p.resolve(c)
-	}
-	return nil
+	at, err := p.instant()
+	c.client = c.client.At(at)
+	return err
 }
 
 // AsOfParam is embedded in the input of operations that can read as of another instant.
@@ -124,39 +122,21 @@ type AsOfParam struct {
 	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
 }
 
-func (p *AsOfParam) apply(c *call) error {
-	at, err := view.ParseAsOf(p.At, calendar.Vietnam)
-	if err == nil {
-		c.Engine, err = c.engine.AsOf(c.ctx(), at)
-	}
-	return err
-}
+func (p *AsOfParam) instant() (time.Time, error) { return view.ParseAsOf(p.At, calendar.Vietnam) }
 
 // DistrictParam is embedded in the input of operations with {district} in their path.
-// The caller's right in that district is checked before the handler runs.
 type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
 }
 
-func (p *DistrictParam) resolve(c *call) error { return c.authorise(p.District, "") }
-
-// CaseParam is embedded in the input of operations with {case} in their path. The case
-// is looked up, and the caller's right checked, before the handler runs.
+// CaseParam is embedded in the input of operations with {case} in their path.
 type CaseParam struct {
-	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or its code in an official system" example:"000.00.16.H29-261116-0001"`
-
-	district, id string // set by resolve
+	Case string `path:"case" maxLength:"64" doc:"The number of a case or its end, its id, or its code in an official system" example:"000.00.16.H29-261116-0001"`
 }
 
-func (p *CaseParam) resolve(c *call) (err error) {
-	p.district, p.id, err = c.findCase(p.Case)
-	return err
-}
-
-// rewind makes the call read the case as it was after a journal entry. Entry 0 changes nothing.
-func (c *call) rewind(p *CaseParam, entry int64) (err error) {
+// rewind makes the client read a case as it was after a journal entry. Entry 0 changes nothing.
+func (c *call) rewind(ref string, entry int64) {
 	if entry > 0 {
-		c.Engine, err = c.engine.AsOfEntry(c.ctx(), p.district, p.id, entry)
+		c.client = c.client.AtEntry(ref, entry)
 	}
-	return err
 }

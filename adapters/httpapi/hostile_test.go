@@ -34,7 +34,7 @@ const mark = "Zqx7"
 // junk holds careless and malicious values.
 var junk = []string{
 	mark, mark + " OR 1=1 --", "<script>" + mark + "</script>", "../../" + mark, mark + "\u202e", "Đỗ Thị " + mark, norm.NFD.String("Đỗ Thị Ế " + mark),
-	mark + strings.Repeat("a", 70), "-1" + mark, mark + "\x00", "%s%n" + mark, "{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "«" + mark + "»",
+	mark + strings.Repeat("a", 70), "-1" + mark, mark + "\x00", "%s%n" + mark, "{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "«" + mark + "»", "a»" + mark,
 }
 
 func pick[T any](r *rand.Rand, from []T) T { return from[r.IntN(len(from))] }
@@ -139,7 +139,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 	for _, path := range []string{"", "/due", "/values"} {
 		sound = append(sound, request{method: http.MethodGet, path: at + path + "?"})
 	}
-	before, err := w.Status(t.Context())
+	before, err := w.Health(t.Context())
 	check(t, err)
 	r, refused := rand.New(rand.NewPCG(1, 2)), 0
 	for refused < 5000 {
@@ -178,7 +178,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		}
 		refused++
 	}
-	after, err := w.Status(t.Context())
+	after, err := w.Health(t.Context())
 	check(t, err)
 	if before.Positions["xa-a"] != after.Positions["xa-a"] || before.Positions["xa-b"] != after.Positions["xa-b"] {
 		t.Errorf("entries were written: %v, then %v", before, after)

@@ -12,8 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // protect is the outermost middleware. It sets security headers, rejects foreign hosts
@@ -42,13 +43,13 @@ func (s *server) protect(next http.Handler) http.Handler {
 			if w.status != 0 {
 				panic(http.ErrAbortHandler) // a partial response must not look complete
 			}
-			s.reject(w, r, codeFailed)
+			s.reject(w, r, web.CodeFailed)
 		}()
 		switch {
 		case !s.servesHost(r.Host):
-			s.reject(w, r, codeHost)
+			s.reject(w, r, web.CodeHost)
 		case s.origins.Check(r) != nil:
-			s.reject(w, r, codeOrigin)
+			s.reject(w, r, web.CodeOrigin)
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -125,10 +126,44 @@ func clientAddress(r *http.Request) string {
 // requestState holds the caller of a request and the facts to log about it. It never
 // holds raw input.
 type requestState struct {
-	caller       access.Identity
+	caller       engine.Identity
 	caseID       string // the case that was accessed
 	invited      string // the officer for whom an invitation was created
 	readPersonal bool   // the caller was allowed to see personal values and reasons
+}
+
+// noteDocument records which case a response is about, and whether it has personal data.
+func (s *requestState) noteDocument(doc any) {
+	switch doc := doc.(type) {
+	case view.CaseDetail:
+		s.caseID, s.readPersonal = doc.ID, doc.IsReadable
+	case *engine.PaperFile:
+		s.caseID, s.readPersonal = doc.Case, true
+	case view.Answer:
+		s.caseID = doc.ID
+	case view.CaseDues:
+		s.caseID = doc.ID
+	case view.Options:
+		s.caseID = doc.Case
+	case view.CaseAudit:
+		s.caseID = doc.Case
+	case view.Cases:
+		s.readPersonal = slices.ContainsFunc(doc.Cases, func(c view.ListedCase) bool {
+			return c.Applicant != "" || c.Watched != nil && c.Watched.Applicant+c.Watched.Phone != ""
+		})
+	case view.Report:
+		s.readPersonal = quotesAnswer(&doc)
+	case view.Invitation:
+		s.invited = doc.District + "/" + doc.Officer
+	}
+}
+
+// quotesAnswer reports whether a report has the words of an answer to a finding.
+func quotesAnswer(r *view.Report) bool {
+	hasWords := func(e view.Entry) bool { return e.ReasonText != "" }
+	return slices.ContainsFunc(r.Districts, func(d view.DistrictReport) bool {
+		return slices.ContainsFunc(d.Findings, func(f view.CaseFinding) bool { return slices.ContainsFunc(f.Answers, hasWords) })
+	})
 }
 
 type requestStateKey struct{}
@@ -145,10 +180,10 @@ func stateOf(r *http.Request) *requestState {
 
 // Caller returns the sender of a request that passed through the handler of [New]. It
 // reports false for an anonymous request.
-func Caller(ctx context.Context) (access.Identity, bool) {
+func Caller(ctx context.Context) (engine.Identity, bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok || state.caller.Officer == "" {
-		return access.Identity{}, false
+		return engine.Identity{}, false
 	}
 	return state.caller, true
 }

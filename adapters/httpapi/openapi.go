@@ -15,7 +15,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
@@ -40,7 +41,7 @@ func (momentSchema) Schema(huma.Registry) *huma.Schema {
 // humaConfig returns huma's configuration, with the general part of the OpenAPI
 // description.
 func (s *server) humaConfig() huma.Config {
-	schemas := huma.NewMapRegistry("#/components/schemas/", schemaName)
+	schemas := huma.NewMapRegistry(schemaPrefix, schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
 	schemas.RegisterTypeAlias(reflect.TypeFor[watch.Moment](), reflect.TypeFor[momentSchema]())
 	return huma.Config{
@@ -101,8 +102,8 @@ func (o *operation) describe(s *server) huma.Operation {
 		}},
 	}
 	op := huma.Operation{
-		OperationID: o.id, Method: o.method, Path: o.path, Summary: o.summary.EN, Description: o.summary.VI, Tags: []string{o.tag()},
-		Metadata: map[string]any{"right": o.right}, BodyReadTimeout: -1, MaxBodyBytes: -1, // readBody enforces both limits
+		OperationID: o.id, Method: o.method, Path: o.path, Summary: o.summary.EN, Description: operationDescriptions[o.id], Tags: []string{o.tag()},
+		BodyReadTimeout: -1, MaxBodyBytes: -1, // readBody enforces both limits
 		DefaultStatus: http.StatusOK, Responses: map[string]*huma.Response{"4XX": problem, "5XX": problem},
 	}
 	if o.id == "case-open" {
@@ -130,11 +131,11 @@ type example struct {
 func (s *server) serveOpenAPI() error {
 	api := s.api.OpenAPI()
 	schemas := api.Components.Schemas
-	for _, name := range []string{"ErrorModel", "ErrorDetail"} { // transform replaces them with Problem
+	for _, name := range []string{"V2ErrorModel", "V2ErrorDetail"} { // huma's own; transform replaces them with Problem
 		delete(schemas.Map(), name)
 	}
-	for name, schema := range schemas.Map() {
-		markNullable(schemas.TypeFromRef("#/components/schemas/"+name), schema)
+	if err := describeSchemas(schemas); err != nil {
+		return err
 	}
 	var examples map[string]example
 	if err := json.Unmarshal(examplesJSON, &examples); err != nil {
@@ -178,27 +179,6 @@ func (s *server) addExample(o *operation, e example) {
 	}
 }
 
-// markNullable marks the pointer fields of t that lack omitempty as nullable. huma does
-// this only for scalars.
-func markNullable(t reflect.Type, schema *huma.Schema) {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	if t.Kind() != reflect.Struct {
-		return
-	}
-	for _, f := range reflect.VisibleFields(t) {
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		member := schema.Properties[name]
-		if member == nil || f.Type.Kind() != reflect.Pointer || strings.Contains(options, "omitempty") {
-			continue
-		}
-		if member.Nullable = true; member.Ref != "" {
-			schema.Properties[name] = &huma.Schema{AnyOf: []*huma.Schema{{Ref: member.Ref}, {Type: huma.TypeNull}}, Description: member.Description}
-		}
-	}
-}
-
 var (
 	//go:embed docs.html
 	docsTemplate string
@@ -221,9 +201,9 @@ func (s *server) serveDocs(examples map[string]example) error {
 		Prefix     string
 		Style      template.CSS
 		Operations []operationDoc
-		Problems   any
+		Problems   []string
 		Schemas    map[string]*huma.Schema
-	}{Prefix: apiPrefix, Style: template.CSS(docsStyle), Problems: problemKinds, Schemas: api.Components.Schemas.Map()}
+	}{Prefix: apiPrefix, Style: template.CSS(docsStyle), Problems: web.Codes(), Schemas: api.Components.Schemas.Map()}
 	for i := range operations {
 		o := &operations[i]
 		doc := operationDoc{
@@ -231,7 +211,7 @@ func (s *server) serveDocs(examples map[string]example) error {
 			Request:  indentJSON(examples[o.id].Request),
 			Response: indentJSON(examples[o.id].Response),
 		}
-		for _, r := range access.Rights {
+		for _, r := range engine.Rights {
 			if r.Operation == o.right {
 				doc.Right = r.Title
 			}
@@ -239,7 +219,7 @@ func (s *server) serveDocs(examples map[string]example) error {
 		data.Operations = append(data.Operations, doc)
 	}
 	pages := map[i18n.Lang][]byte{}
-	for lang, t := range parsePage(docsTemplate, template.FuncMap{"type": typeName}) {
+	for lang, t := range parsePage(docsTemplate, template.FuncMap{"status": web.Status, "title": web.Title, "type": typeName}) {
 		var page bytes.Buffer
 		if err := t.Execute(&page, data); err != nil {
 			return err
@@ -270,13 +250,19 @@ func typeName(s *huma.Schema) string {
 		return name
 	case len(s.AnyOf) > 0:
 		return typeName(s.AnyOf[0]) + " | null"
-	case s.Type == huma.TypeArray:
-		return "[" + typeName(s.Items) + "]"
-	}
-	if elem, isMap := s.AdditionalProperties.(*huma.Schema); isMap {
-		return "{" + typeName(elem) + "}"
+	case len(s.Enum) > 0:
+		values := make([]string, len(s.Enum))
+		for i, v := range s.Enum {
+			values[i] = fmt.Sprint(v)
+		}
+		return strings.Join(values, " | ")
 	}
 	name := cmp.Or(s.Format, s.Type, "any")
+	if elem, isMap := s.AdditionalProperties.(*huma.Schema); isMap {
+		name = "{" + typeName(elem) + "}"
+	} else if s.Type == huma.TypeArray {
+		name = "[" + typeName(s.Items) + "]"
+	}
 	if s.Nullable {
 		name += " | null"
 	}

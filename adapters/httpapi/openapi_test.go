@@ -6,20 +6,24 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
-var update = flag.Bool("update", false, "write examples.json anew")
+var update = flag.Bool("update", false, "write examples.json and descriptions.json anew")
 
 // tour calls every operation once, in the order of a case's life.
 var tour = []struct{ operation, who, method, path, body string }{
@@ -67,21 +71,16 @@ type example struct {
 	Response json.RawMessage `json:"response"`
 }
 
-// Every response, and every stored example, matches its schema.
+// Every operation has an example, which matches its schema. Responses are checked by send.
 func TestAnswersAreAsDescribed(t *testing.T) {
 	w := newFixture(t)
-	schemas := jsonschema.NewCompiler()
-	description, err := jsonschema.UnmarshalJSON(w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").expect(http.StatusOK).Body)
-	check(t, err)
-	check(t, schemas.AddResource("openapi.json", description))
 	text, err := os.ReadFile("examples.json")
 	check(t, err)
 	var examples map[string]example
 	check(t, json.Unmarshal(text, &examples))
 	answers := map[string]example{}
 	var made view.Token
-	invitation, _, err := w.people.Invite(t.Context(), "xa-a", "binh", access.Identity{})
-	check(t, err)
+	invitation := invite(t, w.people.Operator(i18n.EN), "binh")
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
@@ -100,22 +99,15 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 			e.Request, _ = json.Marshal(s.body) // a plain string
 		}
 		answers[s.operation] = e
-		schema, err := schemas.Compile("openapi.json#" + responseSchema(description, s.operation, a.Code))
-		check(t, err)
-		for _, text := range []json.RawMessage{e.Response, examples[s.operation].Response} {
-			doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
-			if err == nil {
-				err = schema.Validate(doc)
-			}
-			if err != nil && !*update {
-				t.Errorf("%s is not answered as described (an old example? go test -run Described -update): %v", s.operation, err)
-			}
+		schema := w.schemaOf(t, httptest.NewRequest(s.method, "/api/v1"+path, nil), a.Code)
+		if err := validate(schema, examples[s.operation].Response); err != nil && !*update {
+			t.Errorf("the example of %s is not as described; write it anew with go test -run AsDescribed -update: %v", s.operation, err)
 		}
 		if schema.Validate(map[string]any{}) == nil {
 			t.Errorf("%s may be answered with anything", s.operation)
 		}
 	}
-	if n := strings.Count(fmt.Sprint(description), "operationId"); n != len(answers)+2 { // the feed and the download have no JSON response
+	if n := len(readDescription(t).operations()); n != len(answers)+2 { // the feed and the download have no JSON response
 		t.Errorf("%d operations, %d examples", n, len(answers))
 	}
 	if *update {
@@ -125,16 +117,135 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	}
 }
 
-// responseSchema returns the JSON pointer to the schema of a response.
-func responseSchema(description any, operation string, status int) string {
-	for path, methods := range description.(map[string]any)["paths"].(map[string]any) {
-		for method, o := range methods.(map[string]any) {
-			if o.(map[string]any)["operationId"] == operation {
-				return fmt.Sprintf("/paths/%s/%s/responses/%d/content/application~1json/schema", strings.ReplaceAll(path, "/", "~1"), method, status)
+// responseSchemas holds the compiled schemas of the responses, which are the same for every
+// fixture. The keys of byRoute have the form "GET /api/v1/cases/{case} 200".
+var responseSchemas struct {
+	once    sync.Once
+	routes  *http.ServeMux
+	byRoute map[string]*jsonschema.Schema
+	problem *jsonschema.Schema
+}
+
+// schemaOf returns the schema that the description gives for a JSON response, or nil.
+func (w *fixture) schemaOf(t testing.TB, r *http.Request, status int) *jsonschema.Schema {
+	t.Helper()
+	all := &responseSchemas
+	all.once.Do(func() {
+		out := httptest.NewRecorder()
+		w.ServeHTTP(out, httptest.NewRequest(http.MethodGet, "http://localhost:8080/api/v1/openapi.json", nil))
+		var d apiDescription
+		check(t, json.Unmarshal(out.Body.Bytes(), &d))
+		doc, err := jsonschema.UnmarshalJSON(out.Body)
+		check(t, err)
+		compiler := jsonschema.NewCompiler()
+		compiler.AssertFormat()
+		check(t, compiler.AddResource("openapi.json", doc))
+		all.routes, all.byRoute = http.NewServeMux(), map[string]*jsonschema.Schema{}
+		all.problem = compiler.MustCompile("openapi.json#/components/schemas/Problem")
+		for path, methods := range d.Paths {
+			for method, o := range methods {
+				route := strings.ToUpper(method) + " /api/v1" + path
+				all.routes.Handle(route, http.NotFoundHandler())
+				for code, response := range o.Responses {
+					if m, ok := response.Content["application/json"]; ok {
+						all.byRoute[route+" "+code] = compiler.MustCompile("openapi.json" + m.Schema.Ref)
+					}
+				}
 			}
 		}
+	})
+	if status >= http.StatusBadRequest {
+		return all.problem
 	}
-	return "/" + operation
+	_, route := all.routes.Handler(r)
+	return all.byRoute[fmt.Sprint(route, " ", status)]
+}
+
+// checkDescribed fails the test if a document or a problem does not match its schema. send
+// calls it, so every test of this package also tests the description.
+func (w *fixture) checkDescribed(t testing.TB, r *http.Request, out *httptest.ResponseRecorder) {
+	t.Helper()
+	if kind := out.Header().Get("Content-Type"); r.Method == http.MethodHead || kind != "application/json" && kind != "application/problem+json" {
+		return
+	}
+	if schema := w.schemaOf(t, r, out.Code); schema == nil {
+		t.Errorf("%s %s: the description has no response %d", r.Method, r.URL.Path, out.Code)
+	} else if err := validate(schema, out.Body.Bytes()); err != nil {
+		t.Errorf("%s %s is not answered as described: %v", r.Method, r.URL.Path, err)
+	}
+}
+
+func validate(schema *jsonschema.Schema, text []byte) error {
+	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
+	if err != nil {
+		return err
+	}
+	return schema.Validate(doc)
+}
+
+func TestSchemasCatchPlantedFaults(t *testing.T) {
+	w := newFixture(t)
+	path := "/api/v1/cases/" + w.open(t).Number
+	good := w.send(t, "xa-a/an", http.MethodGet, path, "").expect(http.StatusOK).Body.String()
+	schema := w.schemaOf(t, httptest.NewRequest(http.MethodGet, path, nil), http.StatusOK)
+	for _, c := range []struct {
+		old, planted string
+		isValid      bool
+	}{
+		{`"outcome":null`, `"outcome":"done"`, true},
+		{`"outcome":null`, `"outcome":"mislaid"`, false},
+		{`"outcome":null,`, ``, false},
+		{`"kind":"opened"`, `"kind":"begun"`, false},
+		{`"kind":"opened"`, `"kind":null`, false},
+		{`"followers":[]`, `"followers":null`, false},
+		{`"followers":[]`, `"followers":[],"leaders":[]`, false},
+		{`"ended":null`, `"ended":"soon"`, false},
+	} {
+		if !strings.Contains(good, c.old) {
+			t.Fatalf("the case has no %s: %s", c.old, good)
+		}
+		if err := validate(schema, []byte(strings.Replace(good, c.old, c.planted, 1))); (err == nil) != c.isValid {
+			t.Errorf("with %s for %s: %v", c.planted, c.old, err)
+		}
+	}
+}
+
+// The tour has one small procedure and a case in good time. These documents have the rest: every
+// shipped procedure, late and ended cases with findings, a watched dossier, and empty lists.
+func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
+	w := newFixture(t)
+	get := func(path string) response {
+		t.Helper()
+		return w.send(t, "", http.MethodGet, "/api/v1"+path, "", w.sessionHeader(t, "xa-a", "dung")).expect(http.StatusOK)
+	}
+	lists := []string{"/cases", "/mine", "/products?as=dung", "/coverage", "/reports/xa-a?network=true&not_mine=mot-cua&min_cases=1"}
+	for _, path := range lists {
+		get(path)
+	}
+	for _, name := range procedures.Names() {
+		file, err := procedures.Load(name)
+		check(t, err)
+		_, err = w.Operator().Publish(t.Context(), engine.File{Name: name + ".yaml", Text: file, Beside: procedures.Load})
+		check(t, err)
+		get("/procedures/" + name)
+	}
+	late, refused := w.open(t).Number, w.open(t).Number
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+late+"/commands", `{"event": "submit"}`).expect(http.StatusOK)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+refused+"/commands", `{"event": "refuse", "values": {"reason": "sai"}}`).expect(http.StatusOK)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [
+		{"day": "2026-11-13", "file": "a.xlsx", "dossiers": [{"code": "H99.31-261112-0012"}, {"code": "H99.31-261112-0013"}]},
+		{"day": "2026-11-16", "file": "a.xlsx", "dossiers": [{"code": "H99.31-261112-0012"}]}]}`).expect(http.StatusOK)
+	check(t, w.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+	for _, path := range append(lists, "/procedures", "/cases/H99.31-261112-0012", "/cases/"+refused, "/cases/"+refused+"/due", "/cases/"+late+"/due") {
+		get(path)
+	}
+	var detail view.CaseDetail
+	if get("/cases/"+late).expect(http.StatusOK, &detail); len(detail.Findings) == 0 {
+		t.Error("the late case has no finding")
+	}
+	if body := get("/cases?outcome=unlisted").Body.String(); !strings.Contains(body, `"outcome":"unlisted"`) {
+		t.Errorf("no dossier has left the list: %s", body)
+	}
 }
 
 // An independent checker finds nothing wrong with the description.

@@ -4,75 +4,61 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
+	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 )
 
-// notExposed lists the engine's methods that have no route, by reason.
-var notExposed = map[string][]string{
-	"whoever runs the server does it":                                                  {"Run", "Settle", "Lags", "Backup", "BackupInfo"},
-	"only simulations have a clock that can be set":                                    {"Advance", "ApplyPlans", "IsVirtual"},
-	"it is part of other answers":                                                      {"Now", "NewID", "Notes", "Logs", "Status", "ProjectionErr", "Units", "Labels", "MayRead", "HasServedSince", "DelegatingDistricts", "ReceiptCode", "ApplicantName", "History"},
-	"what is published over HTTP is for all districts: PublishCatalogue asks for more": {"Publish"},
-	"it guesses what people mean, and a program says it":                               {"Resolve", "ResolveDistrict", "ResolveOfficer", "ResolveCommand"},
-	"whoever drafts a procedure does so on pages, which keep the draft":                {"ProcedureFile", "Trial"},
+// notServed lists the client's methods that no route calls, with the reasons.
+var notServed = map[string]string{
+	"District": "GET /districts/{district} has the same document, and says what it rests on",
+	"Journal":  "the document of a case has its journal; raw entries are for programs that embed the engine",
+	"Overview": "it is the picture on one page; a program has /reports and /coverage",
+	"Resolve":  "it guesses what people mean, and a program says it",
+	"Slip":     "slips are printed from pages",
+	"Trial":    "whoever drafts a procedure does so on pages, which keep the draft",
 }
 
-// Every method of the engine has a route, and every route has a right.
-func TestEveryOperationHasARoute(t *testing.T) {
-	offered := map[string]bool{}
-	for _, names := range notExposed {
-		for _, name := range names {
-			offered[name] = true
+// Every method of the client is called by a route, or listed with a reason.
+func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
+	called := clientCalls(t)
+	for method := range reflect.TypeFor[*engine.Client]().Methods() {
+		if reason := notServed[method.Name]; called[method.Name] == (reason != "") {
+			t.Errorf("Client.%s: called by a route: %t; reason why not: %q", method.Name, called[method.Name], reason)
 		}
 	}
-	for _, o := range operations {
-		for _, name := range o.engineMethods {
-			offered[name] = true
+	for name := range notServed {
+		if _, ok := reflect.TypeFor[*engine.Client]().MethodByName(name); !ok {
+			t.Errorf("the client has no method %s", name)
 		}
-		if !slices.ContainsFunc(access.Rights, func(r access.Right) bool { return r.Operation == o.right }) {
-			t.Errorf("%s needs the right %q, which is in no table", o.id, o.right)
-		}
-	}
-	eng := reflect.TypeFor[*engine.Engine]()
-	for i := range eng.NumMethod() {
-		name := eng.Method(i).Name
-		if !offered[name] {
-			t.Errorf("the engine offers %s, and no route does", name)
-		}
-		delete(offered, name)
-	}
-	for name := range offered {
-		t.Errorf("the engine does not offer %s", name)
 	}
 }
 
-// Every refusal code has its own status and title.
-func TestEveryRefusalHasAStatus(t *testing.T) {
-	f, err := parser.ParseFile(token.NewFileSet(), "../../engine/casefile/refusal.go", nil, 0)
+// clientCalls returns the methods that the package's source calls on a client.
+func clientCalls(t *testing.T) map[string]bool {
+	t.Helper()
+	isClient := regexp.MustCompile(`^(client$|c\.client\b|c\.within\(|s\.engine\.As\()`)
+	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := 0
-	ast.Inspect(f, func(node ast.Node) bool {
-		v, ok := node.(*ast.ValueSpec)
-		if !ok || !strings.HasPrefix(v.Names[0].Name, "Code") {
-			return true
+	called := map[string]bool{}
+	for _, name := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+		if err != nil {
+			t.Fatal(err)
 		}
-		n++
-		code, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
-		if kind := problemKinds[code]; err != nil || kind.Status < 400 || kind.Status >= 500 || kind.Title.IsZero() {
-			t.Errorf("%s: status %d, %q, %v", v.Names[0].Name, kind.Status, kind.Title, err)
+		for node := range ast.Preorder(f) {
+			if s, ok := node.(*ast.SelectorExpr); ok && isClient.MatchString(types.ExprString(s.X)) {
+				called[s.Sel.Name] = true
+			}
 		}
-		return true
-	})
-	if n == 0 {
-		t.Error("no code was found")
 	}
+	return called
 }

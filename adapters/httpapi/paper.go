@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -30,11 +31,8 @@ func mountUpload(s *server, op huma.Operation) {
 }
 
 func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
-	if err := c.authorise(c.caller.District, ""); err != nil {
-		return doc, err
-	}
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
-		p := newProblem(codeContentType, c.lang)
+		p := newProblem(web.CodeContentType, c.lang)
 		p.Detail = text(
 			"gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP",
 			"send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
@@ -43,7 +41,7 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(time.Now().Add(paperTimeout)) // not every connection supports deadlines
 	_ = control.SetWriteDeadline(time.Now().Add(paperTimeout))
-	p, err := c.Receive(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxPaperBytes))
+	p, err := c.client.Receive(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxPaperBytes))
 	if err != nil {
 		return doc, c.readProblem(err)
 	}
@@ -62,17 +60,11 @@ func mountDownload(s *server, op huma.Operation) {
 		Name string `path:"name" maxLength:"64" doc:"The name of the document in the procedure" example:"original"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
-		err := c.prepare(in)
-		if err == nil {
-			err = c.authorisePersonal(in.district, in.id)
-		}
+		paper, err := c.client.Paper(ctx, in.Case, in.Name)
 		if err != nil {
 			return nil, c.toProblem(err)
 		}
-		paper, err := c.engine.OpenPaper(ctx, in.district, in.id, in.Name)
-		if err != nil {
-			return nil, c.toProblem(err)
-		}
+		stateOf(c.r).noteDocument(paper)
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer paper.Close()
 			r, w := humago.Unwrap(ctx)

@@ -36,14 +36,13 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 		page.PasswordSetAt = calendar.Vietnam.Local(info.Since).Format("02/01/2006 15:04")
 	}
 	if err == nil && info.By.Officer != "" {
-		var names *engine.Names
-		if names, err = s.engine.Names(r.Context(), info.By.District); err == nil {
-			page.InvitedBy, _ = displayNames(names, info.By, lang)
-		}
+		var rosters engine.Officers
+		rosters, err = s.engine.Officers(r.Context(), info.By.District)
+		page.InvitedBy, _ = displayNames(rosters, info.By, lang)
 	}
-	if errors.Is(err, access.ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
-			Kind: access.ErrDenied,
+			Kind: engine.ErrDenied,
 			Message: text(
 				"tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt",
 				"this account has no password; ask an administrator for a link to set one"),
@@ -72,9 +71,9 @@ func (s *server) factorSeed(r *http.Request) string {
 // showInvitation shows the form of an invitation, with formErr if an attempt has failed.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
-	if errors.Is(err, access.ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
-			Kind: access.ErrUnauthenticated,
+			Kind: engine.ErrUnauthenticated,
 			Message: text(
 				"liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới",
 				"this link has been used or has expired; ask an administrator for a new one"),
@@ -94,16 +93,16 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		s.writeError(w, r, err)
 		return
 	}
-	names, err := s.engine.Names(r.Context(), invitation.District)
+	rosters, err := s.engine.Officers(r.Context(), invitation.District)
 	if err != nil {
 		s.writeError(w, r, err)
 		return
 	}
 	page := signInPage{
-		Invitation: secret, Login: cmp.Or(names.Officers[invitation.Officer].Login, invitation.Officer),
+		Invitation: secret, Login: cmp.Or(rosters[invitation.District].People[invitation.Officer].Login, invitation.Officer),
 		NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
 	}
-	page.Name, page.District = displayNames(names, invitation.Identity, Language(r))
+	page.Name, page.District = displayNames(rosters, invitation.Identity, Language(r))
 	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
 	seed.MaxAge = seedLife
 	http.SetCookie(w, seed)
@@ -118,7 +117,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	invitation := r.PostForm.Get("invitation")
 	who, signedIn := Caller(r.Context())
 	if invitation == "" && !signedIn {
-		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: access.ErrUnauthenticated, Message: text(
+		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: engine.ErrUnauthenticated, Message: text(
 			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại",
 			"you are no longer signed in, and the password was not changed; sign in again")})
 		return
@@ -149,7 +148,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 
 // changePassword changes an officer's password. That ends their sessions, so a caller
 // who used a session gets a new one.
-func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who access.Identity, password, code, newPassword string) error {
+func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string) error {
 	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{
 		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr,
 	}, newPassword)

@@ -9,9 +9,8 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -36,7 +35,7 @@ type Problem struct {
 // InvalidInput is one fault in the input.
 type InvalidInput struct {
 	Place  string `json:"place" doc:"The location in the input"`
-	Code   string `json:"code" doc:"missing, unknown, type or invalid; for a file, the code of the rule it breaks"`
+	Code   string `json:"code" doc:"The kind of fault; for a file, the code of the rule it breaks"`
 	Detail string `json:"detail" doc:"What is wrong, in the requested language"`
 }
 
@@ -49,110 +48,15 @@ func (p *Problem) GetStatus() int { return p.Status }
 // ContentType returns the media type that RFC 9457 defines.
 func (p *Problem) ContentType(string) string { return "application/problem+json" }
 
-// Problem codes, other than the refusal codes of package casefile.
-const (
-	codeBody            = "body"
-	codeConflict        = "conflict"
-	codeCorrupt         = "corrupt"
-	codeDenied          = "denied"
-	codeFailed          = "failed"
-	codeTooManyAttempts = "guessing"
-	codeHost            = "host"
-	codeInvalid         = "invalid"
-	codeTooLarge        = "too_large"
-	codeMethod          = "method"
-	codeNotFound        = "not_found"
-	codeNoRoute         = "no_route"
-	codeOrigin          = "origin"
-	codeSlow            = "slow"
-	codeContentType     = "content_type"
-	codeSignedOut       = "signed_out"
-	codeUnavailable     = "unavailable"
-)
-
-// problemKinds maps every code, refusal codes included, to its HTTP status and title.
-var problemKinds = map[string]struct {
-	Status int
-	Title  i18n.Text
-}{
-	codeBody:            {http.StatusBadRequest, text("Nội dung gửi lên không đọc được", "The request body cannot be read")},
-	codeConflict:        {http.StatusConflict, text("Vướng một yêu cầu khác", "The request conflicts with another")},
-	codeCorrupt:         {http.StatusInternalServerError, text("Dữ liệu lưu không đọc được; báo người quản trị", "Stored data cannot be read; contact the administrator")},
-	codeDenied:          {http.StatusForbidden, text("Không được phép", "Not permitted")},
-	codeFailed:          {http.StatusInternalServerError, text("Máy chủ gặp lỗi; báo người quản trị", "The server failed; contact the administrator")},
-	codeTooManyAttempts: {http.StatusTooManyRequests, text("Đã nhập sai quá nhiều lần", "Too many failed attempts")},
-	codeHost:            {http.StatusMisdirectedRequest, text("Máy chủ này không có tên ấy", "Unknown host name")},
-	codeInvalid:         {http.StatusUnprocessableEntity, text("Nội dung gửi lên có chỗ sai", "The input is invalid")},
-	codeTooLarge:        {http.StatusRequestEntityTooLarge, text("Nội dung gửi lên quá lớn", "The request body is too large")},
-	codeMethod:          {http.StatusMethodNotAllowed, text("Địa chỉ này không nhận phương thức ấy", "Method not allowed at this address")},
-	codeNotFound:        {http.StatusNotFound, text("Không tìm thấy", "Not found")},
-	codeNoRoute:         {http.StatusNotFound, text("Không có địa chỉ này; xem "+apiPrefix+"/docs", "There is no such address; see "+apiPrefix+"/docs")},
-	codeOrigin:          {http.StatusForbidden, text("Trang của nơi khác không được gửi yêu cầu này", "Cross-site requests are not allowed")},
-	codeSlow:            {http.StatusRequestTimeout, text("Gửi quá chậm", "The request was sent too slowly")},
-	codeContentType:     {http.StatusUnsupportedMediaType, text("Kiểu nội dung này không nhận được", "Unsupported content type")},
-	codeSignedOut:       {http.StatusUnauthorized, text("Chưa đăng nhập", "Not signed in")},
-	codeUnavailable:     {http.StatusServiceUnavailable, text("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "Temporarily unavailable; send the same request again")},
-
-	string(casefile.CodeClosed):      {http.StatusConflict, text("Hồ sơ đã kết thúc", "The case has ended")},
-	string(casefile.CodeContinued):   {http.StatusConflict, text("Địa phương đã nhập vào nơi khác", "The district has merged into another")},
-	string(casefile.CodeSuspended):   {http.StatusConflict, text("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
-	string(casefile.CodeStale):       {http.StatusPreconditionFailed, text("Hồ sơ đã thay đổi", "The case has changed")},
-	string(casefile.CodeNoSuchMove):  {http.StatusConflict, text("Không có bước này", "There is no such move")},
-	string(casefile.CodeAutomatic):   {http.StatusConflict, text("Bước này tự diễn ra", "The move is automatic")},
-	string(casefile.CodeFinal):       {http.StatusConflict, text("Không rút lại được nữa", "It can no longer be undone")},
-	string(casefile.CodeNotYours):    {http.StatusForbidden, text("Không phải việc của người này", "This person may not do this")},
-	string(casefile.CodeAway):        {http.StatusConflict, text("Người ấy đang nghỉ", "The officer is away")},
-	string(casefile.CodeSeparation):  {http.StatusForbidden, text("Phải là người khác", "A different person must do this")},
-	string(casefile.CodeAtMost):      {http.StatusConflict, text("Đã làm đủ số lần", "The move has reached its limit")},
-	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, text("Nội dung của bước chưa đúng", "The move's inputs are missing or invalid")},
-	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, text("Ngày đã qua", "The date has passed")},
-	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, text("Không gia hạn được", "The time limit cannot be extended")},
-	string(casefile.CodeGuard):       {http.StatusConflict, text("Điều kiện chưa đúng", "A condition is not met")},
-	string(casefile.CodeGuardError):  {http.StatusConflict, text("Không tính được điều kiện", "A condition cannot be evaluated")},
-	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, text("Cần nêu đơn vị", "A unit must be specified")},
-	string(casefile.CodeLoopPolicy):  {http.StatusConflict, text("Đã trả lại quá số lần", "Sent back too often")},
-	string(casefile.CodeNoFinding):   {http.StatusConflict, text("Không có dấu hiệu này", "There is no such finding")},
-	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
-}
-
 // newProblem returns the problem for a code, with the title as its detail.
 func newProblem(code string, lang i18n.Lang) *Problem {
-	kind := problemKinds[code]
-	title := kind.Title.In(lang)
-	return &Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: kind.Status, Code: code, Detail: title}
-}
-
-// errorCodes maps the kinds of errors to problem codes. The first match wins.
-var errorCodes = []struct {
-	kind error
-	code string
-}{
-	{access.ErrUnauthenticated, codeSignedOut},
-	{access.ErrDenied, codeDenied},
-	{access.ErrTooManyAttempts, codeTooManyAttempts},
-	{engine.ErrNotFound, codeNotFound},
-	{engine.ErrConflict, codeConflict},
-	{engine.ErrInvalid, codeInvalid},
-	{engine.ErrCorrupt, codeCorrupt},
-	{engine.ErrUnavailable, codeUnavailable},
-}
-
-// codeOf returns the problem code for an error.
-func codeOf(err error) string {
-	for _, k := range errorCodes {
-		if errors.Is(err, k.kind) {
-			return k.code
-		}
-	}
-	if _, ok := errors.AsType[i18n.Error](err); ok {
-		return codeInvalid // input that package view could not parse
-	}
-	return codeFailed
+	title := web.Title(code).In(lang)
+	return &Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: web.Status(code), Code: code, Detail: title}
 }
 
 // invalid returns the problem for a bad value at the given place in the input.
 func (c *call) invalid(place, vi, en string) *Problem {
-	p := newProblem(codeInvalid, c.lang)
+	p := newProblem(web.CodeInvalid, c.lang)
 	p.Place, p.Detail = place, text(vi, en).In(c.lang)
 	return p
 }
@@ -164,9 +68,10 @@ func (c *call) toProblem(err error) *Problem {
 		return p
 	}
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return c.refusalProblem(refused)
+		return c.refusalProblem(refused.Detail)
 	}
-	p := newProblem(codeOf(err), c.lang)
+	code, _ := web.Classify(err)
+	p := newProblem(code, c.lang)
 	if p.Status >= http.StatusInternalServerError {
 		if c.ctx().Err() == nil { // a client that has gone is not a failure
 			c.Log.ErrorContext(c.ctx(), "a request failed", "operation", c.operation.OperationID, "error", err)
@@ -182,9 +87,7 @@ func (c *call) toProblem(err error) *Problem {
 		return p
 	}
 	message := p.Detail
-	if e, ok := errors.AsType[*engine.Error](err); ok {
-		message = e.Message.In(c.lang) // without the hint, which is meant for the command line
-	} else if e, ok := errors.AsType[i18n.Error](err); ok {
+	if e, ok := errors.AsType[i18n.Error](err); ok {
 		message = e.Text().In(c.lang)
 	}
 	p.Detail, p.Place = c.redact(message, nil)
@@ -192,11 +95,10 @@ func (c *call) toProblem(err error) *Problem {
 }
 
 // refusalProblem converts a procedure's refusal of a command.
-func (c *call) refusalProblem(r *engine.RefusedError) *Problem {
-	v := view.ShowRefusal(c.ctx(), c.engine, c.lang, r).Error
-	p := newProblem(string(v.Code), c.lang)
-	p.Place = c.redactRefusal(&v, c.declaredNames(r.District, r.Case))
-	p.Detail, p.Names, p.Allowed, p.Since = v.Reason, v.Names, v.Allowed, v.Since
+func (c *call) refusalProblem(r view.RefusalDetail) *Problem {
+	p := newProblem(string(r.Code), c.lang)
+	p.Place = c.redactRefusal(&r)
+	p.Detail, p.Names, p.Allowed, p.Since = r.Reason, r.Names, r.Allowed, r.Since
 	return p
 }
 
@@ -218,15 +120,15 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 	if !isValidation || !inCall {
 		return v, nil
 	}
-	code := codeInvalid
+	code := web.CodeInvalid
 	switch invalid.Status {
 	case http.StatusBadRequest:
-		code = codeBody
+		code = web.CodeBody
 	case http.StatusUnsupportedMediaType:
-		code = codeContentType
+		code = web.CodeContentType
 	}
 	p := newProblem(code, c.lang)
-	if code == codeContentType {
+	if code == web.CodeContentType {
 		p.Detail = text(
 			"gửi với Content-Type: application/json; với curl: --json",
 			"send it with Content-Type: application/json; with curl: --json").In(c.lang)

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -9,7 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -52,46 +54,47 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 // echo.
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
-// redact replaces the caller's input in a message with an ellipsis, except for known
-// names. It also returns the place of the first input that the message quotes.
-func (c *call) redact(message string, known map[string]bool) (redacted, place string) {
-	return quotedPattern.ReplaceAllStringFunc(message, func(q string) string {
+// redact replaces the caller's input in a message with an ellipsis, except for the names that
+// the procedure m declares; m may be nil. It also returns the place of the first input that the
+// message quotes.
+func (c *call) redact(message string, m *procedure.Machine) (redacted, place string) {
+	for _, in := range c.inputs() {
+		if !strings.Contains(in.text, "»") {
+			continue
+		}
+		if quoted := "«" + strings.TrimSpace(in.text) + "»"; strings.Contains(message, quoted) { // its own mark would end the quotation early
+			message, place = strings.ReplaceAll(message, quoted, "…"), cmp.Or(place, c.safePlace(in.place))
+		}
+	}
+	redacted = quotedPattern.ReplaceAllStringFunc(message, func(q string) string {
 		name := strings.Trim(q, "«»")
 		if text, err := strconv.Unquote(q); err == nil {
 			name = text
 		}
 		in, isInput := c.findInput(name)
-		if isInput && place == "" {
-			if place = in.place; !known[name] {
-				place = c.safePlace(place)
-			}
+		switch {
+		case !isInput:
+			return q
+		case isDeclared(m, name):
+			place = cmp.Or(place, in.place)
+			return q
 		}
-		if isInput && !known[name] {
-			return "…"
-		}
-		return q
-	}), place
+		place = cmp.Or(place, c.safePlace(in.place))
+		return "…"
+	})
+	return redacted, place
 }
 
-// declaredNames returns the names that the procedure of a case declares; if there is no
-// such case, those of the procedure being opened. They are not secret, so a response may
-// echo them.
-func (c *call) declaredNames(district, id string) map[string]bool {
-	ctx, identity := c.ctx(), ""
-	if found, err := c.engine.Case(ctx, district, id); err == nil {
-		identity = found.Identity
-	} else if m, _, err := c.engine.Procedure(ctx, c.procedure, 0); err == nil {
-		identity = m.Identity
+// isDeclared reports whether a name is one of a procedure's, or one that all procedures have.
+// Such names are not secret, so a response may echo them.
+func isDeclared(m *procedure.Machine, name string) bool {
+	if m == nil {
+		return false
 	}
-	known := map[string]bool{engine.Reason: true}
-	if labels, err := c.engine.Labels(ctx, identity); err == nil {
-		for _, names := range []map[string]i18n.Text{labels.States, labels.Events, labels.Clocks, labels.Roles, labels.Documents, labels.Data} {
-			for name := range names {
-				known[name] = true
-			}
-		}
-	}
-	return known
+	_, isBuiltIn := casefile.BuiltinTitles[name]
+	return isBuiltIn || name == engine.Reason || name == procedure.OpenEvent ||
+		m.State(name) != nil || m.Event(name) != nil || m.Clock(name) != nil ||
+		m.Role(name) != nil || m.Document(name) != nil || m.Field(name) != nil
 }
 
 // safePlace truncates a place before the first name that the operation does not define,
@@ -126,11 +129,11 @@ func (c *call) safePlace(place string) string {
 
 // redactRefusal removes the caller's input from a refusal and returns the place of that
 // input.
-func (c *call) redactRefusal(r *view.RefusalDetail, known map[string]bool) (place string) {
-	r.Reason, place = c.redact(r.Reason, known)
+func (c *call) redactRefusal(r *view.RefusalDetail) (place string) {
+	r.Reason, place = c.redact(r.Reason, r.Machine)
 	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {
 		_, isInput := c.findInput(name)
-		return isInput && !known[name]
+		return isInput && !isDeclared(r.Machine, name)
 	})
 	return place
 }

@@ -1,9 +1,6 @@
 package httpapi
 
 import (
-	"slices"
-
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -13,11 +10,7 @@ func (c *call) showProducts(in *struct {
 	As       string `query:"as" maxLength:"64" doc:"The officer; defaults to the caller"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
 }) (doc view.Products, err error) {
-	district, officer, err := c.authoriseOfficer(in.District, in.As)
-	if err != nil {
-		return doc, err
-	}
-	return view.ShowProducts(c.ctx(), c.Engine, c.lang, district, officer, in.Month)
+	return c.within(in.District).Products(c.ctx(), in.As, in.Month)
 }
 
 func (c *call) showReport(in *struct {
@@ -32,39 +25,21 @@ func (c *call) showReport(in *struct {
 	Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
 	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
 }) (doc view.Report, err error) {
-	none := ""
-	if err := c.resolveFilters(in.District, &in.Procedure, &none, &in.Unit, &none); err != nil {
-		return doc, err
-	}
-	return view.ShowReport(c.ctx(), c.Engine, c.lang, view.ReportQuery{
-		District: in.District, Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
-		Network: in.Network, Designed: in.Designed, MinCases: in.Least, Reader: c.readerID,
+	return c.within(in.District).Report(c.ctx(), view.ReportQuery{
+		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
+		Network: in.Network, Designed: in.Designed, MinCases: in.Least,
 	})
 }
 
-// showCoverage lists which district runs which procedure. It leaves out the figures of
-// districts whose reports the caller may not see.
 func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
-	reportable, err := c.Access.AllowedDistricts(c.ctx(), c.caller, access.Report)
-	if err != nil {
-		return doc, err
-	}
-	doc, err = view.ShowCoverage(c.ctx(), c.Engine, c.lang)
-	for _, p := range doc.Procedures {
-		for i := range p.Districts {
-			if d := &p.Districts[i]; !slices.Contains(reportable, d.District) {
-				d.CaseCounts, d.OnTime = view.CaseCounts{}, nil
-			}
-		}
-	}
-	return doc, err
+	return c.client.Coverage(c.ctx())
 }
 
 func (c *call) auditDistrict(in *struct{ DistrictParam }) (doc view.Audit, err error) {
-	doc.Verdict, err = c.AuditDistrict(c.ctx(), in.District)
-	return doc, err
+	whole, err := c.within(in.District).Audit(c.ctx(), "")
+	return whole.Audit, err
 }
 
 func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error) {
-	return view.ShowCaseAudit(c.ctx(), c.Engine, in.district, in.id)
+	return c.client.Audit(c.ctx(), in.Case)
 }

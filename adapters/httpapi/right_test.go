@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // posts is a ward where each officer has a single role: Mai works at the desk that Lan
@@ -75,18 +75,17 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
 	w := newFixture(t, stopped)
-	_, err := w.Load(t.Context(), "xa-c", []byte(posts), nil)
-	check(t, err)
+	w.load(t, posts)
 	token := func(officer string, life time.Duration) (secret, id string) {
-		secret, made, err := w.people.NewToken(t.Context(), "xa-c", officer, life)
-		check(t, err)
-		return secret, made.ID
+		made := w.newToken(t, "xa-c", officer, life)
+		return made.Secret, made.ID
 	}
 	open := func(district, officer, unit string) string {
-		paper, err := w.Receive(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
+		client := w.As(engine.Identity{District: district, Officer: officer})
+		paper, err := client.Receive(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
-		a, err := w.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Command: engine.Command{
-			District: district, Actor: officer, Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"},
+		a, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Command: engine.Command{
+			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"},
 			Documents: map[string]string{"declaration": paper.ID},
 		}})
 		check(t, err)
@@ -96,14 +95,14 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	check(t, w.Advance(t.Context(), monday.Add(time.Hour)))
 	secret, id := token("mai", time.Hour)
 	w.tokens["revoked"] = secret
-	check(t, w.people.RevokeToken(t.Context(), "xa-c", id))
+	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", id))
 
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
-	roles := map[string]func(*access.Right) access.Scope{
-		"mai":  func(r *access.Right) access.Scope { return r.Officer },
-		"lan":  func(r *access.Right) access.Scope { return r.Head },
-		"oanh": func(r *access.Right) access.Scope { return r.Auditor },
-		"phuc": func(r *access.Right) access.Scope { return r.Administrator },
+	roles := map[string]func(*engine.Right) engine.Reach{
+		"mai":  func(r *engine.Right) engine.Reach { return r.Officer },
+		"lan":  func(r *engine.Right) engine.Reach { return r.Head },
+		"oanh": func(r *engine.Right) engine.Reach { return r.Auditor },
+		"phuc": func(r *engine.Right) engine.Reach { return r.Administrator },
 	}
 	for id, right := range httpapi.RightsOf() {
 		q, there := sampleRequests[id]
@@ -111,7 +110,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			t.Errorf("nobody tries %s: add a request to it", id)
 			continue
 		}
-		row := &access.Rights[slices.IndexFunc(access.Rights, func(r access.Right) bool { return r.Operation == right })]
+		row := &engine.Rights[slices.IndexFunc(engine.Rights, func(r engine.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
 			fill := strings.NewReplacer("{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
@@ -127,9 +126,9 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			}
 		}
 		for who, reachOf := range roles {
-			reach := func(r *access.Right) access.Scope {
-				if reachOf(r) == access.AllDistricts { // they are that in one
-					return access.Nothing
+			reach := func(r *engine.Right) engine.Reach {
+				if reachOf(r) == engine.ReachAllDistricts { // they are that in one
+					return engine.ReachNothing
 				}
 				return reachOf(r)
 			}
@@ -140,13 +139,13 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 				}
 			}
 			_, id := token(who, time.Hour)
-			expect("their own", reach(row) >= access.Own, subject{"xa-c", who, ours, id})
+			expect("their own", reach(row) >= engine.ReachOwn, subject{"xa-c", who, ours, id})
 			if strings.Contains(q.path+q.body, "{district}") || strings.Contains(q.path, "{case}") {
-				expect("another district's", row.Officer == access.Everywhere, subject{"xa-b", "an", elsewhere, "1"})
+				expect("another district's", row.Officer == engine.ReachEverywhere, subject{"xa-b", "an", elsewhere, "1"})
 			}
 			if strings.Contains(q.path+q.body, "{officer}") || strings.Contains(q.path, "{case}") || strings.Contains(q.path, "{token}") {
 				_, id := token("nga", time.Hour)
-				expect("another's", reach(row) >= access.District, subject{"xa-c", "nga", theirs, id})
+				expect("another's", reach(row) >= engine.ReachDistrict, subject{"xa-c", "nga", theirs, id})
 			}
 		}
 	}

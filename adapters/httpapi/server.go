@@ -12,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -22,7 +23,7 @@ const apiPrefix = "/api/v1"
 
 // Config configures the handler that [New] returns.
 type Config struct {
-	// Access authenticates callers and checks their rights. Required.
+	// Access authenticates callers, and keeps their tokens. Required.
 	Access *access.Access
 	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn".
 	// Requests for another host, and unsafe cross-origin requests, are rejected. Loopback is
@@ -113,7 +114,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 // them in plain text and would redirect a path that is not clean.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
 	if path.Clean(r.URL.Path) != r.URL.Path {
-		s.reject(w, r, codeNoRoute)
+		s.reject(w, r, web.CodeNoRoute)
 		return
 	}
 	h, pattern := s.mux.Handler(r)
@@ -129,10 +130,10 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 	h.ServeHTTP(probe, r)
 	if allow := probe.header.Get("Allow"); allow != "" {
 		w.Header().Set("Allow", allow)
-		s.reject(w, r, codeMethod)
+		s.reject(w, r, web.CodeMethod)
 		return
 	}
-	s.reject(w, r, codeNoRoute)
+	s.reject(w, r, web.CodeNoRoute)
 }
 
 func isAPI(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/api/") }

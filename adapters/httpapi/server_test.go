@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -43,7 +42,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 		}
 	}
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", strings.Replace(opening, `"2"`, `"3"`, 1), "Idempotency-Key: 1").expect(http.StatusConflict, &late)
-	if late.Detail != "this command id was already used for a different command" {
+	if late.Detail != "this command id was already used for a different command; use a new id for a new command" {
 		t.Errorf("a key that comes again with other content: %+v", late)
 	}
 	if w.send(t, "", http.MethodGet, "/api/v1/procedures/extract?version=9", "", "Authorization: bearer "+w.tokens["xa-a/an"]).expect(http.StatusNotFound, &late); !strings.Contains(late.Detail, "no version 9") {
@@ -84,6 +83,7 @@ func TestAWatchedDossierIsShown(t *testing.T) {
 		if c.Watched == nil || c.Watched.Applicant != applicant {
 			t.Errorf("%s sees %+v", who, c.Watched)
 		}
+		w.send(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012/values", "").expect(http.StatusConflict)
 	}
 }
 
@@ -124,8 +124,7 @@ func TestNobodyTakesAnotherWardOver(t *testing.T) {
 // The options for an erasure agree with what the command does.
 func TestOptionsKnowOfErasing(t *testing.T) {
 	w := newFixture(t)
-	a, err := w.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Applicant: "Đỗ Minh", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"requester": "Đỗ Minh", "copies": "1"}}})
-	check(t, err)
+	a := w.open(t)
 	const erase = `{"event": "erase", "lacks": ["applicant"], "values": {"reason": "asked for"}}`
 	for _, possible := range []bool{true, false} {
 		var said view.Options

@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine"
 )
 
 // identify returns the sender of a request, from its bearer token or session cookie.
 // Without either, or with an expired session, it returns the zero Identity and no error.
-func (s *server) identify(r *http.Request) (who access.Identity, err error) {
+func (s *server) identify(r *http.Request) (who engine.Identity, err error) {
 	if scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
 		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
@@ -19,7 +19,7 @@ func (s *server) identify(r *http.Request) (who access.Identity, err error) {
 		if r.URL.Path == apiPrefix+"/feed" { // browsers reconnect unattended, which must not keep the session alive
 			authenticate = s.Access.PeekSession
 		}
-		if who, err = authenticate(r.Context(), cookie.Value); errors.Is(err, access.ErrUnauthenticated) {
+		if who, err = authenticate(r.Context(), cookie.Value); errors.Is(err, engine.ErrUnauthenticated) {
 			err = nil // the session has expired; they can sign in again
 		}
 	}
@@ -71,7 +71,7 @@ func (s *server) clearCookie(w http.ResponseWriter, r *http.Request, name string
 }
 
 // replaceSession ends the browser's current session and sets the cookie of a new one.
-func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who access.Identity) error {
+func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who engine.Identity) error {
 	if err := s.endSession(r); err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package httpapi
 import (
 	"bytes"
 	"cmp"
-	"context"
 	_ "embed"
 	"errors"
 	"html/template"
@@ -13,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -109,7 +109,7 @@ func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 	}
 	next := localURL(r.PostForm.Get("next"))
 	var secret string
-	var who access.Identity
+	var who engine.Identity
 	var err error
 	if officer := r.PostForm.Get("as"); s.canImpersonate(r) && officer != "" {
 		secret, who, err = s.Access.StartSession(r.Context(), r.PostForm.Get("district"), officer)
@@ -145,10 +145,6 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 	if formErr != nil {
 		p := s.problemFor(r, formErr)
 		status, page.Error = p.Status, p.Detail
-		userErrors := []error{access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid}
-		if e, ok := errors.AsType[*engine.Error](formErr); ok && slices.Contains(userErrors, e.Kind) {
-			page.Error = e.Text().In(lang) // includes the hint
-		}
 		maps.Copy(w.Header(), p.GetHeaders())
 	}
 	page.HasConsole = s.Pages != nil
@@ -176,10 +172,8 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	}
 	lang := Language(r)
 	if who, signedIn := Caller(r.Context()); signedIn && (page.Error == "" || page.PasswordSetAt != "") {
-		names, err := s.engine.Names(r.Context(), who.District)
-		if err == nil {
-			page.Name, page.District = displayNames(names, who, lang)
-		}
+		rosters, err := s.engine.Officers(r.Context(), who.District)
+		page.Name, page.District = displayNames(rosters, who, lang)
 		return err
 	}
 	if s.openID != nil {
@@ -196,20 +190,14 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 			})
 		}
 	}
-	all, err := s.engine.Districts(r.Context())
+	rosters, err := s.engine.Officers(r.Context(), "")
 	if err != nil {
 		return err
 	}
-	for _, id := range all {
-		names, err := s.engine.Names(r.Context(), id)
-		if err != nil {
-			return err
-		}
-		p := districtChoice{ID: id, Title: names.District.In(lang)}
+	for _, id := range slices.Sorted(maps.Keys(rosters)) {
+		p := districtChoice{ID: id, Title: rosters[id].Title.In(lang)}
 		if page.CanImpersonate = s.canImpersonate(r); page.CanImpersonate {
-			if p.Units, err = s.personas(r.Context(), id, names, lang); err != nil {
-				return err
-			}
+			p.Units = personas(rosters[id], lang)
 		}
 		page.Districts = append(page.Districts, p)
 	}
@@ -217,18 +205,13 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 }
 
 // personas returns the officers of a district, each under the first unit they belong to.
-func (s *server) personas(ctx context.Context, district string, names *engine.Names, lang i18n.Lang) ([]unitChoice, error) {
-	org, err := s.engine.Organisation(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	var all []unitChoice
+func personas(roster engine.Roster, lang i18n.Lang) (all []unitChoice) {
 	seen := map[string]bool{}
-	for _, u := range org.Units() {
+	for _, u := range roster.Organisation.Units() {
 		t := unitChoice{Title: u.Title.In(lang)}
 		for _, o := range u.Officers {
 			if !seen[o.ID] {
-				t.Officers = append(t.Officers, persona{ID: o.ID, Name: names.Officer(o.ID)})
+				t.Officers = append(t.Officers, persona{ID: o.ID, Name: cmp.Or(roster.People[o.ID].Name, o.ID)})
 			}
 			seen[o.ID] = true
 		}
@@ -236,12 +219,13 @@ func (s *server) personas(ctx context.Context, district string, names *engine.Na
 			all = append(all, t)
 		}
 	}
-	return all, nil
+	return all
 }
 
 // displayNames returns the display names of an officer and their district.
-func displayNames(names *engine.Names, who access.Identity, lang i18n.Lang) (name, district string) {
-	return names.Officer(who.Officer), names.District.In(lang)
+func displayNames(rosters engine.Officers, who engine.Identity, lang i18n.Lang) (name, district string) {
+	roster := rosters[who.District]
+	return cmp.Or(roster.People[who.Officer].Name, who.Officer), roster.Title.In(lang)
 }
 
 // maxFormBytes limits the sign-in and password forms.
@@ -255,9 +239,9 @@ func (s *server) parseForm(w http.ResponseWriter, r *http.Request) bool {
 	if err == nil {
 		return true
 	}
-	code := codeBody
+	code := web.CodeBody
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		code = codeTooLarge
+		code = web.CodeTooLarge
 	}
 	s.reject(w, r, code)
 	return false

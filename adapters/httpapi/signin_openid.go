@@ -17,7 +17,6 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -147,7 +146,7 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 
 // verifyCallback checks the state, exchanges the code, and returns the page to go to and
 // the officer whom the provider has authenticated.
-func (s *server) verifyCallback(r *http.Request) (next string, who access.Identity, err error) {
+func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identity, err error) {
 	cookie, noCookie := r.Cookie(s.cookieName(r) + flowCookieSuffix)
 	if noCookie != nil {
 		return "", who, notVerified(noCookie)
@@ -176,8 +175,8 @@ func (s *server) verifyCallback(r *http.Request) (next string, who access.Identi
 		return next, who, notVerified(err)
 	}
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
-	if errors.Is(err, access.ErrUnauthenticated) {
-		err = &engine.Error{Kind: access.ErrDenied,
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		err = &engine.Error{Kind: engine.ErrDenied,
 			Message: text("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account is not linked to an officer who holds a post here"),
 			Hint:    text("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to add it as login in the district file")}
 	}
@@ -216,7 +215,7 @@ func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider,
 
 func notVerified(err error) error {
 	return &engine.Error{
-		Kind:    access.ErrUnauthenticated,
+		Kind:    engine.ErrUnauthenticated,
 		Message: text("chưa xác nhận được tài khoản", "the account could not be verified"),
 		Hint:    text("đăng nhập lại", "sign in again"), Err: err,
 	}

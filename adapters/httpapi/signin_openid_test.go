@@ -95,8 +95,7 @@ func (p *provider) authorise(t *testing.T, b *browser) string {
 
 func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
 	w := newFixture(t)
-	_, err := w.Load(t.Context(), "xa-c", []byte(replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh@xa-c.example,")), nil)
-	check(t, err)
+	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh@xa-c.example,"))
 	people, err := access.New(w.Engine, access.Config{})
 	check(t, err)
 	p := newProvider(t)

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -84,8 +85,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	})
 	check(t, err)
 	b := newBrowser(h, "https://motcua.example")
-	secret, _, err := people.Invite(t.Context(), "xa-a", "binh", access.Identity{District: "xa-a", Officer: "chi"})
-	check(t, err)
+	secret := invite(t, people.As(engine.Identity{District: "xa-a", Officer: "chi"}, i18n.EN), "binh")
 
 	expectPage(t, b.send(t, "/password?invitation="+secret, nil), 200, "Lê Thị Bình", "<svg", `pattern="[0-9]{3} ?[0-9]{3}" maxlength="7"`)
 	form := url.Values{"invitation": {secret}, "password": {"too short"}}
@@ -127,12 +127,9 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 		t.Errorf("%d to %s", a.Code, a.Header().Get("Location"))
 	}
 
-	opened, err := w.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Command: engine.Command{
-		District: "xa-a", Actor: "an", Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"},
-	}})
-	check(t, err)
+	opened := w.open(t)
 	expectPage(t, b.send(t, "/api/v1/cases/"+opened.Number+"/values", nil), 200, "Đỗ Minh")
-	if !strings.Contains(log.String(), "channel=sign-in case="+opened.Case+" personal=true") {
+	if !strings.Contains(log.String(), "channel=sign-in case="+opened.ID+" personal=true") {
 		t.Errorf("the log does not tell who saw personal values: %s", &log)
 	}
 	if !strings.Contains(log.String(), `route="POST /password" status=303 ms=`) || strings.Count(log.String(), "who=xa-a/binh") < 4 {

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/replay"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -65,14 +65,15 @@ func newArchive(t *testing.T) *archive {
 	defer s.Close()
 	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
 	a.must(err)
-	_, err = e.Load(ctx, ward+".yaml", []byte(small), nil)
+	client := e.Operator().Within(ward)
+	_, err = client.LoadDistrict(ctx, engine.File{Name: ward + ".yaml", Text: []byte(small)}, engine.LoadOptions{})
 	a.must(err)
 	at := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
-	scan, err := e.Receive(ctx, strings.NewReader("scan"))
+	scan, err := client.Receive(ctx, strings.NewReader("scan"))
 	a.must(err)
 	open := func(follows string) string {
-		opened, err := e.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Follows: follows, Applicant: "Nguyễn Thị C", Command: engine.Command{
-			District: ward, Actor: "diep", At: at,
+		opened, err := client.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Follows: follows, Applicant: "Nguyễn Thị C", Command: engine.Command{
+			Actor: "diep", At: at,
 			Values:    map[string]string{"requester": "Nguyễn Thị C", "copies": "2"},
 			Documents: map[string]string{"original": scan.ID, "copy": scan.ID},
 		}})
@@ -84,14 +85,14 @@ func newArchive(t *testing.T) *archive {
 		{Event: "submit", Actor: "em"},
 		{Event: "send_back", Actor: "anh", Values: map[string]string{engine.Reason: "sai"}},
 	} {
-		c.District, c.Case, c.At = ward, first, at.Add(time.Duration(i+1)*10*time.Minute)
-		_, err := e.Do(ctx, c)
+		c.At = at.Add(time.Duration(i+1) * 10 * time.Minute)
+		_, err := client.Do(ctx, first, c)
 		a.must(err)
 	}
 	at = at.Add(25 * time.Minute)
 	open(first)
 	ended := open("")
-	_, err = e.Do(ctx, engine.Command{District: ward, Case: ended, Event: "withdraw", Actor: engine.Applicant, At: at.Add(time.Minute)})
+	_, err = client.Do(ctx, ended, engine.Command{Event: "withdraw", Actor: engine.Applicant, At: at.Add(time.Minute)})
 	a.must(err)
 	at = at.AddDate(0, 0, 14)
 	a.must(e.Advance(ctx, at)) // they are overdue
@@ -151,7 +152,7 @@ func (a *archive) count(table string) string {
 	return a.query("select count(*) from motcua." + table)[0]
 }
 
-func (a *archive) audit() replay.Verdict {
+func (a *archive) audit() view.Audit {
 	a.Helper()
 	v, err := engine.AuditStore(a.Context(), a.store, nil)
 	a.must(err)
@@ -159,7 +160,7 @@ func (a *archive) audit() replay.Verdict {
 }
 
 // tampered changes a table, audits, and puts the table back.
-func (a *archive) tampered(table, change string) (v replay.Verdict) {
+func (a *archive) tampered(table, change string) (v view.Audit) {
 	a.Helper()
 	res, err := a.db.ExecContext(a.Context(), change)
 	if err != nil {

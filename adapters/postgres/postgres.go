@@ -42,8 +42,8 @@
 //   - default_transaction_isolation is read committed, which the commit function needs, and the
 //     server is not a standby;
 //   - server_encoding is UTF8;
-//   - max_prepared_transactions is 0, except with Citus, because a forgotten prepared transaction
-//     holds its locks for ever;
+//   - max_prepared_transactions is 0, because a forgotten prepared transaction holds its locks
+//     for ever (a server with the Citus extension is exempt, though motcua does not run on Citus yet);
 //   - autovacuum and track_counts are on;
 //   - the application role is not a superuser, has no BYPASSRLS, owns no table, and cannot change
 //     the journal;

@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // caseFinding is a finding with its case. The case is "" for a finding about an office.
@@ -13,7 +14,7 @@ type caseFinding struct {
 	Case     string `json:"case"`
 	// Cases are the cases that a finding about an office cites.
 	Cases []string `json:"cases,omitempty"`
-	finding.Finding
+	view.Finding
 }
 
 // indicatorScore compares the findings of an indicator with the labels of a simulation.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A finding matches a label by case, unit and period.
@@ -17,7 +18,7 @@ func TestScoreFindings(t *testing.T) {
 		{Case: "c", Indicator: "idle", From: day(1), To: day(3), Control: true},
 	}
 	found := func(c, unit string, part finding.Part, from, to int) caseFinding {
-		return caseFinding{Case: c, Finding: finding.Finding{
+		return caseFinding{Case: c, Finding: view.Finding{
 			Indicator: "idle", From: day(from), To: day(to), At: day(to), Parties: []finding.Party{{Part: part, Unit: unit}},
 		}}
 	}
@@ -50,7 +51,7 @@ func TestScoreFindings(t *testing.T) {
 func TestScoreOfLabelsWithoutUnits(t *testing.T) {
 	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
-		found := caseFinding{Case: "a", Finding: finding.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
+		found := caseFinding{Case: "a", Finding: view.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
 		s := scoreFindings([]string{"overdue"}, late, []caseFinding{found}).scores[0]
 		if s.TruePositives != 1-len(parties) || s.FalsePositives != len(parties) {
 			t.Errorf("%v: %+v", parties, s)
@@ -61,7 +62,7 @@ func TestScoreOfLabelsWithoutUnits(t *testing.T) {
 // A finding of an unplanned habit is wrong if it cites even one case without an ambiguous label.
 func TestScoreOfACoincidence(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)
-	habit := caseFinding{Cases: []string{"a", "b"}, Finding: finding.Finding{
+	habit := caseFinding{Cases: []string{"a", "b"}, Finding: view.Finding{
 		Indicator: "easy-first", From: city.Start, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},
 	}}
 	for second, wrong := range map[string]int{"b": 0, "c": 1} {

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -93,22 +94,19 @@ func scorableIndicators(framework *finding.Framework) []string {
 
 // allFindings returns the findings of every district, about cases and about offices.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
-	districts, err := eng.Districts(ctx)
-	for i := 0; err == nil && i < len(districts); i++ {
-		var r engine.Report
-		r, err = eng.Report(ctx, engine.ReportOptions{District: districts[i]})
+	report, err := eng.Operator().Report(ctx, view.ReportQuery{})
+	for i := range report.Districts {
+		r := &report.Districts[i]
 		for _, f := range r.Findings {
-			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
+			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding})
 		}
 		for _, o := range r.Offices {
-			f := finding.Finding{
-				Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters,
-			}
+			f := view.Finding{Indicator: o.Indicator, At: o.To, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters}
 			if o.Unit != "" {
 				f.Parties = []finding.Party{{Part: finding.Held, Unit: o.Unit, Officer: o.Officer}}
 			}
 			var cases []string
-			for _, c := range o.Cites {
+			for _, c := range o.Entries {
 				cases = append(cases, c.Case)
 			}
 			all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})

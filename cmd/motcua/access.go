@@ -11,13 +11,13 @@ import (
 )
 
 // withAccess returns the RunE of a verb that works on the access control of --db.
-func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *access.Access, []string) error) cli.RunFunc {
+func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *access.Client, []string) error) cli.RunFunc {
 	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
-		auth, err := access.New(s.Engine, access.Config{})
+		auth, err := access.New(s.engine, access.Config{})
 		if err != nil {
 			return err
 		}
-		return run(ctx, s, auth, args)
+		return run(ctx, s, auth.Operator(a.Lang), args)
 	})
 }
 
@@ -30,8 +30,9 @@ func (f *officerFlags) add(a *app, c *cobra.Command) {
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
-	if f.district, err = s.ResolveDistrict(ctx, f.district); err != nil {
+	if f.district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, f.district); err != nil {
 		return err
 	}
-	return s.resolve(ctx, engine.NounOfficer, engine.Scope{District: f.district}, &f.as)
+	f.as, err = s.Within(f.district).Resolve(ctx, engine.NounOfficer, engine.Scope{}, f.as)
+	return err
 }

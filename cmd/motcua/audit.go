@@ -5,7 +5,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
@@ -32,7 +31,7 @@ func auditReplayCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := a.Print(view.Audit{Verdict: v}); err != nil || v.OK {
+			if err := a.Print(v); err != nil || v.OK {
 				return err
 			}
 			return cli.ErrRejected

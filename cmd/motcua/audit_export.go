@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,8 +20,8 @@ import (
 // auditExport is `motcua audit export`.
 type auditExport struct {
 	*app
-	format, out string
-	only        caseRef // both parts may be empty
+	format, out   string
+	district, ref string // either may be empty
 }
 
 func auditExportCmd(a *app) *cobra.Command {
@@ -48,8 +49,8 @@ Activities are named in the language of --lang; motcua:event is the name in the 
 	f := a.Flags(c)
 	f.Choice(&x.format, "--format xes|ocel", "xes hoặc ocel", "Write the log in this format")
 	f.Add(&x.out, "--out FILE", "ghi vào TỆP; - là đầu ra chuẩn", "Write to FILE; - is standard output")
-	f.Add(&x.only.district, "--district DISTRICT", "chỉ của địa phương này", "Export only this district")
-	f.Add(&x.only.id, "--case CASE", "chỉ hồ sơ này", "Export only this case")
+	f.Add(&x.district, "--district DISTRICT", "chỉ của địa phương này", "Export only this district")
+	f.Add(&x.ref, "--case CASE", "chỉ hồ sơ này", "Export only this case")
 	return c
 }
 
@@ -82,23 +83,22 @@ func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
 
 // selectCases returns an export of the cases that --district and --case select.
 func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Export, error) {
-	if err := s.resolveCase(ctx, &x.only); err != nil {
+	if err := s.within(ctx, &x.district); err != nil {
 		return nil, err
 	}
-	export, err := newExport(ctx, s.Engine, s.store, x.Lang, x.only.district)
-	if err != nil || x.only.id == "" {
+	export, err := newExport(ctx, s.engine, s.store, x.Lang, x.district)
+	if err != nil || x.ref == "" {
 		return export, err
 	}
-	if err := s.locate(ctx, &x.only); err != nil {
-		return nil, err
-	}
-	c, err := s.Case(ctx, x.only.district, x.only.id)
+	district, id, err := s.locate(ctx, x.ref)
 	if err != nil {
 		return nil, err
 	}
-	export.Districts = []string{c.District}
-	export.Case, err = uuid.Parse(c.ID)
-	return export, err
+	export.Districts = []string{district}
+	if export.Case, err = uuid.Parse(id); err != nil {
+		return nil, cli.BadInput("«%s» là hồ sơ theo dõi, không có nhật ký", "«%s» is a watched dossier, which has no journal", id)
+	}
+	return export, nil
 }
 
 func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.Writer) error {
@@ -115,9 +115,15 @@ func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.
 
 // newExport returns an export of a district and the districts it continues, or of all districts if district is "".
 func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*eventlog.Export, error) {
-	logs, err := eng.Logs(ctx, district)
-	return &eventlog.Export{Store: st, Districts: logs, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
-		words, err := eng.Labels(ctx, identity)
-		return words.Events, err
-	}}, err
+	operator := eng.Operator()
+	export := &eventlog.Export{Store: st, Lang: lang, Machine: func(ctx context.Context, name string, version int) (*procedure.Machine, error) {
+		p, err := operator.Procedure(ctx, name, version)
+		return p.Machine, err
+	}}
+	if district == "" {
+		return export, nil
+	}
+	d, err := operator.Within(district).District(ctx)
+	export.Districts = append([]string{district}, d.Continues...)
+	return export, err
 }

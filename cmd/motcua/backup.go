@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func backupCmd(a *app) *cobra.Command {
@@ -37,15 +36,18 @@ motcua audit replay --db FILE.`),
 		Example: "  motcua backup motcua-2026-12-24.db\n  motcua backup audit.db --for-audit\n  motcua audit replay --db audit.db",
 		Args:    cobra.ExactArgs(1),
 		RunE: cli.Interruptible(a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) error {
-			result, err := a.Backup(ctx, s.Engine, args[0], forAudit)
+			doc, err := a.Backup(ctx, s.engine, args[0], forAudit)
 			if err != nil {
 				return err
 			}
-			if !result.ForAudit && a.SharesPapers(args[0]) {
+			if !doc.ForAudit && a.SharesPapers(args[0]) {
 				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
 					"Warning: the backup shares the folder motcua-papers with the original, so a paper that is lost or erased in one is gone from both. Back up to another folder."))
 			}
-			return a.Print(view.NewBackup(cli.Redact(args[0]), result))
+			if doc.Missing > 0 {
+				defer s.advise("Nếu giấy tờ ở thư mục khác, nêu nó bằng --papers.", "If the papers are in another folder, name it with --papers.")
+			}
+			return a.Print(doc)
 		})),
 	}
 	a.Flags(c).Add(&forAudit, "--for-audit", "không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "Omit personal values, papers and secrets")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -32,15 +33,12 @@ func caseOpenCmd(a *app) *cobra.Command {
 			if err := f.complete(ctx, s, ""); err != nil {
 				return err
 			}
-			name, err := s.resolveProcedure(ctx, f.District, args[0])
+			name, err := s.resolveProcedure(ctx, args[0])
 			if err != nil {
 				return err
 			}
-			if err := s.resolve(ctx, engine.NounCase, engine.Scope{District: f.District}, &follows); err != nil {
-				return err
-			}
-			answer, err := s.OpenCase(ctx, engine.Opening{Command: f.Command, Procedure: name, Follows: follows, Applicant: applicant})
-			return s.printAnswer(ctx, answer, err)
+			result, err := s.OpenCase(ctx, engine.Opening{Command: f.Command, Procedure: name, Follows: follows, Applicant: applicant})
+			return s.printAnswer(ctx, result, err)
 		}),
 	}
 	f.add(a, c)
@@ -51,32 +49,36 @@ func caseOpenCmd(a *app) *cobra.Command {
 }
 
 // resolveProcedure returns the name of the procedure that arg refers to. If arg is a file, it publishes the file first.
-func (s *session) resolveProcedure(ctx context.Context, district, arg string) (string, error) {
+func (s *session) resolveProcedure(ctx context.Context, arg string) (string, error) {
 	if _, err := procedures.Load(arg); err == nil {
 		return arg, nil
 	}
 	if !isPath(arg) {
-		return s.Resolve(ctx, engine.NounProcedure, engine.Scope{District: district}, arg)
+		return s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, arg)
 	}
 	b, err := cli.ReadFile(arg)
 	if err != nil {
 		return "", err
 	}
-	p, err := s.Publish(ctx, lookupInFolder(filepath.Dir(arg)), engine.File{Name: arg, Text: b})
-	if err != nil {
+	if _, err := s.Publish(ctx, engine.File{Name: arg, Text: b, Beside: lookupInFolder(filepath.Dir(arg))}); err != nil {
 		return "", err
 	}
-	return p[0].Name, nil
+	return source.Read(b).Definition.Name, nil
+}
+
+// printRefusal returns an error. With --json, it first prints the document of a refusal.
+func (s *session) printRefusal(err error) error {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && s.app.JSON {
+		return errors.Join(s.app.PrintJSON(view.Refusal{Error: refused.Detail}), err)
+	}
+	return err
 }
 
 // printAnswer prints the result of a command, after settling the timers and child cases that the command set off.
-func (s *session) printAnswer(ctx context.Context, answer engine.Answer, err error) error {
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && s.app.JSON {
-		return errors.Join(s.app.PrintJSON(view.ShowRefusal(ctx, s.Engine, s.app.Lang, refused)), err)
-	}
+func (s *session) printAnswer(ctx context.Context, result engine.Result, err error) error {
 	if err != nil {
-		return err
+		return s.printRefusal(err)
 	}
-	s.warnUnsettled(s.Settle(ctx))
-	return s.app.PrintResult(view.ShowAnswer(ctx, s.Engine, s.app.Lang, &answer))
+	s.warnUnsettled(s.engine.Settle(ctx))
+	return s.app.PrintResult(s.Answer(ctx, result))
 }

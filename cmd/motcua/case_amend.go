@@ -14,7 +14,7 @@ import (
 
 func caseEraseCmd(a *app) *cobra.Command {
 	var why string
-	f := newCommandFlags("")
+	f := newCommandFlags(engine.Erase)
 	c := &cobra.Command{
 		Use: "erase CASE FIELD --reason TEXT",
 		Short: a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
@@ -22,14 +22,10 @@ func caseEraseCmd(a *app) *cobra.Command {
 		Example: `  motcua case erase 0001 requester --as minh --reason "Theo yêu cầu của người nộp"`,
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if err := f.complete(ctx, s, args[0]); err != nil {
-				return err
-			}
-			if why != "" {
+			if f.Field = args[1]; why != "" {
 				f.Values[engine.Reason] = why
 			}
-			answer, err := s.Erase(ctx, f.Command, args[1])
-			return s.printAnswer(ctx, answer, err)
+			return f.do(ctx, s, args)
 		}),
 	}
 	f.add(a, c)

@@ -26,13 +26,13 @@ func caseDoCmd(a *app) *cobra.Command {
 // do sends the command to the case in args[0]. If the verb fixes no event, args[1] names it.
 func (f *commandFlags) do(ctx context.Context, s *session, args []string) error {
 	if f.Event == "" {
-		f.Event = args[1]
+		f.move = args[1]
 	}
 	if err := f.complete(ctx, s, args[0]); err != nil {
-		return s.printAnswer(ctx, engine.Answer{}, err) // a watched dossier is refused already here
+		return s.printRefusal(err) // a watched dossier may be refused already here
 	}
-	answer, err := s.Do(ctx, f.Command)
-	return s.printAnswer(ctx, answer, err)
+	result, err := s.Do(ctx, f.ref, f.Command)
+	return s.printAnswer(ctx, result, err)
 }
 
 func caseClaimCmd(a *app) *cobra.Command {
@@ -81,18 +81,17 @@ func caseForwardCmd(a *app) *cobra.Command {
 
 func caseExtendCmd(a *app) *cobra.Command {
 	var add string
-	f := newCommandFlags("")
+	f := newCommandFlags(engine.Extend)
 	c := &cobra.Command{
 		Use:     "extend CASE CLOCK",
 		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
 		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --set reason="Cần xác minh"`,
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if err := f.complete(ctx, s, args[0]); err != nil {
-				return err
+			if f.Field = args[1]; add != "" {
+				f.Amounts = map[string]string{f.Field: add}
 			}
-			answer, err := s.Extend(ctx, f.Command, args[1], add)
-			return s.printAnswer(ctx, answer, err)
+			return f.do(ctx, s, args)
 		}),
 	}
 	f.add(a, c)

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,15 +19,17 @@ import (
 // commandFlags are the flags of every verb that sends a command.
 type commandFlags struct {
 	engine.Command
-	at    string
-	files map[string]string // of --doc, by document
+	district, at string
+	move         string            // as the user typed it, if the verb fixes no event
+	files        map[string]string // of --doc, by document
+	isDraft      bool              // the command will not be sent
+	ref          string            // the id of the case, once the command is complete
 }
 
 // newCommandFlags returns the flags of a command with an event, which may be "".
 func newCommandFlags(event string) *commandFlags {
 	return &commandFlags{files: map[string]string{}, Command: engine.Command{
-		Event: event, Channel: engine.CommandLine,
-		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
+		Event: event, ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
 	}}
 }
 
@@ -39,7 +44,7 @@ func (f *commandFlags) add(a *app, c *cobra.Command) {
 // addContent adds the flags that describe a command, without those that control how it is sent.
 func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.District, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	p.Add(&f.district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
 	p.Require(&f.Actor, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", `Act as this officer, or as "applicant"`)
 	p.Add(&f.For, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", `Act on behalf of an officer on leave, or of "applicant"`)
 	p.Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
@@ -80,28 +85,69 @@ func (f *commandFlags) parseDocument(typed string) error {
 	return nil
 }
 
-// complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc and
-// replaces names with ids.
+// complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc,
+// confines the session to the command's district, and replaces names with ids.
 func (f *commandFlags) complete(ctx context.Context, s *session, typedCase string) (err error) {
-	f.Case = typedCase
 	for _, name := range slices.Sorted(maps.Keys(f.files)) {
-		paper, err := s.receiveFile(ctx, f.files[name])
+		paper, err := f.receiveFile(ctx, s, f.files[name])
 		if err != nil {
 			return err
 		}
 		f.Documents[name] = paper.ID
 	}
-	if f.At, err = s.applyPlans(ctx, f.at); err != nil {
+	if f.At, err = s.commandTime(ctx, f.at); err != nil {
 		return err
 	}
-	hints, err := s.ResolveCommand(ctx, &f.Command)
-	for _, hint := range hints {
-		fmt.Fprintln(s.app.Err, hint.In(s.app.Lang))
+	if err := s.within(ctx, &f.district); err != nil {
+		return err
 	}
+	if typedCase == "" {
+		f.district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, "")
+	} else {
+		f.district, f.ref, err = s.locate(ctx, typedCase)
+	}
+	if err != nil {
+		return err
+	}
+	s.Client = s.Within(f.district)
+	return f.resolveNames(ctx, s)
+}
+
+// resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because
+// the refusal of the command explains more; the nearest names are printed before it.
+func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error) {
+	resolve := func(noun engine.Noun, typed string) string {
+		if err != nil || noun == engine.NounOfficer && typed == engine.Applicant {
+			return typed
+		}
+		failure := s.resolve(ctx, noun, engine.Scope{Case: f.ref}, &typed)
+		switch unknown, ok := errors.AsType[*engine.Error](failure); {
+		case !ok || unknown.Kind != engine.ErrNotFound || noun == engine.NounUnit:
+			err = failure
+		case noun != engine.NounMove:
+			fmt.Fprintln(s.app.Err, unknown.Text().In(s.app.Lang))
+		case !unknown.Hint.IsZero(): // the refusal names the move
+			fmt.Fprintln(s.app.Err, unknown.Hint.In(s.app.Lang))
+		}
+		return typed
+	}
+	f.Actor, f.For = resolve(engine.NounOfficer, f.Actor), resolve(engine.NounOfficer, f.For)
+	f.Unit = resolve(engine.NounUnit, f.Unit)
+	for child, unit := range f.ChildUnits {
+		if !strings.Contains(unit, ":") { // otherwise a unit of another district
+			f.ChildUnits[child] = resolve(engine.NounUnit, unit)
+		}
+	}
+	f.Event, f.Finding = cmp.Or(f.Event, resolve(engine.NounMove, f.move)), resolve(engine.NounFinding, f.Finding)
+	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
+		f.Officer = officer
+		delete(f.Values, "officer")
+	}
+	f.Officer = resolve(engine.NounOfficer, f.Officer)
 	return err
 }
 
-func (s *session) receiveFile(ctx context.Context, name string) (engine.Paper, error) {
+func (f *commandFlags) receiveFile(ctx context.Context, s *session, name string) (engine.Paper, error) {
 	file, size, err := cli.OpenFile(name)
 	if err != nil {
 		return engine.Paper{}, err
@@ -109,5 +155,9 @@ func (s *session) receiveFile(ctx context.Context, name string) (engine.Paper, e
 	defer file.Close()
 	bar := s.app.ByteProgress(size, name)
 	defer bar.Done()
-	return s.Receive(ctx, bar.Reader(file))
+	client := s.Client
+	if f.isDraft {
+		client = client.At(time.Now()) // a client for an instant stores nothing
+	}
+	return client.Receive(ctx, bar.Reader(file))
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -9,7 +10,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func caseListCmd(a *app) *cobra.Command {
@@ -52,8 +52,8 @@ func caseFindCmd(a *app) *cobra.Command {
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.query(&f.at, f.list),
 	}
-	a.Flags(c).Add(&f.viewer, "--as OFFICER", "ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
-		"Show only the applicants' names that this officer may read (default: all)")
+	a.Flags(c).Add(&f.viewer, "--as OFFICER", "chỉ hiện hồ sơ và tên người nộp mà người này được xem (bỏ trống: tất cả)",
+		"Show only the cases and names that this officer may see (default: all)")
 	f.add(a, c)
 	return c
 }
@@ -61,51 +61,43 @@ func caseFindCmd(a *app) *cobra.Command {
 // listFlags are the flags of every verb that lists cases.
 type listFlags struct {
 	engine.Query
-	at     string
-	viewer string // the officer who searches; "" is the database's operator, who sees everything
-	dates  view.DateFilters
+	district, at string
+	viewer       string // the officer who searches; "" is the database's operator, who sees everything
+	dates        engine.DateFilters
 }
 
 // list is the action of all three verbs. Its arguments, if any, are the text to search for.
 func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 	f.Text = strings.Join(args, " ")
-	if err := f.resolve(ctx, s); err != nil {
+	if err := f.dates.Apply(&f.Query, calendar.Vietnam); err != nil {
 		return err
 	}
-	doc, err := view.ShowCases(ctx, s.Engine, s.app.Lang, f.Query)
+	err := s.within(ctx, &f.district)
+	if err == nil && f.viewer != "" {
+		err = s.viewAs(ctx, f.district, f.viewer)
+	}
 	if err != nil {
 		return err
 	}
-	if f.Text != "" {
-		if err := doc.NameApplicants(ctx, s.Engine, func(string, string) (string, error) { return f.viewer, nil }); err != nil {
-			return err
-		}
-	}
-	return s.printAsOf(doc, doc.AsOf)
-}
-
-// resolve completes the query: it replaces names with ids, and dates with instants.
-func (f *listFlags) resolve(ctx context.Context, s *session) error {
-	if err := s.resolveFilters(ctx, &f.District, &f.Procedure, &f.State, &f.Unit, &f.Officer); err != nil {
+	doc, err := s.Cases(ctx, f.Query)
+	if err != nil {
 		return err
 	}
-	if f.Mine != "" {
-		if err := s.ResolveOfficer(ctx, &f.District, &f.Mine); err != nil {
-			return err
-		}
+	next := doc.Next
+	if next == nil || s.app.JSON {
+		return s.printAsOf(doc, doc.AsOf)
 	}
-	if f.viewer != "" {
-		of := f.District // a copy, because the search is not limited to the viewer's ward
-		if err := s.ResolveOfficer(ctx, &of, &f.viewer); err != nil {
-			return err
-		}
+	doc.Next = nil // the cursor is printed with its flag instead
+	if err := s.printAsOf(doc, doc.AsOf); err != nil {
+		return err
 	}
-	return f.dates.Apply(&f.Query, calendar.Vietnam)
+	_, err = fmt.Fprintf(s.app.Out, "%s: --after %q\n", s.app.Say("Còn nữa", "More results"), *next)
+	return err
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.District, "--district DISTRICT", "chỉ của địa phương này", "Filter by district")
+	p.Add(&f.district, "--district DISTRICT", "chỉ của địa phương này", "Filter by district")
 	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "Filter by procedure")
 	p.Add(&f.State, "--state STATE", "chỉ ở trạng thái này", "Filter by state")
 	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "Filter by outcome")

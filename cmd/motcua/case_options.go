@@ -6,12 +6,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func caseOptionsCmd(a *app) *cobra.Command {
 	var at, procedure string
 	f := newCommandFlags("")
+	f.isDraft = true
 	c := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
 		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "Show the possible moves, what each needs, and why others are refused"),
@@ -25,16 +25,16 @@ func caseOptionsCmd(a *app) *cobra.Command {
 		},
 		RunE: a.query(&at, func(ctx context.Context, s *session, args []string) error {
 			args = append(args, "", "")
-			f.Event = args[1]
+			f.move = args[1]
 			if err := f.complete(ctx, s, args[0]); err != nil {
 				return err
 			}
-			if err := s.resolve(ctx, engine.NounProcedure, engine.Scope{District: f.District}, &procedure); err != nil {
+			if err := s.resolve(ctx, engine.NounProcedure, engine.Scope{}, &procedure); err != nil {
 				return err
 			}
-			doc, err := view.ShowOptions(ctx, s.Engine, a.Lang, engine.Opening{Command: f.Command, Procedure: procedure})
+			doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command, Procedure: procedure})
 			if err != nil {
-				return err
+				return s.printRefusal(err)
 			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),

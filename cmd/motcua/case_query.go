@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func caseShowCmd(a *app) *cobra.Command {
@@ -22,24 +21,31 @@ func caseShowCmd(a *app) *cobra.Command {
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
-			if err := q.resolve(ctx, s, args[0]); err != nil {
-				return err
+			isApplicant := person == engine.Applicant
+			if !isApplicant {
+				q.viewer = person
 			}
-			if person != engine.Applicant {
-				if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{District: q.district}, &person); err != nil {
-					return err
-				}
-			}
-			doc, err := view.ShowCase(ctx, s.Engine, a.Lang, q.district, q.id, person)
+			ref, err := q.resolve(ctx, s, args[0])
 			if err != nil {
 				return err
+			}
+			doc, err := s.Case(ctx, ref)
+			if err != nil {
+				return err
+			}
+			if isApplicant && doc.Watched == nil {
+				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
+				if err != nil {
+					return err
+				}
+				doc.Next = theirs.Options
 			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&person, "--as OFFICER", "ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
-		"Show only the reasons and notes that this officer may read (default: all)")
+	a.Flags(c).Add(&person, "--as OFFICER", "chỉ hiện những gì người này được xem và được làm (bỏ trống: tất cả)",
+		"Show only what this officer may read and do (default: everything)")
 	return c
 }
 
@@ -53,10 +59,11 @@ func caseDueCmd(a *app) *cobra.Command {
 		Example: "  motcua case due 0001 --clock legal",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
-			if err := q.resolve(ctx, s, args[0]); err != nil {
+			ref, err := q.resolve(ctx, s, args[0])
+			if err != nil {
 				return err
 			}
-			doc, err := view.ShowCaseDues(ctx, s.Engine, a.Lang, q.district, q.id, clock)
+			doc, err := s.Dues(ctx, ref, clock)
 			if err != nil {
 				return err
 			}
@@ -77,13 +84,11 @@ func casePaperCmd(a *app) *cobra.Command {
 		Example: "  motcua case paper 0001 declaration --out declaration.pdf",
 		Args:    cobra.ExactArgs(2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
-			if err := q.resolve(ctx, s, args[0]); err != nil {
+			ref, err := q.resolve(ctx, s, args[0])
+			if err != nil {
 				return err
 			}
-			if err := s.locate(ctx, &q.caseRef); err != nil {
-				return err
-			}
-			paper, err := s.OpenPaper(ctx, q.district, q.id, args[1])
+			paper, err := s.Paper(ctx, ref, args[1])
 			if err != nil {
 				return err
 			}
@@ -105,9 +110,9 @@ func casePaperCmd(a *app) *cobra.Command {
 
 // caseQuery holds the flags of a query about one case.
 type caseQuery struct {
-	caseRef
-	at    string
-	entry int // a sequence number in the case's journal; 0 means none
+	district, at string
+	viewer       string // the officer who asks; "" is the database's operator
+	entry        int    // a sequence number in the case's journal; 0 means none
 }
 
 func (q *caseQuery) add(a *app, c *cobra.Command) {
@@ -118,19 +123,18 @@ func (q *caseQuery) add(a *app, c *cobra.Command) {
 	c.MarkFlagsMutuallyExclusive("at", "entry")
 }
 
-// resolve finds the case that the user typed. With --entry it rewinds the session to that entry.
-func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) error {
-	q.id = typed
-	if err := s.resolveCase(ctx, &q.caseRef); err != nil || q.entry == 0 {
-		return err
+// resolve makes the session ask as the flags say, and returns the ref of the case that the user typed.
+func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref string, err error) {
+	if err := s.within(ctx, &q.district); err != nil {
+		return "", err
 	}
-	found := q.caseRef
-	if err := s.locate(ctx, &found); err != nil {
-		return err
+	if ref = typed; q.viewer != "" {
+		if q.district, _, err = s.locate(ctx, typed); err == nil {
+			err = s.viewAs(ctx, q.district, q.viewer)
+		}
 	}
-	past, err := s.present.AsOfEntry(ctx, found.district, found.id, int64(q.entry))
-	if err == nil {
-		s.Engine, s.isPast = past, true
+	if q.entry > 0 {
+		s.Client, s.isPast = s.AtEntry(ref, int64(q.entry)), true
 	}
-	return err
+	return ref, err
 }

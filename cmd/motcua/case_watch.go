@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine"
 )
 
 func caseWatchCmd(a *app) *cobra.Command {
@@ -27,7 +27,7 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
   motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, names []string) error {
-			district, err := s.ResolveDistrict(ctx, district)
+			district, err := s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, district)
 			if err != nil {
 				return err
 			}
@@ -35,10 +35,7 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
 			if err != nil {
 				return err
 			}
-			if err := s.Watch(ctx, district, system, folder.ListsToStore()); err != nil {
-				return err
-			}
-			return a.PrintResult(view.ShowWatchedDistrict(ctx, s.Engine, a.Lang, district))
+			return a.PrintResult(s.Within(district).Watch(ctx, system, folder.ListsToStore()))
 		}),
 	}
 	p := a.Flags(c)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -22,8 +23,7 @@ func catalogueListCmd(a *app) *cobra.Command {
 		Short: a.Say("Các phiên bản đã công bố, và địa phương đang dùng", "List the published versions and the districts that run them"),
 		Args:  cobra.NoArgs,
 		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
-			all, err := s.Catalogue(ctx)
-			return a.PrintResult(view.NewCatalogue(all, a.Lang), err)
+			return a.PrintResult(s.Procedures(ctx))
 		}),
 	}
 }
@@ -40,7 +40,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 	}
 	s, err := a.openInMemory(ctx)
 	if err == nil {
-		_, err = s.Publish(ctx, nil, files...)
+		_, err = s.Publish(ctx, files...)
 	}
 	return s, err
 }
@@ -51,7 +51,11 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Show which district runs which version, and how punctually"),
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
-			return a.PrintResult(view.ShowCoverage(ctx, s.Engine, a.Lang))
+			doc, err := s.Coverage(ctx)
+			if err == nil && len(doc.Districts) == 0 {
+				defer s.advise("Nạp bằng motcua district load.", "Load one with motcua district load.")
+			}
+			return a.PrintResult(doc, err)
 		}),
 	}
 }
@@ -70,10 +74,15 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				all, err := s.Catalogue(c.Context())
+				all, err := s.Procedures(c.Context())
 				s.close()
-				if err := doc.Add(cli.Redact(name), all, err); err != nil {
+				switch {
+				case errors.Is(err, engine.ErrCorrupt):
+					doc.AddUnreadable(cli.Redact(name), err)
+				case err != nil:
 					return err
+				default:
+					doc.Add(cli.Redact(name), all)
 				}
 			}
 			doc.Compare(a.Lang)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -32,16 +31,33 @@ version changed.`),
 			if err != nil {
 				return err
 			}
+			var from view.Procedure
 			if len(args) == 1 {
-				return a.PrintResult(view.ShowProcedureChange(ctx, s.Engine, a.Lang, to, isPath(args[0])))
+				from, err = s.earlierVersion(ctx, to.VersionRef, isPath(args[0]))
+			} else {
+				from, err = s.findVersion(ctx, args[0])
 			}
-			from, err := s.findVersion(ctx, args[0])
 			if err != nil {
 				return err
 			}
 			return a.Print(view.NewProcedureDiff(from, to, a.Lang))
 		}),
 	}
+}
+
+// earlierVersion returns the published version before another, or the zero value if there is none. A draft comes
+// after all of them.
+func (s *session) earlierVersion(ctx context.Context, of view.VersionRef, isDraft bool) (view.Procedure, error) {
+	all, err := s.Procedures(ctx)
+	if err != nil {
+		return view.Procedure{}, err
+	}
+	for _, v := range slices.Backward(all.Procedures) {
+		if v.Procedure == of.Procedure && (isDraft || v.Version < of.Version) {
+			return s.Procedure(ctx, v.Procedure, v.Version)
+		}
+	}
+	return view.Procedure{}, nil
 }
 
 // findVersion finds a version of a procedure: in a file, or else among the published ones, or else among the shipped
@@ -55,10 +71,9 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	if !isPath(arg) {
 		id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
 		if err == nil {
-			var m *procedure.Machine
-			var d *procedure.Definition
-			if m, d, err = s.Procedure(ctx, id, version); err == nil {
-				return view.NewProcedure(m, d), nil
+			var p view.Procedure
+			if p, err = s.Procedure(ctx, id, version); err == nil {
+				return p, nil
 			}
 		}
 		if !slices.Contains(procedures.Names(), name) {

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func cataloguePublishCmd(a *app) *cobra.Command {
@@ -23,14 +22,9 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 				return err
 			}
 			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
-				published, err := s.PublishCatalogue(ctx, files...)
-				if err != nil {
-					return err
-				}
-				for _, p := range published {
-					s.warnOfFaults(p.Warnings)
-				}
-				return s.app.PrintResult(view.ShowPublished(ctx, s.Engine, a.Lang, published))
+				doc, err := s.Publish(ctx, files...)
+				s.warn(doc.Warnings)
+				return s.app.PrintResult(doc, err)
 			})
 		},
 	}
@@ -48,7 +42,7 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 			return nil, err
 		}
 		if source.KindOf(b) == source.KindProcedure {
-			files = append(files, engine.File{Name: path, Text: b})
+			files = append(files, engine.File{Name: path, Text: b, IsNational: true})
 		}
 	}
 	if len(files) == 0 {

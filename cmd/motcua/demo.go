@@ -82,7 +82,7 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	if bar.Done(); err != nil {
 		return err
 	}
-	summary, err := view.ShowCity(ctx, town.Engine, d.Lang)
+	summary, err := town.Engine.Operator().In(d.Lang).Overview(ctx)
 	if err != nil {
 		return err
 	}

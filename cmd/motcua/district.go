@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func districtCmd(a *app) *cobra.Command {
@@ -24,11 +23,11 @@ func districtShowCmd(a *app) *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			for i := range names {
-				if err := s.resolveDistrict(ctx, &names[i]); err != nil {
+				if err := s.within(ctx, &names[i]); err != nil {
 					return err
 				}
 			}
-			doc, err := view.ShowDistricts(ctx, s.Engine, a.Lang, names...)
+			doc, err := s.Districts(ctx)
 			if err != nil {
 				return err
 			}
@@ -46,10 +45,10 @@ func districtHistoryCmd(a *app) *cobra.Command {
 		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Show who changed a district, when, and what it was before"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
-			if err := s.resolveDistrict(ctx, &names[0]); err != nil {
+			if err := s.within(ctx, &names[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(view.ShowRegisterHistory(ctx, s.Engine, a.Lang, names[0]))
+			return a.PrintResult(s.DistrictHistory(ctx))
 		}),
 	}
 	addAsOfFlag(a.Flags(c), &at)
@@ -62,16 +61,16 @@ func districtEraseCmd(a *app) *cobra.Command {
 		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase an officer's name and login; journals keep only the id"),
 		Args:  cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if err := s.resolveDistrict(ctx, &args[0]); err != nil {
+			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
-			if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{District: args[0]}, &args[1]); err != nil {
+			if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{}, &args[1]); err != nil {
 				return err
 			}
-			if err := s.ForgetOfficer(ctx, args[0], args[1]); err != nil {
+			if err := s.ForgetOfficer(ctx, args[1]); err != nil {
 				return err
 			}
-			return a.PrintResult(view.ShowDistricts(ctx, s.Engine, a.Lang, args[0]))
+			return a.PrintResult(s.Districts(ctx))
 		}),
 	}
 }

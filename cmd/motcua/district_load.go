@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -19,15 +18,13 @@ import (
 
 // districtLoad is `motcua district load`.
 type districtLoad struct {
-	as, at                string
-	on                    calendar.Date // 0 means now
+	engine.LoadOptions
+	at                    string
 	districts, procedures []engine.File
-	isLoading             map[string]bool // the districts of the files, which may refer to each other
-	lookup                engine.Lookup   // in the folders of the files
 }
 
 func districtLoadCmd(a *app) *cobra.Command {
-	l := &districtLoad{isLoading: map[string]bool{}}
+	l := &districtLoad{}
 	c := &cobra.Command{
 		Use:   "load FILE|NAME...",
 		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
@@ -42,7 +39,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&l.as, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
+	f.Add(&l.By, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
 		"Record this officer as the author (default: the command line)")
 	f.Add(l.parseDate, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
 		"Schedule the file to take effect on this date, such as 2026-07-01")
@@ -52,7 +49,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 
 func (l *districtLoad) parseDate(typed string) error {
 	var ok bool
-	if l.on, ok = calendar.ParseDate(typed); !ok && typed != "" {
+	if l.On, ok = calendar.ParseDate(typed); !ok && typed != "" {
 		return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "invalid date %q; expected one like 2026-07-01", typed)
 	}
 	return nil
@@ -62,6 +59,7 @@ func (l *districtLoad) parseDate(typed string) error {
 func (l *districtLoad) readFiles(args []string) error {
 	var known []string // folders
 	var folders []engine.Lookup
+	beside := func(name string) ([]byte, error) { return firstOf(folders...)(name) } // in the folders of all files
 	for _, arg := range args {
 		b, err := procedures.District(arg)
 		if isPath(arg) {
@@ -73,47 +71,46 @@ func (l *districtLoad) readFiles(args []string) error {
 		if err != nil {
 			return err
 		}
-		if file := (engine.File{Name: arg, Text: b}); source.DeclaresProcedure(b) {
+		if file := (engine.File{Name: arg, Text: b, Beside: beside}); source.DeclaresProcedure(b) {
 			l.procedures = append(l.procedures, file)
 		} else {
 			l.districts = append(l.districts, file)
-			l.isLoading[source.District(arg, b).District] = true
+			l.Alongside = append(l.Alongside, source.District(arg, b).District) // the files may refer to each other
 		}
 	}
-	l.lookup = firstOf(folders...)
 	return nil
 }
 
 func (l *districtLoad) run(ctx context.Context, s *session) error {
-	at, err := s.applyPlans(ctx, l.at)
-	if err == nil && l.at != "" {
-		err = s.Advance(ctx, at)
-	}
-	if err != nil {
-		return err
-	}
-	if _, err := s.Publish(ctx, l.lookup, l.procedures...); err != nil {
-		return err
-	}
-	doc, by := view.LoadResult{Districts: []view.LoadedDistrict{}}, cmp.Or(l.as, engine.CommandLineAuthor)
-	for _, d := range l.districts {
-		var result engine.LoadResult
-		if l.on != 0 {
-			result, err = s.Plan(ctx, l.on, by, d.Name, d.Text, l.lookup)
-		} else {
-			result, err = s.LoadAs(ctx, by, d.Name, d.Text, l.lookup)
+	if l.at != "" {
+		at, err := view.ParseInstant(l.at, calendar.Vietnam)
+		if err == nil {
+			err = s.engine.Advance(ctx, at)
 		}
 		if err != nil {
 			return err
 		}
-		result.Warnings = slices.DeleteFunc(result.Warnings, func(w source.Fault) bool {
-			missing := w.MissingDistrict() // a shipped sample names other samples, and is meant to be tried alone
-			return l.isLoading[missing] || missing != "" && !isPath(d.Name)
-		})
-		s.warnOfFaults(result.Warnings)
-		if err := doc.Add(ctx, s.Engine, s.app.Lang, &result); err != nil {
+	}
+	if len(l.procedures) > 0 {
+		if _, err := s.Publish(ctx, l.procedures...); err != nil {
 			return err
 		}
+	}
+	doc := view.LoadResult{Districts: []view.LoadedDistrict{}}
+	for _, file := range l.districts {
+		options := l.LoadOptions
+		if !isPath(file.Name) { // a sample names other samples, and is meant to be tried alone
+			options.Alongside = slices.Concat(options.Alongside, procedures.Districts())
+		}
+		result, err := s.LoadDistrict(ctx, file, options)
+		if err != nil {
+			return err
+		}
+		s.warn(result.Districts[0].Warnings)
+		doc.Districts = append(doc.Districts, result.Districts...)
+	}
+	if slices.ContainsFunc(doc.Districts, func(d view.LoadedDistrict) bool { return d.IsEarly || d.On == nil && len(d.Planned) > 0 }) {
+		defer s.advise("Để nạp tệp cho một ngày sau, dùng --on NGÀY.", "To load a file for a later date, use --on DATE.")
 	}
 	return s.app.Print(doc)
 }

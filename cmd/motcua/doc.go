@@ -27,6 +27,9 @@
 //
 //	motcua case list --open --order due --due-until 2026-12-04
 //
+// The command line holds the database, so it checks no right and shows everything. With --as,
+// case show and case find answer exactly as the pages and the API answer that officer.
+//
 // A finding is a question, not a verdict. case answer records what happened, and the answer is
 // shown wherever the finding is.
 //
@@ -45,8 +48,9 @@
 //
 // # The source
 //
-// A verb parses flags, calls the engine and prints a view; it holds no rules. Files are named
-// after their verbs. Verbs share session.go (opening the database), resolve.go (names to ids),
-// files.go (files and shipped names), lists.go (lists of official systems) and access.go (tokens
-// and passwords). Benchmarks and scored simulations are in motcua-lab.
+// A verb parses flags, calls an engine.Client and prints the document that it returns; it holds
+// no rules. Files are named after their verbs. Verbs share session.go (the database and its
+// client), resolve.go (names to ids), files.go (files and shipped names), lists.go (lists of
+// official systems) and access.go (tokens and passwords). The engine's errors name no verb or
+// flag; cmd/internal/cli/status.go adds them. Benchmarks and scored simulations are in motcua-lab.
 package main

@@ -161,7 +161,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 			}
 			for lines := bufio.NewScanner(a.Body); len(opened) < desks*each*rounds && lines.Scan(); {
 				text, isData := strings.CutPrefix(lines.Text(), "data: ")
-				var e view.FeedEvent
+				var e view.Event
 				if !isData || json.Unmarshal([]byte(text), &e) != nil { // a truncated event is sent again
 					continue
 				}

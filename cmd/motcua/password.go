@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func passwordCmd(a *app) *cobra.Command {
@@ -25,18 +24,14 @@ once and expires after three days. Create a new one if they forget the password 
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua password --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
 				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be a URL like https://motcua.ward.example")
 			}
 			if err := officer.resolve(ctx, s); err != nil {
 				return err
 			}
-			secret, until, err := auth.Invite(ctx, officer.district, officer.as, access.Identity{})
-			if err != nil {
-				return err
-			}
-			return a.Print(view.NewInvitation(officer.district, officer.as, server, secret, until))
+			return a.PrintResult(auth.Invite(ctx, officer.district, officer.as, server))
 		}),
 	}
 	officer.add(a, c)

@@ -4,8 +4,6 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
-
-	"github.com/motcua/motcua/engine/view"
 )
 
 func productsCmd(a *app) *cobra.Command {
@@ -21,10 +19,10 @@ Notes, claims and forwards do not count as work products.`),
 		Example: "  motcua products --as dung --month 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
-			if err := s.resolveDistrict(ctx, &district); err != nil {
+			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := view.ShowProducts(ctx, s.Engine, a.Lang, district, officer, month)
+			doc, err := s.Products(ctx, officer, month)
 			if err != nil {
 				return err
 			}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +15,7 @@ import (
 // report is `motcua report`.
 type report struct {
 	view.ReportQuery
-	at, format, indicators, failOn string
+	district, at, format, indicators, failOn string
 }
 
 func reportCmd(a *app) *cobra.Command {
@@ -50,7 +51,7 @@ Dates in --from and --to are inclusive. --indicators applies another framework t
 		RunE: a.query(&r.at, r.run),
 	}
 	f := a.Flags(c)
-	f.Add(&r.District, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
+	f.Add(&r.district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
 	f.Add(&r.Unit, "--unit UNIT", "chỉ hồ sơ và dấu hiệu của đơn vị này", "Show only the cases and findings of this unit")
 	f.Add(&r.Procedure, "--procedure PROCEDURE", "chỉ thủ tục này", "Filter by procedure")
 	f.Add(&r.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "Start at this date or time (default: the beginning)")
@@ -73,13 +74,11 @@ Dates in --from and --to are inclusive. --indicators applies another framework t
 
 func (r *report) run(ctx context.Context, s *session, _ []string) error {
 	a := s.app
-	if err := s.resolveFilters(ctx, &r.District, &r.Procedure, new(""), &r.Unit, new("")); err != nil {
+	if err := s.within(ctx, &r.district); err != nil {
 		return err
 	}
-	if s.resolve(ctx, engine.NounUnit, engine.Scope{District: r.District}, &r.Owner) != nil { // --not-mine takes an officer, too
-		if err := s.ResolveOfficer(ctx, &r.District, &r.Owner); err != nil {
-			return err
-		}
+	if err := r.resolveOwner(ctx, s); err != nil {
+		return err
 	}
 	r.Progress = func(district string) func(int) {
 		bar := a.Progress(-1, a.Say("đọc nhật ký ", "Reading the log of ")+district)
@@ -90,17 +89,42 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 			bar.Set(n)
 		}
 	}
-	doc, err := view.ShowReport(ctx, s.Engine, a.Lang, r.ReportQuery)
+	doc, err := s.Report(ctx, r.ReportQuery)
 	if err != nil {
 		return err
 	}
+	defer s.warnUnsettled(doc.AsOf.Unsettled)
 	if r.format == "csv" {
 		err = doc.WriteCSV(a.Out)
 	} else {
 		err = a.Print(doc)
+		adviseOnReport(s, &doc)
 	}
 	if err == nil && r.failOn != "" && doc.HasFindings(finding.Severity(r.failOn)) {
 		return cli.ErrRejected
 	}
 	return err
+}
+
+// resolveOwner resolves --not-mine as a unit, or else as an officer, who confines the session to their district.
+func (r *report) resolveOwner(ctx context.Context, s *session) error {
+	if s.resolve(ctx, engine.NounUnit, engine.Scope{}, &r.Owner) == nil {
+		return nil
+	}
+	district, err := s.Resolve(ctx, engine.NounDistrict, engine.Scope{Officer: r.Owner}, "")
+	if err != nil {
+		return err
+	}
+	s.Client = s.Within(district)
+	return s.resolve(ctx, engine.NounOfficer, engine.Scope{}, &r.Owner)
+}
+
+// adviseOnReport names the flags that show what the text of a report lacks.
+func adviseOnReport(s *session, doc *view.Report) {
+	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return d.Indicators == nil }) {
+		s.advise("Với địa phương chưa có bộ chỉ số, dùng --indicators standard.", "For a district without indicators, use --indicators standard.")
+	}
+	if doc.IsAbridged() {
+		s.advise("--top N để xem thêm dòng; --all để xem mọi dấu hiệu.", "--top N shows more lines, and --all shows every finding.")
+	}
 }

@@ -2,6 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -21,38 +24,52 @@ func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope
 	return err
 }
 
-func (s *session) resolveDistrict(ctx context.Context, typed *string) error {
-	return s.resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
-}
-
-// caseRef names a case. The district may be empty.
-type caseRef struct{ district, id string }
-
-func (s *session) resolveCase(ctx context.Context, ref *caseRef) error {
-	if err := s.resolveDistrict(ctx, &ref.district); err != nil {
-		return err
-	}
-	return s.resolve(ctx, engine.NounCase, engine.Scope{District: ref.district}, &ref.id)
-}
-
-// locate fills in the district of a resolved case, if it is empty.
-func (s *session) locate(ctx context.Context, ref *caseRef) (err error) {
-	if ref.district == "" {
-		ref.district, err = s.DistrictOf(ctx, "", ref.id)
+// within resolves the district that the user typed, if any, and confines the session to it.
+func (s *session) within(ctx context.Context, typed *string) error {
+	err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
+	if err == nil {
+		s.Client = s.Within(*typed)
 	}
 	return err
 }
 
-func (s *session) resolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
-	if err := s.resolveDistrict(ctx, district); err != nil {
-		return err
+// locate returns the district and the id of the case that the user typed.
+func (s *session) locate(ctx context.Context, typed string) (district, id string, err error) {
+	if id, err = s.Resolve(ctx, engine.NounCase, engine.Scope{}, typed); err != nil {
+		return "", "", err
 	}
-	return s.ResolveFilters(ctx, district, procedure, state, unit, officer)
+	district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{Case: typed}, "")
+	return district, id, err
 }
 
-// applyPlans parses the --at of a change, and records the district files that are planned up to then, so that their
-// names can be resolved. It returns the zero time if typed is "".
-func (s *session) applyPlans(ctx context.Context, typed string) (time.Time, error) {
+// viewAs makes the session ask about a district, or about all for "", as the officer whom the user typed. They are
+// looked up in that district first, and then in all, because an auditor may belong to another.
+// "district:officer" says where to look.
+func (s *session) viewAs(ctx context.Context, district, typed string) error {
+	operator, who := s.engine.Operator(), engine.Identity{Channel: engine.CommandLine}
+	var err error
+	if home, officer, ok := strings.Cut(typed, ":"); ok {
+		typed = officer
+		who.District, err = operator.Resolve(ctx, engine.NounDistrict, engine.Scope{}, home)
+	} else {
+		who.District, err = operator.Within(district).Resolve(ctx, engine.NounDistrict, engine.Scope{Officer: typed}, "")
+		if errors.Is(err, engine.ErrNotFound) && district != "" {
+			who.District, err = operator.Resolve(ctx, engine.NounDistrict, engine.Scope{Officer: typed}, "")
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if who.Officer, err = operator.Within(who.District).Resolve(ctx, engine.NounOfficer, engine.Scope{}, typed); err != nil {
+		return err
+	}
+	s.Client = s.engine.As(who).Within(district).At(s.at)
+	return nil
+}
+
+// commandTime parses the --at of a command, which is the zero time for "". If a district file is planned by then, it
+// moves the virtual clock at once, so that the file's names can be resolved.
+func (s *session) commandTime(ctx context.Context, typed string) (time.Time, error) {
 	if typed == "" {
 		return time.Time{}, nil
 	}
@@ -60,5 +77,10 @@ func (s *session) applyPlans(ctx context.Context, typed string) (time.Time, erro
 	if err != nil {
 		return at, err
 	}
-	return at, s.ApplyPlans(ctx, at)
+	health, err := s.engine.Health(ctx)
+	day := calendar.DateOf(calendar.Vietnam.Local(at).Date())
+	if err == nil && health.IsVirtual && slices.ContainsFunc(health.Planned, func(on calendar.Date) bool { return on <= day }) {
+		s.warnUnsettled(s.engine.Advance(ctx, at))
+	}
+	return at, err
 }

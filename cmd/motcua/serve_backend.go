@@ -40,7 +40,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (
 		eng, stopCity, err = server.StartDemo(ctx, st, papers, log, bar.Set)
 		bar.Done()
 	} else {
-		eng, err = openEngine(ctx, st, papers, log)
+		eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Log: log})
 	}
 	if err != nil {
 		_ = st.Close() // the first error is the one to report

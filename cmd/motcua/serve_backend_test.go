@@ -19,15 +19,15 @@ import (
 // The auditor's downloads are complete and name no citizen.
 func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
-	eng, err := openEngine(t.Context(), st, nil, nil)
+	eng, err := openEngine(t.Context(), engine.Config{Store: st})
 	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(t, err)
-	_, err = eng.Load(t.Context(), "phuong-hoan-kiem.yaml", file, nil)
+	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "phuong-hoan-kiem.yaml", Text: file}, engine.LoadOptions{})
 	must(t, err)
 	scan := strings.Repeat("A", 86)
-	_, err = eng.OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
-		District: "phuong-hoan-kiem", Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
+	_, err = eng.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
+		Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
 	}})
 	must(t, err)
 	a := &app{&cli.App{Out: io.Discard, Err: io.Discard}}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -12,19 +12,20 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
-// session is an engine over the database that one verb has opened.
+// session is the database that one verb has opened, with the client through which the verb asks. That is the
+// operator's, until a flag such as --district or --at replaces it with a copy.
 type session struct {
-	*engine.Engine
-	app     *app
-	store   store.Store
-	present *engine.Engine // the engine of the store itself, which a query replaces with one as of an instant
-	isPast  bool           // the query is about an instant, an entry or a backup
+	*engine.Client
+	engine *engine.Engine
+	app    *app
+	store  store.Store
+	at     time.Time // of a query; zero means now
+	isPast bool      // the query is about an instant, an entry or a backup
 }
 
 // action is the body of a verb that works on the database.
@@ -61,12 +62,20 @@ func addAsOfFlag(f cli.Flags, at *string) {
 	f.Add(at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "Answer as of this time, or the end of this date, such as 2026-12-01")
 }
 
-// openEngine opens an engine that knows the shipped procedures, calendars and indicators. Papers and log may be nil.
-func openEngine(ctx context.Context, st store.Store, papers store.Papers, log *slog.Logger) (*engine.Engine, error) {
-	return engine.Open(ctx, engine.Config{
-		Store: st, Papers: papers, Log: log,
-		Procedures: procedures.Load, Calendars: procedures.Calendar,
-	})
+// openEngine opens an engine that knows the shipped procedures and calendars.
+func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, error) {
+	config.Procedures, config.Calendars = procedures.Load, procedures.Calendar
+	return engine.Open(ctx, config)
+}
+
+// newSession returns a session over a store, which it closes after an error. Papers may be nil.
+func (a *app) newSession(ctx context.Context, st store.Store, papers store.Papers) (*session, error) {
+	eng, err := openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: a.Lang, OperatorChannel: engine.CommandLine})
+	if err != nil {
+		_ = st.Close() // the first error is the one to report
+		return nil, err
+	}
+	return &session{Client: eng.Operator(), engine: eng, app: a, store: st}, nil
 }
 
 func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
@@ -74,26 +83,19 @@ func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session,
 	if err != nil {
 		return nil, err
 	}
-	eng, err := openEngine(ctx, st, a.Papers(db), nil)
-	if err != nil {
-		_ = st.Close() // the first error is the one to report
-		return nil, err
-	}
-	return &session{Engine: eng, app: a, store: st, present: eng}, nil
+	return a.newSession(ctx, st, a.Papers(db))
 }
 
 // openInMemory opens an empty database that nothing outlives.
 func (a *app) openInMemory(ctx context.Context) (*session, error) {
-	st := memory.New(memory.Config{})
-	eng, err := openEngine(ctx, st, nil, nil)
-	return &session{Engine: eng, app: a, store: st, present: eng}, err
+	return a.newSession(ctx, memory.New(memory.Config{}), nil)
 }
 
 // openForUpdate opens --db and settles the work that is due, so that no command sees a stale case.
 func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, error) {
 	s, err := a.open(ctx, a.DB, mode)
 	if err == nil {
-		s.warnUnsettled(s.Settle(ctx))
+		s.warnUnsettled(s.engine.Settle(ctx))
 	}
 	return s, err
 }
@@ -109,15 +111,12 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	backup, err := s.BackupInfo(ctx)
-	if err == nil {
-		s.isPast = asOf != "" || !backup.At.IsZero()
-		s.Engine, err = s.AsOf(ctx, at)
-	}
+	health, err := s.engine.Health(ctx)
 	if err != nil {
-		_ = s.store.Close() // the first error is the one to report
+		s.close()
 		return nil, err
 	}
+	s.Client, s.at, s.isPast = s.At(at), at, asOf != "" || !health.Backup.At.IsZero()
 	return s, nil
 }
 
@@ -143,12 +142,12 @@ func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *
 }
 
 func (s *session) close() {
-	s.warnUnsettled(s.ProjectionErr())
 	_ = s.store.Close() // every change is durable already
 }
 
 // printAsOf prints a document. For a query about the past, the text begins with the instant.
 func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
+	defer s.warnUnsettled(at.Unsettled)
 	if s.isPast && !s.app.JSON {
 		if err := s.app.Print(at); err != nil {
 			return err
@@ -164,9 +163,17 @@ func (s *session) warnUnsettled(err error) {
 	}
 }
 
-// warnOfFaults prints the faults of a file that was accepted.
-func (s *session) warnOfFaults(faults source.Faults) {
+// warn prints the faults of a file that was accepted.
+func (s *session) warn(faults []string) {
 	for _, f := range faults {
-		fmt.Fprintln(s.app.Err, f.In(s.app.Lang))
+		fmt.Fprintln(s.app.Err, f)
+	}
+}
+
+// advise names the verb or flag for something that a document's text suggests. The text itself cannot, because the
+// API sends it too.
+func (s *session) advise(vi, en string) {
+	if !s.app.JSON {
+		fmt.Fprintln(s.app.Err, s.app.Say(vi, en))
 	}
 }

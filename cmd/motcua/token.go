@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func tokenCmd(a *app) *cobra.Command {
@@ -32,7 +32,7 @@ Authorization: Bearer TOKEN. It stops working when it expires, when it is revoke
 or when the officer no longer holds a post.`),
 		Example: "  motcua token new --as an --for 90d",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
 			duration, err := parseLifetime(lifetime)
 			if err != nil {
 				return err
@@ -40,15 +40,10 @@ or when the officer no longer holds a post.`),
 			if err := officer.resolve(ctx, s); err != nil {
 				return err
 			}
-			secret, token, err := auth.NewToken(ctx, officer.district, officer.as, duration)
+			doc, err := auth.NewToken(ctx, officer.district, officer.as, duration)
 			if err != nil {
 				return err
 			}
-			doc, err := view.ShowToken(ctx, s.Engine, a.Lang, token)
-			if err != nil {
-				return err
-			}
-			doc.Secret = secret
 			fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
 				"Save this token now; it is never shown again. Anyone who has it can act as ")+doc.Name)
 			return a.Print(doc)
@@ -77,11 +72,11 @@ func tokenListCmd(a *app) *cobra.Command {
 		Use:   "list",
 		Short: a.Say("Các khóa còn hiệu lực", "List the tokens that are still valid"),
 		Args:  cobra.NoArgs,
-		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
-			if err := s.resolveDistrict(ctx, &district); err != nil {
+		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
+			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			return a.PrintResult(view.ShowTokens(ctx, s.Engine, a.Lang, auth, district))
+			return a.PrintResult(auth.Tokens(ctx, district))
 		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
@@ -93,11 +88,11 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Use:   "revoke ID",
 		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "Revoke a token at once on all servers"),
 		Args:  cobra.ExactArgs(1),
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, ids []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, auth *access.Client, ids []string) error {
 			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(view.ShowTokens(ctx, s.Engine, a.Lang, auth, ""))
+			return a.PrintResult(auth.Tokens(ctx, ""))
 		}),
 	}
 }
@@ -107,6 +102,6 @@ func tokenRightsCmd(a *app) *cobra.Command {
 		Use:   "rights",
 		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "Show who may see and do what through the server"),
 		Args:  cobra.NoArgs,
-		RunE:  func(*cobra.Command, []string) error { return a.Print(view.NewRights(a.Lang)) },
+		RunE:  func(*cobra.Command, []string) error { return a.Print(engine.DescribeRights(a.Lang)) },
 	}
 }

@@ -13,23 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The kinds of [engine.Error] that this package adds.
-var (
-	// ErrUnauthenticated is the one answer to a credential that was never issued, has
-	// expired, was revoked, or belongs to someone who left.
-	ErrUnauthenticated = errors.New("unknown identity")
-	// ErrDenied means that the officer is known but lacks the right.
-	ErrDenied = engine.ErrDenied
-	// ErrTooManyAttempts means that too many attempts failed recently. Retry after a minute.
-	ErrTooManyAttempts = errors.New("too many attempts")
-)
-
-// Identity is the officer who makes a request.
-type Identity struct {
-	District string
-	Officer  string         // the id in the district's register
-	Channel  engine.Channel `json:"Door"` // the key under which invitations and accounts store it
-}
+// ErrTooManyAttempts is the kind of [engine.Error] that this package adds: too many attempts
+// failed recently. Retry after a minute.
+var ErrTooManyAttempts = errors.New("too many attempts")
 
 // Config sets the lifetime of sessions.
 type Config struct {
@@ -45,7 +31,7 @@ const (
 	DefaultIdle    = time.Hour
 )
 
-// Access authenticates and authorises officers. It is safe for concurrent use, and several may
+// Access authenticates officers. It is safe for concurrent use, and several may
 // share a store.
 type Access struct {
 	engine    *engine.Engine
@@ -64,26 +50,38 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	return &Access{engine: e, notes: e.Notes(), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
+// roster returns who serves in a district. It is zero for an unknown one.
+func (a *Access) roster(ctx context.Context, district string) (engine.Roster, error) {
+	if district == "" {
+		return engine.Roster{}, nil
+	}
+	all, err := a.engine.Officers(ctx, district)
+	return all[district], err
+}
+
+// hasServedSince reports whether an officer has had a post without a break since an instant.
+func (a *Access) hasServedSince(ctx context.Context, district, officer string, since time.Time) (bool, error) {
+	roster, err := a.roster(ctx, district)
+	return roster.HasServedSince(officer, since), err
+}
+
 // wardDistricts returns the ward of a district, then the districts that it continues. Grants
 // from before a merger stay under the district that issued them. An unknown district, or "",
 // is returned alone.
 func (a *Access) wardDistricts(ctx context.Context, district string) ([]string, error) {
-	if district == "" {
-		return []string{""}, nil
+	roster, err := a.roster(ctx, district)
+	if err != nil || roster.Organisation == nil {
+		return []string{district}, err
 	}
-	ward, org, err := a.resolveWard(ctx, district)
-	if errors.Is(err, engine.ErrNotFound) {
-		return []string{district}, nil
+	if ward := roster.Organisation.ContinuedBy(); ward != "" {
+		return a.wardDistricts(ctx, ward)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return append([]string{ward}, org.Continues()...), nil
+	return append([]string{district}, roster.Organisation.Continues()...), nil
 }
 
 func errUnauthenticated() error {
 	return &engine.Error{
-		Kind: ErrUnauthenticated,
+		Kind: engine.ErrUnauthenticated,
 		Message: text("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực",
 			"not signed in, or the session or token is no longer valid"),
 		Hint: text("đăng nhập lại", "sign in again"),
@@ -94,36 +92,28 @@ func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
 // FindByLogin returns the officer to whom a district file gives a login. An empty district
 // searches all. It returns ErrUnauthenticated unless exactly one officer matches.
-func (a *Access) FindByLogin(ctx context.Context, district, login string) (Identity, error) {
+func (a *Access) FindByLogin(ctx context.Context, district, login string) (engine.Identity, error) {
 	return a.findOfficer(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
 }
 
 // findOfficer returns the only serving officer that matches, or ErrUnauthenticated.
-func (a *Access) findOfficer(ctx context.Context, district string, match func(id string, p organisation.Person) bool) (who Identity, err error) {
-	all, err := a.engine.Districts(ctx)
+func (a *Access) findOfficer(ctx context.Context, district string, match func(id string, p organisation.Person) bool) (who engine.Identity, err error) {
+	all, err := a.engine.Officers(ctx, "")
 	if err != nil {
 		return who, err
 	}
-	for _, d := range all {
+	for d, roster := range all {
 		if district != "" && d != district {
 			continue
 		}
-		org, err := a.engine.Organisation(ctx, d)
-		if err != nil {
-			return Identity{}, err
-		}
-		names, err := a.engine.Names(ctx, d)
-		if err != nil {
-			return Identity{}, err
-		}
-		for _, id := range org.People() {
-			if !match(id, names.Officers[id]) {
+		for _, id := range roster.Organisation.People() {
+			if !match(id, roster.People[id]) {
 				continue
 			}
 			if who.Officer != "" {
-				return Identity{}, errUnauthenticated()
+				return engine.Identity{}, errUnauthenticated()
 			}
-			who = Identity{District: d, Officer: id}
+			who = engine.Identity{District: d, Officer: id}
 		}
 	}
 	if who.Officer == "" {

@@ -1,12 +1,7 @@
 package access_test
 
 import (
-	"errors"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"slices"
-	"strconv"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +9,8 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -94,7 +91,7 @@ func newOffice(t *testing.T) *office {
 
 func (o *office) load(file string) {
 	o.Helper()
-	_, err := o.engine.Load(o.Context(), "district.yaml", []byte(file), nil)
+	_, err := o.engine.Operator().LoadDistrict(o.Context(), engine.File{Name: "district.yaml", Text: []byte(file)}, engine.LoadOptions{})
 	must(o, err)
 }
 
@@ -113,139 +110,29 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// Everyone tries every operation on themselves, a colleague, a subordinate and another
-// district. Exactly the operations in the table succeed.
-func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
-	o := newOffice(t)
-	people := []struct {
-		district, officer string
-		scope             func(*access.Right) access.Scope
-		led, colleague    string
-	}{
-		{"ward", "chi", func(r *access.Right) access.Scope { return r.Officer }, "", "binh"},
-		{"ward", "an", func(r *access.Right) access.Scope { return r.Head }, "chi", "em"},
-		{"ward", "em", func(r *access.Right) access.Scope { return r.Auditor }, "", "an"},
-		{"ward", "gam", func(r *access.Right) access.Scope { return r.Administrator }, "", "an"},
-	}
-	for i := range access.Rights {
-		r := &access.Rights[i]
-		try := func(want bool, who access.Identity, of access.Target) {
-			t.Helper()
-			err := o.Authorise(t.Context(), who, r.Operation, of)
-			if want != (err == nil) || !want && !errors.Is(err, access.ErrDenied) {
-				t.Errorf("%s, %s, %+v: %v, want %v", r.Operation, who.Officer, of, err, want)
-			}
-		}
-		everywhere := r.Officer == access.Everywhere
-		for _, p := range people {
-			who, scope := access.Identity{District: p.district, Officer: p.officer}, p.scope(r)
-			if scope == access.AllDistricts { // nobody has the post in every district
-				scope = access.Nothing
-			}
-			try(scope >= access.Own, who, access.Target{District: "ward"})
-			try(scope >= access.Own, who, access.Target{District: "ward", Officer: p.officer})
-			try(scope >= access.District, who, access.Target{District: "ward", Officer: p.colleague})
-			if p.led != "" {
-				try(scope >= access.Units, who, access.Target{District: "ward", Officer: p.led})
-			}
-			for _, elsewhere := range []string{"province", "nowhere", ""} {
-				try(everywhere, who, access.Target{District: elsewhere})
-				try(everywhere, who, access.Target{District: elsewhere, Officer: p.officer})
-			}
-		}
-		try(r.Auditor >= access.District, access.Identity{District: "province", Officer: "huong"}, access.Target{District: "ward"})
-		try(everywhere, access.Identity{District: "province", Officer: "khoa"}, access.Target{District: "ward"})
-		try(everywhere, access.Identity{District: "province", Officer: "an"}, access.Target{District: "ward"}) // another An
-		if err := o.Authorise(t.Context(), access.Identity{}, r.Operation, access.Target{District: "ward"}); !errors.Is(err, access.ErrUnauthenticated) {
-			t.Errorf("%s, nobody: %v", r.Operation, err)
-		}
-	}
+// operator is the client that checks no right.
+func (o *office) operator() *access.Client { return o.Operator(i18n.EN) }
+
+func (o *office) token(district, officer string, life time.Duration) view.Token {
+	o.Helper()
+	token, err := o.operator().NewToken(o.Context(), district, officer, life)
+	must(o, err)
+	return token
 }
 
-// An operation on all districts requires an administrator of each.
-func TestWhatConcernsAllDistricts(t *testing.T) {
-	o := newOffice(t)
-	gam := access.Identity{District: "ward", Officer: "gam"}
-	if err := o.Authorise(t.Context(), gam, access.ProcedurePublish, access.Target{District: "ward"}); !errors.Is(err, access.ErrDenied) {
-		t.Error("an administrator of one district publishes for all:", err)
-	}
-	o.load(replaced(province, "roles: {}", `roles: {administrator: ["ward:office"]}`))
-	must(t, o.Authorise(t.Context(), gam, access.ProcedurePublish, access.Target{}))
+func (o *office) tokens(district string) []view.Token {
+	o.Helper()
+	all, err := o.operator().Tokens(o.Context(), district)
+	must(o, err)
+	return all.Tokens
 }
 
-// Every operation has a row, and every row admits someone.
-func TestEveryOperationHasItsRow(t *testing.T) {
-	var rows []string
-	for _, r := range access.Rights {
-		rows = append(rows, string(r.Operation))
-		if r.Title.VI == "" || r.Title.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == access.Nothing {
-			t.Errorf("the row of %s is not filled in", r.Operation)
-		}
-		if changes := r.Administrator == access.AsProcedure || r.Auditor == access.AsProcedure; changes {
-			t.Errorf("%s: auditors and administrators move no case", r.Operation)
-		}
-	}
-	f, err := parser.ParseFile(token.NewFileSet(), "right.go", nil, 0)
-	must(t, err)
-	n := 0
-	ast.Inspect(f, func(node ast.Node) bool {
-		v, ok := node.(*ast.ValueSpec)
-		if !ok || len(v.Values) != 1 {
-			return true
-		}
-		if kind, ok := v.Type.(*ast.Ident); !ok || kind.Name != "Operation" {
-			return true
-		}
-		name, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
-		if n++; err != nil || !slices.Contains(rows, name) {
-			t.Errorf("%s has no row", name)
-		}
-		return true
-	})
-	if n != len(rows) {
-		t.Errorf("%d operations, %d rows", n, len(rows))
-	}
-}
-
-func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
-	o := newOffice(t)
-	opened, err := o.engine.OpenCase(t.Context(), engine.Opening{Procedure: "leaflet", Command: engine.Command{
-		District: "ward", Actor: "an", At: monday.Add(time.Minute), Values: map[string]string{"name": "Nguyễn Văn Út"},
-	}})
-	must(t, err)
-	see := func(want string) {
-		t.Helper()
-		got := ""
-		for _, who := range []string{"binh", "chi", "em", "gam", "huong", "khoa"} {
-			from := "ward"
-			if who == "huong" || who == "khoa" {
-				from = "province"
-			}
-			may, err := o.CanReadPersonal(t.Context(), access.Identity{District: from, Officer: who}, "ward", opened.Case)
-			must(t, err)
-			if may {
-				got += who + " "
-			}
-			found, err := o.engine.Page(t.Context(), engine.Query{District: "ward", Text: "nguyen van", MayRead: o.PersonalChecker(access.Identity{District: from, Officer: who})})
-			must(t, err)
-			if slices.ContainsFunc(found.Cases, func(c engine.Case) bool { return c.ID == opened.Case }) != may {
-				t.Errorf("%s finds it among %d cases by a name, may read it: %v", who, len(found.Cases), may)
-			}
-		}
-		if got != want {
-			t.Errorf("%sread it, want %s", got, want)
-		}
-	}
-	see("binh em huong ")
-	_, err = o.engine.Do(t.Context(), engine.Command{District: "ward", Case: opened.Case, Event: "pass", Actor: "an", At: monday.Add(time.Hour)})
-	must(t, err)
-	see("binh chi em huong ") // former holders may still have to explain it
-
-	for range 501 { // more than a page of other cases that sort first
-		_, err := o.engine.OpenCase(t.Context(), engine.Opening{Procedure: "leaflet", Command: engine.Command{
-			District: "ward", Actor: "an", At: monday.Add(2 * time.Hour), Values: map[string]string{"name": "Nguyễn Văn An"},
-		}})
-		must(t, err)
-	}
-	see("binh chi em huong ")
+// invite returns the secret in the link of an invitation.
+func (o *office) invite(by *access.Client, district, officer string) string {
+	o.Helper()
+	invitation, err := by.Invite(o.Context(), district, officer, "https://ward.example/")
+	must(o, err)
+	link, err := url.Parse(invitation.Address)
+	must(o, err)
+	return link.Query().Get("invitation")
 }

@@ -1,14 +1,13 @@
-// Package access authenticates officers and decides what they may do.
+// Package access signs officers in: by password and second factor, by session, or by token.
 //
-// Every request to the server has an [Identity]: an officer of a district, known by a token
-// or a session. Permissions are in one table, [Rights], which `motcua token rights` prints.
-// The package does not decide whether a case may be moved; only its procedure does. A right
-// lasts as long as the post, because each request looks the officer up in the register.
+// It turns a credential into an [engine.Identity], with which a door makes its [engine.Client].
+// What that officer may do is the engine's decision, by the table [engine.Rights]. A right lasts
+// as long as the post, because each request looks the officer up in the register.
 //
 //	a, err := access.New(eng, access.Config{})
-//	secret, token, err := a.NewToken(ctx, "ward", "an", 90*24*time.Hour)
-//	who, err := a.AuthenticateToken(ctx, secret)
-//	err = a.Authorise(ctx, who, access.CaseList, access.Target{District: "ward"})
+//	token, err := a.Operator(i18n.EN).NewToken(ctx, "ward", "an", 90*24*time.Hour)
+//	who, err := a.AuthenticateToken(ctx, token.Secret)
+//	cases, err := eng.As(who).Cases(ctx, engine.Query{Open: true})
 //
 // # Guarantees
 //
@@ -34,7 +33,7 @@
 //     or a merger; change or erase their logins; or invite them to set a password. A planned
 //     file is checked for this again on its date.
 //
-// Tests, here and over HTTP, try each operation in each role, on the officer's own data,
+// Tests, in package engine and over HTTP, try each operation in each role, on the officer's own data,
 // a colleague's and another district's, and with missing, expired and revoked tokens.
 //
 // # Not covered

@@ -10,11 +10,11 @@ import (
 	"encoding/json"
 	"errors"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -30,10 +30,10 @@ const (
 
 // grant is the stored form of a token, a session or an invitation.
 type grant struct {
-	Officer string    `json:"officer"`
-	Created time.Time `json:"made"`
-	Expires time.Time `json:"until"`
-	By      Identity  `json:"by,omitzero"` // who issued an invitation; zero for the command line
+	Officer string          `json:"officer"`
+	Created time.Time       `json:"made"`
+	Expires time.Time       `json:"until"`
+	By      engine.Identity `json:"by,omitzero"` // who issued an invitation; zero for the command line
 	// PasswordOnly marks a session that started without a second factor.
 	PasswordOnly bool `json:"password_only,omitempty"`
 
@@ -78,19 +78,16 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 	if err != nil {
 		return "", g, err
 	}
-	serving, err := a.engine.HasServedSince(ctx, district, officer, now)
+	roster, err := a.roster(ctx, district)
 	if err != nil {
 		return "", g, err
 	}
-	if !serving {
-		names, err := a.engine.Names(ctx, district)
-		if err != nil {
-			return "", g, err
-		}
+	if !roster.HasServedSince(officer, now) {
+		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", g, &engine.Error{
 			Kind:    engine.ErrNotFound,
-			Message: text("«"+officer+"» không giữ vị trí nào ở "+names.District.VI, "«"+officer+"» has no post in "+names.District.EN),
-			Hint:    text("xem district show", "see district show"),
+			Message: text("«"+officer+"» không giữ vị trí nào ở "+title.VI, "«"+officer+"» has no post in "+title.EN),
+			Noun:    engine.NounOfficer,
 		}
 	}
 	var random [32]byte
@@ -158,7 +155,7 @@ func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, 
 	if err != nil {
 		return grant{}, err
 	}
-	serving, err := a.engine.HasServedSince(ctx, district, g.Officer, g.Created)
+	serving, err := a.hasServedSince(ctx, district, g.Officer, g.Created)
 	if err == nil && !serving {
 		err = errUnauthenticated()
 	}
@@ -211,10 +208,10 @@ func errUnreadable(n *store.Note, err error) error {
 
 // AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. Each
 // call postpones the idle timeout.
-func (a *Access) AuthenticateSession(ctx context.Context, secret string) (Identity, error) {
+func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine.Identity, error) {
 	who, seen, err := a.loadSession(ctx, secret)
 	if err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
 	now, err := a.engine.Now(ctx)
 	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
@@ -223,20 +220,20 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (Identi
 		_, err = a.saveGrant(ctx, seenKind, seen, a.config.Idle)
 	}
 	if err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
 	return who, nil
 }
 
 // PeekSession is AuthenticateSession for requests that a page sends by itself. It does not
 // postpone the idle timeout.
-func (a *Access) PeekSession(ctx context.Context, secret string) (Identity, error) {
+func (a *Access) PeekSession(ctx context.Context, secret string) (engine.Identity, error) {
 	who, _, err := a.loadSession(ctx, secret)
 	return who, err
 }
 
 // loadSession returns the officer of a live session, and its last activity.
-func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, seen grant, err error) {
+func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Identity, seen grant, err error) {
 	g, err := a.authenticate(ctx, sessionKind, secret)
 	if err == nil {
 		seen, err = a.loadGrant(ctx, seenKind, g.district, g.name)
@@ -244,10 +241,10 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, 
 	if err != nil {
 		return who, seen, err
 	}
-	who = Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}
+	who = engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}
 	if g.PasswordOnly { // the officer may have gained a post that needs a second factor
 		if needs, err := a.needsFactor(ctx, who); err != nil || needs {
-			return Identity{}, seen, cmp.Or(err, errUnauthenticated())
+			return engine.Identity{}, seen, cmp.Or(err, errUnauthenticated())
 		}
 	}
 	return who, seen, nil
@@ -255,11 +252,11 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, 
 
 // StartSession starts a session without checking credentials, and returns the secret for its
 // cookie. It is for officers whom an identity provider has authenticated, and for the demo.
-func (a *Access) StartSession(ctx context.Context, district, officer string) (secret string, who Identity, err error) {
+func (a *Access) StartSession(ctx context.Context, district, officer string) (secret string, who engine.Identity, err error) {
 	return a.startSession(ctx, district, officer, false)
 }
 
-func (a *Access) startSession(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who Identity, err error) {
+func (a *Access) startSession(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who engine.Identity, err error) {
 	secret, g, err := a.issue(ctx, sessionKind, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
 	if err == nil {
 		_, err = a.saveGrant(ctx, seenKind, g, a.config.Idle)
@@ -270,13 +267,13 @@ func (a *Access) startSession(ctx context.Context, district, officer string, pas
 	if err != nil {
 		return "", who, err
 	}
-	return secret, Identity{District: g.district, Officer: officer, Channel: engine.SignedIn}, nil
+	return secret, engine.Identity{District: g.district, Officer: officer, Channel: engine.SignedIn}, nil
 }
 
 // SignOut ends a session. It is not an error if the session has already ended.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
 	g, err := a.authenticate(ctx, sessionKind, secret)
-	if errors.Is(err, ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {
@@ -285,84 +282,11 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 	return a.deleteGrants(ctx, sessionKind, g.district, func(old *grant) bool { return old.name == g.name })
 }
 
-// Token lets a program act as an officer. Its secret is returned once, on creation, and is
-// never stored.
-type Token struct {
-	// ID identifies the token within its district. It reveals nothing about the secret.
-	ID       string
-	District string
-	Officer  string
-	Created  time.Time
-	Expires  time.Time // the first instant at which it is invalid
-}
-
-// idLength is the number of hex digits of the hash that form a token's id.
-const idLength = 12
-
-func (g *grant) token() Token {
-	return Token{ID: g.name[:idLength], District: g.district, Officer: g.Officer, Created: g.Created, Expires: g.Expires}
-}
-
-// NewToken creates a token for an officer and returns its secret, which cannot be retrieved
-// later. The token is valid for life, unless it is revoked or the officer loses their post.
-func (a *Access) NewToken(ctx context.Context, district, officer string, life time.Duration) (secret string, t Token, err error) {
-	if life <= 0 {
-		return "", t, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token's lifetime must be greater than zero")}
-	}
-	secret, g, err := a.issue(ctx, tokenKind, grant{district: district, Officer: officer}, life)
-	if err != nil {
-		return "", t, err
-	}
-	return secret, g.token(), nil
-}
-
-// Tokens returns the valid tokens of a district's ward, or of all districts for "", the
-// oldest first.
-func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
-	now, err := a.engine.Now(ctx)
-	if err != nil {
-		return nil, err
-	}
-	grants, err := a.listGrants(ctx, tokenKind, district)
-	if err != nil {
-		return nil, err
-	}
-	var all []Token
-	for _, g := range grants {
-		serving, err := a.engine.HasServedSince(ctx, g.district, g.Officer, g.Created)
-		if err != nil {
-			return nil, err
-		}
-		if serving && now.Before(g.Expires) {
-			all = append(all, g.token())
-		}
-	}
-	slices.SortFunc(all, func(x, y Token) int { return cmp.Or(x.Created.Compare(y.Created), cmp.Compare(x.ID, y.ID)) })
-	return all, nil
-}
-
-// RevokeToken ends a token at once on every node. An empty district searches all.
-func (a *Access) RevokeToken(ctx context.Context, district, id string) error {
-	grants, err := a.listGrants(ctx, tokenKind, district)
-	if err != nil {
-		return err
-	}
-	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
-	if i < 0 {
-		return &engine.Error{
-			Kind:    engine.ErrNotFound,
-			Message: text("không có khóa truy cập mang mã ấy", "no token has that id"),
-			Hint:    text("xem token list", "see token list"),
-		}
-	}
-	return a.notes.PutNotes(ctx, grants[i].district, []store.Note{{Kind: tokenKind, Name: grants[i].name}})
-}
-
 // AuthenticateToken returns the officer of a bearer token, or ErrUnauthenticated.
-func (a *Access) AuthenticateToken(ctx context.Context, secret string) (Identity, error) {
+func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
 	g, err := a.authenticate(ctx, tokenKind, secret)
 	if err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
-	return Identity{District: g.district, Officer: g.Officer, Channel: engine.WithToken}, nil
+	return engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.WithToken}, nil
 }

@@ -37,24 +37,24 @@ type account struct {
 // PasswordInfo tells an officer when their password was set, and whose invitation set it. By
 // is zero if they changed it themselves or the invitation came from the command line.
 type PasswordInfo struct {
-	Since time.Time `json:"since"`
-	By    Identity  `json:"by,omitzero"`
+	Since time.Time       `json:"since"`
+	By    engine.Identity `json:"by,omitzero"`
 }
 
 // PasswordInfo describes the officer's password, or returns ErrUnauthenticated if they have
 // none.
-func (a *Access) PasswordInfo(ctx context.Context, who Identity) (PasswordInfo, error) {
+func (a *Access) PasswordInfo(ctx context.Context, who engine.Identity) (PasswordInfo, error) {
 	acc, err := a.loadAccount(ctx, who)
 	return acc.PasswordInfo, err
 }
 
 // loadAccount returns an officer's account. It returns ErrUnauthenticated if they have none, or
 // have been without a post since they set the password: their id may now be someone else's.
-func (a *Access) loadAccount(ctx context.Context, who Identity) (acc account, err error) {
+func (a *Access) loadAccount(ctx context.Context, who engine.Identity) (acc account, err error) {
 	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil {
 		return account{}, err
 	}
-	if serving, err := a.engine.HasServedSince(ctx, who.District, who.Officer, acc.Since); !serving {
+	if serving, err := a.hasServedSince(ctx, who.District, who.Officer, acc.Since); !serving {
 		return account{}, cmp.Or(err, errUnauthenticated())
 	}
 	return acc, nil
@@ -93,10 +93,10 @@ type Credentials struct {
 // password and a wrong code all return ErrUnauthenticated after the same time. It returns
 // ErrDenied if the password is right but the officer has not set up the second factor that
 // their post requires.
-func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who Identity, err error) {
+func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who engine.Identity, err error) {
 	who, _, err = a.verify(ctx, in)
 	if err != nil {
-		return "", Identity{}, err
+		return "", engine.Identity{}, err
 	}
 	return a.StartPasswordSession(ctx, who)
 }
@@ -104,16 +104,16 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 // StartPasswordSession is [Access.StartSession] for an officer who has just set or proven
 // their password. Without a second factor, the session ends as soon as their post requires
 // one.
-func (a *Access) StartPasswordSession(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
+func (a *Access) StartPasswordSession(ctx context.Context, who engine.Identity) (secret string, _ engine.Identity, err error) {
 	acc, err := a.loadAccount(ctx, who)
 	if err != nil {
-		return "", Identity{}, err
+		return "", engine.Identity{}, err
 	}
 	return a.startSession(ctx, who.District, who.Officer, acc.Factor == nil)
 }
 
 // verify is checkCredentials with rate limiting.
-func (a *Access) verify(ctx context.Context, in Credentials) (who Identity, acc account, err error) {
+func (a *Access) verify(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return who, acc, err
@@ -127,8 +127,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (who Identity, acc 
 		return who, acc, errTooManyAttempts()
 	}
 	who, acc, err = a.checkCredentials(ctx, in, now)
-	if errors.Is(err, ErrUnauthenticated) {
-		return Identity{}, account{}, errBadCredentials()
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return engine.Identity{}, account{}, errBadCredentials()
 	}
 	a.limiter.refund(now, rates)
 	return who, acc, err
@@ -136,15 +136,15 @@ func (a *Access) verify(ctx context.Context, in Credentials) (who Identity, acc 
 
 // checkCredentials returns the officer and their account if the password and code are right.
 // It hashes the password even for an unknown login, so that timing reveals nothing.
-func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.Time) (who Identity, acc account, err error) {
+func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.Time) (who engine.Identity, acc account, err error) {
 	who, err = a.FindByLogin(ctx, in.District, in.Login)
-	if errors.Is(err, ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) {
 		who, err = a.findOfficer(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
 	}
 	if err == nil {
 		acc, err = a.loadAccount(ctx, who)
 	}
-	if errors.Is(err, ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) {
 		acc = cost
 	} else if err != nil {
 		return who, acc, err
@@ -157,7 +157,7 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 		needs, err := a.needsFactor(ctx, who)
 		if err == nil && needs {
 			err = &engine.Error{
-				Kind: ErrDenied,
+				Kind: engine.ErrDenied,
 				Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
 					"this post requires an authenticator code, but no authenticator has been set up"),
 				Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
@@ -170,7 +170,7 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 		return who, acc, errUnauthenticated()
 	}
 	used := grant{Officer: who.Officer, district: who.District, name: hash(who.Officer + " " + strconv.FormatInt(step, 10))}
-	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); !errors.Is(err, ErrUnauthenticated) {
+	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); !errors.Is(err, engine.ErrUnauthenticated) {
 		return who, acc, errors.Join(err, errUnauthenticated()) // a code is valid only once
 	}
 	_, err = a.saveGrant(ctx, seenKind, used, 4*factorStep)
@@ -187,7 +187,7 @@ func errTooManyAttempts() error {
 
 func errBadCredentials() error {
 	return &engine.Error{
-		Kind:    ErrUnauthenticated,
+		Kind:    engine.ErrUnauthenticated,
 		Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
 	}
 }
@@ -195,23 +195,9 @@ func errBadCredentials() error {
 // invitationLife is how long an invitation is valid.
 const invitationLife = 3 * 24 * time.Hour
 
-// Invite returns a secret with which an officer can set a password once, within three days. It
-// cancels their earlier invitations; their old password stays valid until they use it. by is
-// the issuer, or zero for the command line.
-func (a *Access) Invite(ctx context.Context, district, officer string, by Identity) (secret string, until time.Time, err error) {
-	secret, g, err := a.issue(ctx, invitationKind, grant{district: district, Officer: officer, By: by}, invitationLife)
-	if err == nil {
-		err = a.deleteGrants(ctx, invitationKind, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
-	}
-	if err != nil {
-		return "", until, err
-	}
-	return secret, g.Expires, nil
-}
-
 // Invitation holds the details for the page on which an officer sets a password.
 type Invitation struct {
-	Identity
+	engine.Identity
 	// FactorURL is the otpauth URL that sets up the second factor. NeedsFactor reports that
 	// the officer's post requires one.
 	FactorURL   string
@@ -221,7 +207,7 @@ type Invitation struct {
 	Seed string
 
 	factor []byte
-	by     Identity
+	by     engine.Identity
 }
 
 // Invitation returns the invitation with this secret, or ErrUnauthenticated. An invitation is
@@ -234,19 +220,19 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 	if err != nil {
 		return Invitation{}, err
 	}
-	if ward, _, err := a.resolveWard(ctx, g.district); err != nil || ward != g.district {
+	if districts, err := a.wardDistricts(ctx, g.district); err != nil || districts[0] != g.district {
 		return Invitation{}, cmp.Or(err, errUnauthenticated()) // its password would not sign in
 	}
 	if g.By.Officer != "" {
-		err := a.Authorise(ctx, g.By, PasswordReset, Target{District: g.district, Officer: g.Officer})
-		if errors.Is(err, ErrDenied) {
+		err := a.engine.As(g.By).Within(g.district).Can(ctx, engine.OpPasswordReset, g.Officer)
+		if errors.Is(err, engine.ErrDenied) {
 			err = errUnauthenticated()
 		}
 		if err != nil {
 			return Invitation{}, err
 		}
 	}
-	who := Identity{District: g.district, Officer: g.Officer}
+	who := engine.Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
 	if len(seed) != hex.EncodedLen(factorLength) {
 		seed = newSeed()
@@ -260,23 +246,23 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 // sessions end, and so do their tokens from before a merger. If they had a password before, all
 // their tokens end, because whoever knew it may have created them. A weak password or a wrong
 // code returns ErrInvalid and leaves the invitation valid.
-func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (Identity, error) {
+func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (engine.Identity, error) {
 	in, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
 	if err := checkStrength(password); err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
 	var factor []byte
 	if code != "" || in.NeedsFactor {
 		factor = in.factor
 		if matchStep(factor, code, now) == 0 {
-			return Identity{}, &engine.Error{
+			return engine.Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
 				Message: text("mã xác thực không đúng", "the code is wrong"),
 				Hint: text("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại",
@@ -291,16 +277,16 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		})
 	}
 	if err != nil {
-		return Identity{}, err
+		return engine.Identity{}, err
 	}
 	return in.Identity, a.saveAccount(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
 }
 
 // hadPassword reports whether an officer has set a password in any district of their ward.
-func (a *Access) hadPassword(ctx context.Context, who Identity) (bool, error) {
+func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, error) {
 	districts, err := a.wardDistricts(ctx, who.District)
 	for _, d := range districts {
-		if err := a.readNote(ctx, accountKind, d, who.Officer, new(account)); !errors.Is(err, ErrUnauthenticated) {
+		if err := a.readNote(ctx, accountKind, d, who.Officer, new(account)); !errors.Is(err, engine.ErrUnauthenticated) {
 			return err == nil, err
 		}
 	}
@@ -311,7 +297,10 @@ func (a *Access) hadPassword(ctx context.Context, who Identity) (bool, error) {
 // second factor, as for a sign-in. in.District and in.Login are ignored. Their sessions end;
 // their second factor and tokens remain. It returns ErrInvalid if the credentials are wrong,
 // or if the new password is weak or unchanged.
-func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credentials, password string) error {
+func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Credentials, password string) error {
+	if err := a.engine.As(who).Can(ctx, engine.OpPasswordChange, ""); err != nil {
+		return err
+	}
 	if err := checkStrength(password); err != nil {
 		return err
 	}
@@ -321,24 +310,25 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 			Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
 		}
 	}
-	var err error
-	if who.District, _, err = a.resolveWard(ctx, who.District); err != nil {
+	districts, err := a.wardDistricts(ctx, who.District)
+	if err != nil {
 		return err
 	}
-	if _, err := a.loadAccount(ctx, who); errors.Is(err, ErrUnauthenticated) {
+	who.District = districts[0]
+	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
 			Message: text("chưa đặt mật khẩu ở địa phương này", "you have no password in this district yet"),
 			Hint:    text("xin quản trị viên liên kết đặt mật khẩu", "ask an administrator for a link to set one"),
 		}
 	}
-	names, err := a.engine.Names(ctx, who.District)
+	roster, err := a.roster(ctx, who.District)
 	if err != nil {
 		return err
 	}
-	in.District, in.Login = who.District, cmp.Or(names.Officers[who.Officer].Login, who.Officer)
+	in.District, in.Login = who.District, cmp.Or(roster.People[who.Officer].Login, who.Officer)
 	_, acc, err := a.verify(ctx, in)
-	if errors.Is(err, ErrUnauthenticated) {
+	if errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
 			Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the current password or the code is wrong"),
@@ -356,7 +346,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 
 // saveAccount hashes the password into acc and stores it. It ends the officer's invitations
 // and sessions.
-func (a *Access) saveAccount(ctx context.Context, who Identity, password string, acc account) (err error) {
+func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password string, acc account) (err error) {
 	acc.Passes, acc.Memory, acc.Salt = cost.Passes, cost.Memory, make([]byte, 16)
 	rand.Read(acc.Salt) // never fails
 	if acc.Key, err = a.deriveKey(ctx, &acc, password); err != nil {
@@ -428,7 +418,7 @@ func matchStep(secret []byte, code string, now time.Time) int64 {
 }
 
 // factorURL returns the otpauth URL that passes the secret to an app, usually as a QR code.
-func factorURL(secret []byte, who Identity) string {
+func factorURL(secret []byte, who engine.Identity) string {
 	u := url.URL{Scheme: "otpauth", Host: "totp", Path: "/motcua:" + who.Officer + "@" + who.District}
 	u.RawQuery = url.Values{"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)}, "issuer": {"motcua"}}.Encode()
 	return u.String()
@@ -451,8 +441,12 @@ func deriveFactor(seed, invitation string) []byte {
 }
 
 // needsFactor reports whether the officer's post requires a second factor. Those of heads,
-// auditors and administrators do.
-func (a *Access) needsFactor(ctx context.Context, who Identity) (bool, error) {
-	p, err := a.postIn(ctx, who, who.District)
-	return p.isHead || p.isAuditor || p.isAdministrator, err
+// auditors and administrators do: the posts that may audit or load a district.
+func (a *Access) needsFactor(ctx context.Context, who engine.Identity) (bool, error) {
+	for _, op := range []engine.Operation{engine.OpAudit, engine.OpDistrictLoad} {
+		if err := a.engine.As(who).Can(ctx, op, ""); !errors.Is(err, engine.ErrDenied) {
+			return true, err
+		}
+	}
+	return false, nil
 }

@@ -11,17 +11,17 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 const password = "ngựa đúng pin ghim"
 
-var gam = access.Identity{District: "ward", Officer: "gam"}
+var gam = engine.Identity{District: "ward", Officer: "gam"}
 
 // accept has an officer redeem an invitation, and returns the secret of their second factor.
 func (o *office) accept(officer, code string) []byte {
 	o.Helper()
-	secret, _, err := o.Invite(o.Context(), "ward", officer, gam)
-	must(o, err)
+	secret := o.invite(o.As(gam, i18n.EN), "ward", officer)
 	in, err := o.Invitation(o.Context(), secret, "")
 	must(o, err)
 	u, err := url.Parse(in.FactorURL)
@@ -33,7 +33,7 @@ func (o *office) accept(officer, code string) []byte {
 	}
 	_, err = o.SetPassword(o.Context(), secret, in.Seed, password, code)
 	must(o, err)
-	if _, err := o.SetPassword(o.Context(), secret, in.Seed, password, code); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.SetPassword(o.Context(), secret, in.Seed, password, code); !errors.Is(err, engine.ErrUnauthenticated) {
 		o.Error("an invitation was good twice:", err)
 	}
 	return factor
@@ -55,25 +55,25 @@ func (o *office) refused(kind error, in access.Credentials) {
 
 func TestAPasswordSignsIn(t *testing.T) {
 	o := newOffice(t)
-	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "binh"})
+	o.refused(engine.ErrUnauthenticated, access.Credentials{Login: "binh"})
 	o.accept("binh", "")
 	secret, who, err := o.SignIn(t.Context(), access.Credentials{Login: "binh", Password: password})
-	if want := (access.Identity{District: "ward", Officer: "binh", Channel: engine.SignedIn}); err != nil || who != want {
+	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: engine.SignedIn}); err != nil || who != want {
 		t.Fatalf("%+v, %v", who, err)
 	}
 	if again, err := o.AuthenticateSession(t.Context(), secret); err != nil || again != who {
 		t.Fatalf("%+v, %v", again, err)
 	}
-	if _, err := o.AuthenticateToken(t.Context(), secret); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.AuthenticateToken(t.Context(), secret); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("a cookie is taken for a token:", err)
 	}
-	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "binh", Password: password + "."})
-	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "nobody", Password: password})
-	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "binh", Password: password, District: "province"})
+	o.refused(engine.ErrUnauthenticated, access.Credentials{Login: "binh", Password: password + "."})
+	o.refused(engine.ErrUnauthenticated, access.Credentials{Login: "nobody", Password: password})
+	o.refused(engine.ErrUnauthenticated, access.Credentials{Login: "binh", Password: password, District: "province"})
 
 	must(t, o.SignOut(t.Context(), secret))
 	must(t, o.SignOut(t.Context(), secret))
-	if _, err := o.AuthenticateSession(t.Context(), secret); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.AuthenticateSession(t.Context(), secret); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("signed out, and still there:", err)
 	}
 }
@@ -94,7 +94,7 @@ func TestASessionEndsByItself(t *testing.T) {
 	}
 	idle, busy := in(), in()
 	after(30*time.Minute, busy, nil)
-	after(30*time.Minute, idle, access.ErrUnauthenticated)
+	after(30*time.Minute, idle, engine.ErrUnauthenticated)
 	after(0, busy, nil)
 	feed := in()
 	for range 3 { // a page left open
@@ -103,22 +103,21 @@ func TestASessionEndsByItself(t *testing.T) {
 		}
 		after(20*time.Minute, busy, nil)
 	}
-	if _, err := o.PeekSession(t.Context(), feed); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.PeekSession(t.Context(), feed); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("a feed keeps a session from ending:", err)
 	}
 	for range 19 {
 		after(30*time.Minute, busy, nil)
 	}
-	after(30*time.Minute, busy, access.ErrUnauthenticated) // a working day
+	after(30*time.Minute, busy, engine.ErrUnauthenticated) // a working day
 	old := in()
 	o.accept("binh", "")
-	after(0, old, access.ErrUnauthenticated) // the password was changed
+	after(0, old, engine.ErrUnauthenticated) // the password was changed
 }
 
 func TestHeadsNeedASecondFactor(t *testing.T) {
 	o := newOffice(t)
-	secret, _, err := o.Invite(t.Context(), "ward", "an", gam)
-	must(t, err)
+	secret := o.invite(o.As(gam, i18n.EN), "ward", "an")
 	for _, code := range []string{"", "000000"} {
 		if _, err := o.SetPassword(t.Context(), secret, "", password, code); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("code %q was taken: %v", code, err)
@@ -126,15 +125,15 @@ func TestHeadsNeedASecondFactor(t *testing.T) {
 	}
 	factor := o.accept("an", "its code")
 	in := access.Credentials{Login: "an", Password: password}
-	o.refused(access.ErrUnauthenticated, in)
+	o.refused(engine.ErrUnauthenticated, in)
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
 	in.Code = access.Code(factor, o.now().Add(-2*time.Minute))
-	o.refused(access.ErrUnauthenticated, in)
+	o.refused(engine.ErrUnauthenticated, in)
 	in.Code = access.Code(factor, o.now())
 	if _, _, err := o.SignIn(t.Context(), in); err != nil {
 		t.Error(err)
 	}
-	o.refused(access.ErrUnauthenticated, in) // a code is valid only once
+	o.refused(engine.ErrUnauthenticated, in) // a code is valid only once
 }
 
 // An officer who becomes a head can no longer sign in with a password alone.
@@ -144,19 +143,19 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 	session, _, err := o.SignIn(t.Context(), access.Credentials{Login: "chi", Password: password})
 	must(t, err)
 	o.load(replaced(ward, "head: dung", "head: chi"))
-	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("the session from before goes on:", err)
 	}
-	o.refused(access.ErrDenied, access.Credentials{Login: "chi", Password: password})
-	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "chi", Password: "another password"})
+	o.refused(engine.ErrDenied, access.Credentials{Login: "chi", Password: password})
+	o.refused(engine.ErrUnauthenticated, access.Credentials{Login: "chi", Password: "another password"})
 }
 
 // Changing a password keeps the second factor and the tokens. An administrator's invitation
 // ends the tokens too, and the officer can see who issued it.
 func TestAPasswordIsChanged(t *testing.T) {
 	o := newOffice(t)
-	an := access.Identity{District: "ward", Officer: "an"}
-	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, access.ErrUnauthenticated) {
+	an := engine.Identity{District: "ward", Officer: "an"}
+	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("a password that nobody set:", err)
 	}
 	factor := o.accept("an", "its code")
@@ -165,8 +164,7 @@ func TestAPasswordIsChanged(t *testing.T) {
 	}
 	session, _, err := o.StartSession(t.Context(), "ward", "an")
 	must(t, err)
-	token, _, err := o.NewToken(t.Context(), "ward", "an", day)
-	must(t, err)
+	token := o.token("ward", "an", day).Secret
 	const another = "chín con trâu vàng"
 	for why, in := range map[string]access.Credentials{"no code": {Password: password}, "wrong": {Password: another, Code: access.Code(factor, o.now())}} {
 		if err := o.ChangePassword(t.Context(), an, in, another); !errors.Is(err, engine.ErrInvalid) {
@@ -174,11 +172,11 @@ func TestAPasswordIsChanged(t *testing.T) {
 		}
 	}
 	must(t, o.ChangePassword(t.Context(), an, access.Credentials{Password: password, Code: access.Code(factor, o.now())}, another))
-	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Error("signed in with the password before:", err)
 	}
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
-	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "an", Password: password, Code: access.Code(factor, o.now())})
+	o.refused(engine.ErrUnauthenticated, access.Credentials{Login: "an", Password: password, Code: access.Code(factor, o.now())})
 	if _, _, err := o.SignIn(t.Context(), access.Credentials{Login: "an", Password: another, Code: access.Code(factor, o.now())}); err != nil {
 		t.Error(err)
 	}
@@ -197,7 +195,7 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 	o.accept("binh", "")
 	wrong := access.Credentials{Login: "binh", Password: "wrong", Address: "192.0.2.1"}
 	for range 5 {
-		o.refused(access.ErrUnauthenticated, wrong)
+		o.refused(engine.ErrUnauthenticated, wrong)
 	}
 	o.refused(access.ErrTooManyAttempts, wrong)
 	right := wrong
@@ -209,13 +207,13 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 	}
 	nobody := access.Credentials{Login: "nobody", Password: "wrong", Address: "192.0.2.3"}
 	for range 5 {
-		o.refused(access.ErrUnauthenticated, nobody)
+		o.refused(engine.ErrUnauthenticated, nobody)
 	}
 	o.refused(access.ErrTooManyAttempts, nobody) // the same as for a real login
 	for i := range 6 {                           // from different addresses of one network
 		nobody.Login, nobody.Address = "nobody else", fmt.Sprintf("2001:db8::%d", i)
 		if i < 5 {
-			o.refused(access.ErrUnauthenticated, nobody)
+			o.refused(engine.ErrUnauthenticated, nobody)
 		}
 	}
 	o.refused(access.ErrTooManyAttempts, nobody)
@@ -228,8 +226,7 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 
 func TestWeakPasswordsAreRefused(t *testing.T) {
 	o := newOffice(t)
-	secret, _, err := o.Invite(t.Context(), "ward", "binh", gam)
-	must(t, err)
+	secret := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	for _, weak := range []string{"", "short", "aaaaaaaaaaaaaaaa", "121212121212"} {
 		if _, err := o.SetPassword(t.Context(), secret, "", weak, ""); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%q is taken: %v", weak, err)
@@ -247,14 +244,13 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 	must(t, err)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
 	for _, in.District = range []string{"", "ward", "merged"} {
-		o.refused(access.ErrUnauthenticated, in)
+		o.refused(engine.ErrUnauthenticated, in)
 	}
 	who, err := o.AuthenticateSession(t.Context(), session)
 	must(t, err)
-	must(t, o.Authorise(t.Context(), who, access.CaseList, access.Target{District: "merged"}))
+	must(t, o.engine.As(who).Within("merged").Can(t.Context(), engine.OpCaseList, ""))
 
-	invitation, _, err := o.Invite(t.Context(), "merged", "binh", access.Identity{})
-	must(t, err)
+	invitation := o.invite(o.operator(), "merged", "binh")
 	_, err = o.SetPassword(t.Context(), invitation, "", password, "")
 	must(t, err)
 	_, _, err = o.SignIn(t.Context(), in)
@@ -266,9 +262,8 @@ func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
 	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward]")
 	again := replaced(ward, "district: ward", "district: again\ncontinues: [merged]")
 	setPassword := func(o *office, district string) {
-		invitation, _, err := o.Invite(o.Context(), district, "binh", access.Identity{})
-		must(o, err)
-		_, err = o.SetPassword(o.Context(), invitation, "", password, "")
+		invitation := o.invite(o.operator(), district, "binh")
+		_, err := o.SetPassword(o.Context(), invitation, "", password, "")
 		must(o, err)
 		_, _, err = o.SignIn(o.Context(), access.Credentials{Login: "binh", Password: password})
 		must(o, err)
@@ -279,11 +274,11 @@ func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
 		"a password after a second merger": func(o *office, _ string) { o.load(again); setPassword(o, "again") },
 		"the end of the post":              func(o *office, _ string) { o.load(replaced(merged, ", binh: [clerk]", "")) },
 		"revocation and sign-out": func(o *office, session string) {
-			tokens, err := o.Tokens(o.Context(), "merged")
-			if err != nil || len(tokens) != 1 {
-				o.Fatalf("the new ward lists %v, %v", tokens, err)
+			tokens := o.tokens("merged")
+			if len(tokens) != 1 {
+				o.Fatalf("the new ward lists %v", tokens)
 			}
-			must(o, o.RevokeToken(o.Context(), "merged", tokens[0].ID))
+			must(o, o.operator().RevokeToken(o.Context(), "merged", tokens[0].ID))
 			must(o, o.SignOut(o.Context(), session))
 		},
 	} {
@@ -292,8 +287,7 @@ func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
 			o.accept("binh", "")
 			session, _, err := o.StartSession(t.Context(), "ward", "binh")
 			must(t, err)
-			token, _, err := o.NewToken(t.Context(), "ward", "binh", time.Hour)
-			must(t, err)
+			token := o.token("ward", "binh", time.Hour).Secret
 			expect := func(want error) {
 				t.Helper()
 				_, sessionErr := o.AuthenticateSession(t.Context(), session)
@@ -305,17 +299,16 @@ func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
 			o.load(merged)
 			expect(nil)
 			end(o, session)
-			expect(access.ErrUnauthenticated)
+			expect(engine.ErrUnauthenticated)
 		})
 	}
 }
 
 func TestAnInvitationEndsWithAMerger(t *testing.T) {
 	o := newOffice(t)
-	invitation, _, err := o.Invite(t.Context(), "ward", "binh", gam)
-	must(t, err)
+	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
-	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -324,14 +317,13 @@ func TestAnInvitationEndsWithAMerger(t *testing.T) {
 func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
 	o := newOffice(t)
 	o.load(replaced(ward, "binh: [clerk]", "binh: [clerk], khoa: [clerk]"))
-	token, _, err := o.NewToken(t.Context(), "ward", "khoa", 24*time.Hour)
-	must(t, err)
+	token := o.token("ward", "khoa", 24*time.Hour).Secret
 	must(t, o.engine.Advance(t.Context(), monday.Add(time.Hour)))
 	o.load(ward)
 	units := province[strings.Index(province, "  inspectors:"):strings.Index(province, "roles:")]
 	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward, province]")
 	o.load(replaced(replaced(merged, "roles:\n", units+"roles:\n"), "province:inspectors", "inspectors"))
-	if who, err := o.AuthenticateToken(t.Context(), token); !errors.Is(err, access.ErrUnauthenticated) {
+	if who, err := o.AuthenticateToken(t.Context(), token); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("%+v, %v", who, err)
 	}
 }
@@ -340,45 +332,56 @@ func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
 func TestAPasswordEndsWithThePost(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
-	_, _, err := o.NewToken(t.Context(), "ward", "binh", 24*time.Hour)
-	must(t, err)
+	o.token("ward", "binh", 24*time.Hour)
 	must(t, o.engine.Advance(t.Context(), monday.Add(time.Hour)))
 	o.load(replaced(ward, ", binh: [clerk]", ""))
 	must(t, o.engine.Advance(t.Context(), monday.Add(2*time.Hour)))
 	o.load(ward)
 	in := access.Credentials{Login: "binh", Password: password}
-	o.refused(access.ErrUnauthenticated, in)
-	if tokens, err := o.Tokens(t.Context(), "ward"); err != nil || len(tokens) > 0 {
-		t.Errorf("still listed: %v, %v", tokens, err)
+	o.refused(engine.ErrUnauthenticated, in)
+	if tokens := o.tokens("ward"); len(tokens) > 0 {
+		t.Errorf("still listed: %v", tokens)
 	}
 	o.accept("binh", "")
-	_, _, err = o.SignIn(t.Context(), in)
+	_, _, err := o.SignIn(t.Context(), in)
 	must(t, err)
 }
 
 func TestAnInvitationEndsWithItsIssuersRight(t *testing.T) {
 	o := newOffice(t)
-	invitation, _, err := o.Invite(t.Context(), "ward", "binh", gam)
-	must(t, err)
+	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	o.load(replaced(ward, "gam: [administrator]", "gam: [auditor]"))
-	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, access.ErrUnauthenticated) {
+	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
+	}
+}
+
+// An officer who audits another district has a sign-in that is good there, too.
+func TestAnInvitationEndsWhenItsOfficerBecomesADelegate(t *testing.T) {
+	o := newOffice(t)
+	o.load(replaced(ward, "roles:\n", "  control: {title: Kiểm soát | Control, officers: {linh: [auditor]}}\nroles:\n"))
+	o.load(replaced(province, "roles: {}", `roles: {auditor: ["ward:control"]}`))
+	invitation := o.invite(o.As(gam, i18n.EN), "ward", "em")
+	if _, err := o.As(gam, i18n.EN).Invite(t.Context(), "ward", "linh", ""); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("a link for a delegate: %v", err)
+	}
+	o.load(replaced(ward, "roles:\n", "  control: {title: Kiểm soát | Control, officers: {em: [auditor], linh: [auditor]}}\nroles:\n"))
+	if _, err := o.Invitation(t.Context(), invitation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+		t.Errorf("a link from before she became a delegate: %v", err)
 	}
 }
 
 func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
 	o := newOffice(t)
-	_, _, err := o.NewToken(t.Context(), "ward", "binh", time.Hour)
-	must(t, err)
+	o.token("ward", "binh", time.Hour)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
-	_, kept, err := o.NewToken(t.Context(), "merged", "binh", time.Hour)
-	must(t, err)
-	err = o.ChangePassword(t.Context(), access.Identity{District: "ward", Officer: "binh"}, access.Credentials{}, password)
+	kept := o.token("merged", "binh", time.Hour)
+	err := o.ChangePassword(t.Context(), engine.Identity{District: "ward", Officer: "binh"}, access.Credentials{}, password)
 	if err == nil || !strings.Contains(err.Error(), "no password") {
 		t.Errorf("changing a password that was never set: %v", err)
 	}
 	o.accept("binh", "")
-	if tokens, err := o.Tokens(t.Context(), "merged"); err != nil || len(tokens) != 1 || tokens[0].ID != kept.ID {
-		t.Errorf("%v, %v; want only %v", tokens, err, kept)
+	if tokens := o.tokens("merged"); len(tokens) != 1 || tokens[0].ID != kept.ID {
+		t.Errorf("%v; want only %v", tokens, kept)
 	}
 }

@@ -24,30 +24,29 @@ type Data struct {
 	Source      []string    `json:"source,omitempty"`
 }
 
-// Sessions gives the opening hours on some days of the week, for a season or the whole
-// year. If several match a date, the first applies. Empty Hours close those days.
+// Sessions gives the opening hours on some days of the week, for a season or the whole year. If
+// several match a date, the first applies.
 type Sessions struct {
-	Days   Weekdays `json:"days"`
-	Hours  []Span   `json:"hours"`           // ascending, disjoint
-	Season Season   `json:"season,omitzero"` // the whole year if zero
+	Days   Weekdays `json:"days"`            // the days of the week, such as "mon-fri" or "tue, thu"
+	Hours  []Span   `json:"hours"`           // such as "08:00-12:00", ascending and disjoint; none closes those days
+	Season Season   `json:"season,omitzero"` // the part of every year, such as "04-16..10-15"; omitted for all of it
 }
 
 // Closure closes a date or some hours of it: a holiday, a day in lieu, the day off of a
 // swap, or a district's own closure.
 type Closure struct {
-	Date  Date      `json:"date"`
-	Hours []Span    `json:"hours,omitempty"` // ascending, disjoint; the whole day if empty
-	Title i18n.Text `json:"title"`
-	Basis []string  `json:"basis,omitempty"`
+	Date  Date      `json:"date"`            // the local date that is closed
+	Hours []Span    `json:"hours,omitempty"` // the hours closed, ascending and disjoint; omitted for the whole day
+	Title i18n.Text `json:"title"`           // the name of the holiday, or the reason for closing
+	Basis []string  `json:"basis,omitempty"` // the legal provisions or decisions that close it
 }
 
-// WorkedDay is a day of rest that is worked by swap (làm bù) for the closed day For. It
-// has the sessions of For's day of the week.
+// WorkedDay is a day of rest that is worked by swap (làm bù) for a closed day.
 type WorkedDay struct {
-	Date  Date      `json:"date"`
-	For   Date      `json:"for"`
-	Title i18n.Text `json:"title"`
-	Basis []string  `json:"basis,omitempty"`
+	Date  Date      `json:"date"`            // the day of rest that is worked
+	For   Date      `json:"for"`             // the closed day; its day of the week gives the opening hours
+	Title i18n.Text `json:"title"`           // the occasion of the swap
+	Basis []string  `json:"basis,omitempty"` // the decisions that order it
 }
 
 // Overlay holds a district's changes to its base calendar. Sessions, if any, replace all

@@ -105,33 +105,38 @@ func (c *Calendar) runs(q *Question) ([]run, error) {
 	return append(runs, r), err
 }
 
-// Proof explains a due (time rule 7): what was counted, what was not and why, the rule,
-// its source and the calendar. It is meant for clerks and auditors, and its JSON is
-// stable. Instants are UTC.
+// Proof explains a due (time rule 7): what was counted, what was not and why, the rule, its source
+// and the calendar. It is meant for clerks and auditors, and its JSON is stable. Instants are UTC.
 type Proof struct {
-	Calendar    string       `json:"calendar"` // version
-	Offset      Offset       `json:"offset"`   // of local dates and hours below
-	Limit       string       `json:"limit"`
-	Rule        i18n.Text    `json:"rule"`
-	Source      i18n.Text    `json:"source"`
-	OnPause     string       `json:"on_supplement"` // "resume", "restart"
-	PauseSource i18n.Text    `json:"pause_source,omitzero"`
-	Start       time.Time    `json:"start"`
-	Due         *time.Time   `json:"due"` // null while an open pause holds the due off
-	Expires     *time.Time   `json:"expires"`
-	Provisional bool         `json:"provisional"` // the count read a year that is not decided yet
-	Pauses      []PauseProof `json:"pauses,omitempty"`
-	Runs        []RunProof   `json:"runs"`
-	Gross       *Gross       `json:"gross,omitempty"` // from the first start to the due, pauses included
+	Calendar    string       `json:"calendar"`              // the version of the calendar that counted
+	Offset      Offset       `json:"offset"`                // the offset from UTC of its local dates and hours, such as "+07:00"
+	Limit       string       `json:"limit"`                 // the time allowed, such as "3 working days"
+	Rule        i18n.Text    `json:"rule"`                  // how such a limit is counted, in a sentence
+	Source      i18n.Text    `json:"source"`                // the legal provisions on which that rule rests
+	OnPause     string       `json:"on_supplement"`         // what the count does after a pause
+	PauseSource i18n.Text    `json:"pause_source,omitzero"` // the legal provisions for that; omitted without pauses
+	Start       time.Time    `json:"start"`                 // the instant from which the limit counts
+	Due         *time.Time   `json:"due"`                   // the last instant that is in time; null while an open pause holds it off
+	Expires     *time.Time   `json:"expires"`               // the first instant that is late, a microsecond after Due, or null
+	Provisional bool         `json:"provisional"`           // whether the count read a year whose days off are not decided yet
+	Pauses      []PauseProof `json:"pauses,omitempty"`      // the pauses in order, merged where they overlap; omitted if none
+	Runs        []RunProof   `json:"runs"`                  // the count; there are several only if pauses restart it
+	Gross       *Gross       `json:"gross,omitempty"`       // the time from Start to Due, pauses included; omitted if unknown
 
 	limit Limit
 }
 
+// The values of Proof.OnPause.
+const (
+	onPauseResume  = "resume"  // the count goes on where it stopped
+	onPauseRestart = "restart" // the count begins again
+)
+
 // PauseProof is a pause and what it took from the count. A pause that restarts the count
 // takes nothing.
 type PauseProof struct {
-	From time.Time  `json:"from"`
-	To   *time.Time `json:"to"` // null while open
+	From time.Time  `json:"from"` // when the pause began
+	To   *time.Time `json:"to"`   // when it ended; null while it lasts
 	// Uncounted is the number of days at whose close (24:00) the clock did not run.
 	Uncounted int64 `json:"uncounted_days,omitempty"`
 	// Microseconds is the open or elapsed time that did not count.
@@ -140,24 +145,26 @@ type PauseProof struct {
 
 // RunProof is one count. A proof has several only if pauses restart the count.
 type RunProof struct {
-	Start time.Time  `json:"start"`
+	Start time.Time  `json:"start"`              // the instant from which this run counts
 	Full  *time.Time `json:"full"`               // when the count reached its limit; null if it never did
-	Ended *time.Time `json:"ended_by,omitempty"` // the start of the pause that ended it
-	// NotCounted is the date after which counting begins: the start's own, or the one to
-	// which a cut-off moved it. It is null for durations and same day.
+	Ended *time.Time `json:"ended_by,omitempty"` // the start of the pause that ended the run, if one did
+	// NotCounted is the date after which counting begins: the start's own, or the one to which a
+	// cut-off moved it. It is omitted for durations and same day.
 	NotCounted *Date `json:"not_counted,omitempty"`
-	Moved      bool  `json:"moved_by_cut_off,omitempty"`
+	// Moved reports whether the start was after the cut-off, and so counts from a later date.
+	Moved bool `json:"moved_by_cut_off,omitempty"`
 	// LastCounted is the closed date on which the count reached its limit, if the due was
 	// moved off it.
-	LastCounted *Date  `json:"moved_off,omitempty"`
-	Steps       []Step `json:"steps"`
+	LastCounted *Date `json:"moved_off,omitempty"`
+	// Steps are the dates of the run in order, grouped by how they were treated.
+	Steps []Step `json:"steps"`
 }
 
 // Gross is the time between the first start and the due.
 type Gross struct {
-	OpenDays         int   `json:"open_days"`
-	OpenMicroseconds int64 `json:"open_microseconds"`
-	Microseconds     int64 `json:"microseconds"`
+	OpenDays         int   `json:"open_days"`         // the number of days on which offices open, after the start's date
+	OpenMicroseconds int64 `json:"open_microseconds"` // the time within opening hours, in microseconds
+	Microseconds     int64 `json:"microseconds"`      // all the time that elapses, in microseconds
 }
 
 // The kinds of steps.
@@ -171,18 +178,23 @@ const (
 
 // Step is a span of dates that are treated alike.
 type Step struct {
-	Kind string `json:"what"`
-	From Date   `json:"from"`
-	To   Date   `json:"to"`
-	// Days and SoFar are the days counted in this step and in the run so far. They are 0 for
+	Kind string `json:"what"` // how the dates were treated
+	From Date   `json:"from"` // the first date of the span
+	To   Date   `json:"to"`   // the last date of the span
+	// Days is the number of days counted in this step. It is omitted if none were, and for
 	// durations.
-	Days  int64 `json:"days,omitempty"`
+	Days int64 `json:"days,omitempty"`
+	// SoFar is the number of days counted in the run up to and including this step. It is omitted
+	// for durations.
 	SoFar int64 `json:"so_far,omitempty"`
 	// Microseconds is the part of a duration counted in this step.
-	Microseconds int64     `json:"microseconds,omitempty"`
-	Hours        []string  `json:"hours,omitempty"` // sessions, or the parts of them that count
-	Title        i18n.Text `json:"title,omitzero"`  // of a closure or of a worked day
-	Basis        []string  `json:"basis,omitempty"`
+	Microseconds int64 `json:"microseconds,omitempty"`
+	// Hours are the sessions, or the parts of them that count, such as "08:00-12:00".
+	Hours []string `json:"hours,omitempty"`
+	// Title is the name of a closure or of a worked day.
+	Title i18n.Text `json:"title,omitzero"`
+	// Basis lists the legal provisions for that closure or worked day.
+	Basis []string `json:"basis,omitempty"`
 
 	closedHours []Span // the hours that a partial closure takes from an open date
 }
@@ -199,11 +211,11 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 	}
 	p := Proof{
 		Calendar: c.version, Offset: c.data.Offset, Limit: q.Limit.String(), limit: q.Limit,
-		Rule: q.Limit.Unit.Counting(), Source: q.Limit.Unit.Source(), OnPause: "resume",
+		Rule: q.Limit.Unit.Counting(), Source: q.Limit.Unit.Source(), OnPause: onPauseResume,
 		Start: q.Start, Due: nilIfZero(a.Due), Expires: nilIfZero(a.Expires), Provisional: a.Provisional,
 	}
 	if q.Restart {
-		p.OnPause = "restart"
+		p.OnPause = onPauseRestart
 	}
 	for i, r := range runs {
 		w := walk{c: c, l: q.Limit, run: r}

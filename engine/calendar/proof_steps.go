@@ -19,6 +19,7 @@ const longDays = 100
 
 func (w *walk) proof() RunProof {
 	p := RunProof{Start: w.run.start, Full: nilIfZero(w.run.due)}
+	w.steps = []Step{} // not null in JSON
 	start := w.c.local(w.run.start)
 	if w.l.Unit.isDuration() {
 		w.addDurations(start)

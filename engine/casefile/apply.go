@@ -227,16 +227,14 @@ func (c *Case) applyHolder(e *Entry) {
 func (c *Case) recordActivity(e *Entry) {
 	f := &c.fold
 	person := isPerson(e.Actor)
+	if e.Kind == Opened {
+		f.recordMakers(EventOpen, e)
+	}
 	if e.Kind == Moved || e.Kind == Stayed || e.Kind == Suspended || e.Kind == Observed {
 		if e.Event != "" {
 			c.EventCounts = increment(c.EventCounts, e.Event)
 		}
-		if person {
-			f.recordAction(e.Event, e.Actor)
-		}
-		if isPerson(e.For) {
-			f.recordAction(e.Event, e.For)
-		}
+		f.recordMakers(e.Event, e)
 		if !person {
 			f.useUp(e)
 		}
@@ -250,9 +248,12 @@ func (c *Case) recordActivity(e *Entry) {
 	}
 }
 
-func (f *foldState) recordAction(event, person string) {
-	if a := (action{event, person}); !slices.Contains(f.actions, a) {
-		f.actions = append(f.actions, a)
+// recordMakers notes who made the move of an entry, and for whom.
+func (f *foldState) recordMakers(event string, e *Entry) {
+	for _, person := range [...]string{e.Actor, e.For} {
+		if a := (action{event, person}); isPerson(person) && !slices.Contains(f.actions, a) {
+			f.actions = append(f.actions, a)
+		}
 	}
 }
 

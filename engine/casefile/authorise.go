@@ -207,9 +207,9 @@ func MayAnswer(m *procedure.Machine, org *organisation.Timeline, c *Case, q *Que
 }
 
 // MayRead reports whether a person may read the personal values, reasons and notes of a
-// case. The applicant may, and so may the members of any unit that holds or once held
-// the case, or of its successors, and their substitutes.
-func MayRead(org *organisation.Timeline, c *Case, person string, now time.Time) bool {
+// case. The applicant may, and so may the members of the unit that received the case, of any
+// unit that holds or once held it, or of their successors, and their substitutes.
+func MayRead(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
 	d := decider{org: org, cmd: &Command{Actor: person}}
 	d.setView(now)
 	_, ok := d.findPrincipal(now, func(p string) bool {
@@ -218,7 +218,27 @@ func MayRead(org *organisation.Timeline, c *Case, person string, now time.Time) 
 			return isMember(unit) || slices.ContainsFunc(d.view.Successors(unit), isMember)
 		}
 		return p == Applicant || belongs(c.Holder.Unit) || belongs(c.fold.finalUnit) ||
-			slices.ContainsFunc(c.fold.handovers, func(h lastHandover) bool { return belongs(h.a) || belongs(h.b) })
+			slices.ContainsFunc(c.fold.handovers, func(h lastHandover) bool { return belongs(h.a) || belongs(h.b) }) ||
+			slices.ContainsFunc(receivingUnits(m, org, c), belongs)
 	})
 	return ok
+}
+
+// receivingUnits returns the units in which the officer who opened a case had the role to do so.
+// They need not ever hold it. There are none if the applicant or a parent opened it.
+func receivingUnits(m *procedure.Machine, org *organisation.Timeline, c *Case) (units []string) {
+	then := org.At(c.Opened)
+	for _, a := range c.fold.actions {
+		if a.event != EventOpen {
+			continue
+		}
+		for _, role := range m.Open.By {
+			for _, unit := range then.BoundUnits(m.Name, role) {
+				if then.HasRole(a.person, unit, role) {
+					units = append(units, unit)
+				}
+			}
+		}
+	}
+	return units
 }

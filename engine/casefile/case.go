@@ -92,7 +92,7 @@ type passedDeadline struct {
 	limit procedure.Limit // the timer's limit at that time
 }
 
-// action records that a person made a move, for the separation of duties.
+// action records that a person made a move, which may be the opening.
 type action struct{ event, person string }
 
 type roleUnit struct{ role, unit string }

@@ -45,15 +45,15 @@ type FieldKind string
 
 // The kinds of fields.
 const (
-	ValueField     FieldKind = "value"      // Command.Given
-	ReasonField    FieldKind = "reason"     // Command.Given, any text
-	DocumentField  FieldKind = "document"   // Command.Documents
-	LacksField     FieldKind = "lacks"      // Command.Lacks: one or more of the choices
-	AmountField    FieldKind = "amount"     // Command.Amounts; defaults to Max
-	UnitField      FieldKind = "unit"       // Command.Unit
-	ChildUnitField FieldKind = "child_unit" // Command.Units
-	OfficerField   FieldKind = "officer"    // Command.Officer
-	FindingField   FieldKind = "finding"    // Command.Question; package engine supplies the choices
+	ValueField     FieldKind = "value"      // the value of a data field; in Command.Given
+	ReasonField    FieldKind = "reason"     // a reason or note, as any text; in Command.Given
+	DocumentField  FieldKind = "document"   // a document to hand in; in Command.Documents
+	LacksField     FieldKind = "lacks"      // the documents to ask for, one or more of the choices; in Command.Lacks
+	AmountField    FieldKind = "amount"     // how much to extend a limit, by default the most allowed; in Command.Amounts
+	UnitField      FieldKind = "unit"       // the unit that gets the case; in Command.Unit
+	ChildUnitField FieldKind = "child_unit" // the unit that gets a child case; in Command.Units
+	OfficerField   FieldKind = "officer"    // the officer who gets the case; in Command.Officer
+	FindingField   FieldKind = "finding"    // the finding to answer; in Command.Question, and package engine supplies the choices
 )
 
 // FieldNeed tells whether a field must be filled in.
@@ -61,8 +61,8 @@ type FieldNeed string
 
 // The values of FieldNeed.
 const (
-	Required FieldNeed = "required"
-	Optional FieldNeed = "optional"
+	Required FieldNeed = "required" // the command is refused without it
+	Optional FieldNeed = "optional" // it may be left out
 	// Conditional means that other fields determine whether this one is required or refused.
 	// Call Forms again once they are filled in.
 	Conditional FieldNeed = "depends"
@@ -196,8 +196,12 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 	if err != nil && o.Move == nil {
 		return err
 	}
-	if err == nil && d.cmd.Actor != Engine {
+	switch {
+	case err != nil:
+	case d.cmd.Actor != Engine:
 		err = d.authoriseOption(o, now)
+	case o.Move != nil && isUsedUp(d.c, o.Move):
+		err = d.refuse(CodeAtMost, textAtMost(o.Move))
 	}
 	for _, n := range o.Needs {
 		o.Fields = append(o.Fields, d.needField(o.Move, n, now))

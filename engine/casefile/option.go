@@ -16,12 +16,14 @@ type Option struct {
 	Event string
 	Title i18n.Text
 	// By lists who may do it: roles, or holder, applicant or parent. Built-in events also
-	// use ByHead, ByOfficer and ByMaker.
+	// use ByHead, ByOfficer, ByMaker and ByRespondent.
 	By []string
 	// Needs lists the input that the command must carry.
 	Needs []procedure.Need
 	// Move is the declared move, or nil for a built-in event.
 	Move *procedure.Move
+	// IsSpent reports that nobody can do it any more. Forms lists it only to say why.
+	IsSpent bool
 	// For is whom the person would act for, or "" if they act in their own right.
 	For string
 	// Fields is the option's form, and Refusal is set if the option is impossible. Only
@@ -35,6 +37,8 @@ const (
 	ByHead    = "head"    // the head of the holding unit
 	ByOfficer = "officer" // any officer with a role of the procedure
 	ByMaker   = "maker"   // the person who made the last move
+	// ByRespondent is an officer whom a finding concerns, or the head of a unit that it concerns.
+	ByRespondent = "respondent"
 )
 
 // Options lists what anybody can do to a case: the moves of its state, then the built-in
@@ -104,11 +108,13 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 	}
 	for _, mv := range m.State(c.State).Moves {
 		if isManual(mv) && isUsedUp(c, mv) {
-			list = append(list, optionOf(mv))
+			o := optionOf(mv)
+			o.IsSpent = true
+			list = append(list, o)
 		}
 	}
 	if last := &c.fold.lastMove; last.seq > 0 && last.actor == actor && last.isFinal && !now.After(last.at.Add(TakeBackWithin)) {
-		list = append(list, Option{Event: EventTakeBack, Title: BuiltinTitles[EventTakeBack], By: []string{ByMaker}})
+		list = append(list, Option{Event: EventTakeBack, Title: BuiltinTitles[EventTakeBack], By: []string{ByMaker}, IsSpent: true})
 	}
 	return list
 }

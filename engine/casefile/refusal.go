@@ -13,26 +13,26 @@ type Code string
 
 // The codes, roughly in the order in which they are checked.
 const (
-	CodeClosed      Code = "closed"       // the case has ended, or was never opened
-	CodeContinued   Code = "continued"    // another district has taken over from this one
-	CodeSuspended   Code = "suspended"    // the case must be resumed first
-	CodeStale       Code = "stale"        // the case changed after the caller read it
-	CodeNoSuchMove  Code = "no_such_move" // this state has no such event
-	CodeAutomatic   Code = "automatic"    // only the engine takes this move
-	CodeFinal       Code = "final"        // the last move can no longer be taken back
-	CodeNotYours    Code = "not_yours"    // the actor may not make this move
-	CodeAway        Code = "away"         // the assignee is on leave
-	CodeSeparation  Code = "separation_of_duties"
-	CodeAtMost      Code = "at_most"       // the move was made as often as allowed
-	CodeNeeds       Code = "needs"         // input is missing, ill-typed or not accepted
-	CodePastDate    Code = "past_date"     // a date must be in the future and is not
-	CodeClock       Code = "clock"         // the clock is not active, or the extension is not allowed
-	CodeGuard       Code = "guard"         // a guard is false, or a branch refuses
-	CodeGuardError  Code = "guard_error"   // a guard cannot be evaluated
-	CodeNameTheUnit Code = "name_the_unit" // a unit must be named, or the named one is not allowed
-	CodeLoopPolicy  Code = "loop_policy"   // one return too many
-	CodeNoFinding   Code = "no_finding"    // the finding to answer does not exist or was refuted
-	CodeWatched     Code = "watched"       // the dossier is only watched: an official system moves it
+	CodeClosed      Code = "closed"               // the case has ended, or was never opened
+	CodeContinued   Code = "continued"            // another district has taken over from this one
+	CodeSuspended   Code = "suspended"            // the case must be resumed first
+	CodeStale       Code = "stale"                // the case changed after the caller read it
+	CodeNoSuchMove  Code = "no_such_move"         // this state has no such event
+	CodeAutomatic   Code = "automatic"            // only the engine takes this move
+	CodeFinal       Code = "final"                // the last move can no longer be taken back
+	CodeNotYours    Code = "not_yours"            // the actor may not make this move
+	CodeAway        Code = "away"                 // the assignee is on leave
+	CodeSeparation  Code = "separation_of_duties" // the actor made an earlier move that bars this one
+	CodeAtMost      Code = "at_most"              // the move was made as often as allowed
+	CodeNeeds       Code = "needs"                // input is missing, ill-typed or not accepted
+	CodePastDate    Code = "past_date"            // a date must be in the future and is not
+	CodeClock       Code = "clock"                // the clock is not active, or the extension is not allowed
+	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
+	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
+	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
+	CodeLoopPolicy  Code = "loop_policy"          // one return too many
+	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
+	CodeWatched     Code = "watched"              // the dossier is only watched: an official system moves it
 )
 
 // Refusal tells why a command was not accepted and what the actor can do instead. It is

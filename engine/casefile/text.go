@@ -106,7 +106,10 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 }
 
 func textSeparation(m *procedure.Machine, a action) reasonFunc {
-	t := m.Event(a.event).Title
+	t := m.Open.Title
+	if e := m.Event(a.event); e != nil {
+		t = e.Title
+	}
 	return func(nameOf func(string) string) i18n.Text {
 		return i18n.Textf("%s đã làm «%s» trong hồ sơ này nên người khác phải làm bước này",
 			"%s did «%s» in this case, so someone else must make this move", nameOf(a.person), t)

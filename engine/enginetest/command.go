@@ -66,23 +66,23 @@ func (r *runner) printError(err error) error {
 // runCommand sends the command of a line to the engine.
 func (r *runner) runCommand(ctx context.Context, l line) error {
 	cmd := engine.Command{
-		District: r.district, Event: l.verb, Actor: l.actor, At: l.at,
+		Event: l.verb, Actor: l.actor, At: l.at,
 		Values: map[string]string{}, Documents: map[string]string{}, ChildUnits: map[string]string{}, Amounts: map[string]string{},
 	}
 	var o engine.Opening
-	as := "case"
+	as, district := "case", r.district
 	for _, arg := range l.args {
 		key, value, found := strings.Cut(arg, "=")
 		if doc, ok := strings.CutPrefix(arg, "doc:"); ok {
-			paper, err := r.engine.Receive(ctx, strings.NewReader("bytes of "+doc))
+			paper, err := r.client.Receive(ctx, strings.NewReader("bytes of "+doc))
 			if err != nil {
 				return err
 			}
 			cmd.Documents[doc] = paper.ID
 			continue
 		}
-		if !found && l.verb == casefile.EventErase {
-			cmd.Lacks = []string{arg}
+		if !found && l.verb == engine.Erase {
+			cmd.Field = arg
 			continue
 		}
 		if !found {
@@ -102,7 +102,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 			}
 			o.Follows = c.id
 		case "district":
-			cmd.District = value
+			district = value
 		case "applicant":
 			o.Applicant = value
 		default:
@@ -114,29 +114,23 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 	if l.verb == "open" {
 		cmd.Event = ""
 		o.Command = cmd
-		answer, err := r.engine.OpenCase(ctx, o)
-		if err == nil && r.caseByID(answer.Case) == nil {
-			r.cases = append(r.cases, &namedCase{name: as, id: answer.Case, district: answer.District})
+		result, err := r.client.Within(district).OpenCase(ctx, o)
+		if err == nil && r.caseByID(result.Case) == nil {
+			r.cases = append(r.cases, &namedCase{name: as, id: result.Case, district: result.District})
 		}
-		return r.printReplay(answer, err)
+		return r.printReplay(result, err)
 	}
 	c, err := r.caseByName(l.caseName)
 	if err != nil {
 		return err
 	}
-	cmd.Case, cmd.District = c.id, c.district
-	if l.verb == casefile.EventErase && len(cmd.Lacks) == 1 {
-		answer, err := r.engine.Erase(ctx, cmd, cmd.Lacks[0])
-		return r.printReplay(answer, err)
-	}
-	answer, err := r.engine.Do(ctx, cmd)
-	return r.printReplay(answer, err)
+	return r.printReplay(r.client.Within(c.district).Do(ctx, c.id, cmd))
 }
 
 // printReplay prints the first answer if the command had been accepted before.
-func (r *runner) printReplay(a engine.Answer, err error) error {
-	if err == nil && a.Replayed {
-		fmt.Fprintf(&r.out, "  answered before: %s\n", describe(&a.Entry))
+func (r *runner) printReplay(result engine.Result, err error) error {
+	if err == nil && result.Replayed {
+		fmt.Fprintf(&r.out, "  answered before: %s\n", describe(&result.Entry))
 	}
 	return err
 }
@@ -187,11 +181,15 @@ func (r *runner) caseByID(id string) *namedCase {
 	return nil
 }
 
-// audit checks that folding each journal gives the case that the engine shows.
+// audit checks that folding each journal gives the case that the engine lists, which it
+// takes from the case's row.
 func (r *runner) audit(ctx context.Context) error {
 	for _, a := range r.cases {
-		c := casefile.Case{ID: a.id, District: a.district}
-		for e, err := range r.engine.Journal(ctx, a.district, a.id, 0) {
+		if !a.isOpened {
+			continue
+		}
+		client, c := r.client.Within(a.district), casefile.Case{ID: a.id, District: a.district}
+		for e, err := range client.Journal(ctx, a.id, 0) {
 			if err == nil {
 				err = casefile.Apply(&c, &e)
 			}
@@ -199,14 +197,17 @@ func (r *runner) audit(ctx context.Context) error {
 				return fmt.Errorf("case %s: %w", a.name, err)
 			}
 		}
-		if c.Seq == 0 {
-			continue // a child that could not be opened
-		}
-		shown, err := r.engine.Case(ctx, a.district, a.id)
+		listed, err := client.Cases(ctx, engine.Query{IDs: []string{a.id}})
 		if err != nil {
 			return err
 		}
-		if shown.Seq != c.Seq || shown.State != c.State || shown.Holder != c.Holder || shown.Outcome != string(c.Outcome) {
+		if len(listed.Cases) != 1 {
+			return fmt.Errorf("case %s is listed %d times", a.name, len(listed.Cases))
+		}
+		shown := &listed.Cases[0]
+		h := deref(shown.Holder)
+		sameHolder := h.Unit == c.Holder.Unit && h.Role == c.Holder.Role && deref(h.Officer) == c.Holder.Officer
+		if shown.Seq != c.Seq || shown.State != c.State || !sameHolder || deref(shown.Outcome) != string(c.Outcome) {
 			return fmt.Errorf("case %s: shown %d %s, folded %d %s", a.name, shown.Seq, shown.State, c.Seq, c.State)
 		}
 	}
@@ -217,7 +218,7 @@ func (r *runner) audit(ctx context.Context) error {
 // add up to the total.
 func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	var ledger casefile.Ledger
-	for e, err := range r.engine.Journal(ctx, c.district, c.id, 0) {
+	for e, err := range r.client.Within(c.district).Journal(ctx, c.id, 0) {
 		if err != nil {
 			return err
 		}
@@ -231,7 +232,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	var parts []string
 	for _, s := range ledger.Shares(r.calendar, now) {
 		sum += s.Work
-		holder := formatHolder(casefile.Holder{Unit: s.Unit, Officer: s.Officer})
+		holder := formatHolder(s.Unit, s.Officer)
 		if s.Wait != "" {
 			holder += " waiting for " + s.Wait
 		}

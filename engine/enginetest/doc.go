@@ -1,7 +1,7 @@
 // Package enginetest runs scenarios: short texts in which people act on cases at stated
 // instants, followed by the entries that result. A jurist can read them, and a test
-// compares every line. They run on the public engine, over a store in memory with a
-// virtual clock. The package is for tests only.
+// compares every line. They run as [engine.Engine.Operator], over a store in memory with a
+// virtual clock. The package is for tests and benchmarks only.
 //
 // A scenario is a folder with scenario.txt, the procedures that it opens (NAME.yaml; the
 // shipped one is used if there is none), and optionally a district.yaml:
@@ -24,11 +24,16 @@
 //	findings [@CASE]                          what the case's journal proves
 //	asleep, awake                             stops and resumes the automatic sweeps
 //
+// The entries below a command, a sweep or a load are read from the store, so they show
+// what was written, and when. show, charge and findings ask a client, which adds what
+// is due but not yet written; that makes a difference only while the scenario is asleep.
+// At its end, each case's journal must fold to what the engine lists.
+//
 // WORD is field=value, doc:NAME, lacks=a,b, unit=U, unit:CHILD=U, for=OFFICER,
 // officer=OFFICER, expect=SEQ, id=ID, add:CLOCK="5 working days", district=DISTRICT,
-// follows=CASE, applicant=WHO or as=NAME. A case is named by as=, and a child case by its
-// name in the procedure; without @CASE a line refers to the first case. Values with spaces
-// need double quotes.
+// follows=CASE, applicant=WHO or as=NAME; erase takes the name of what it erases. A case is
+// named by as=, and a child case by its name in the procedure; without @CASE a line refers
+// to the first case. Values with spaces need double quotes.
 //
 // Without district.yaml, every procedure is in force on the calendar vietnam. Each role is
 // bound to a unit of the same name (with "-" for "_"), which has a head of that name and

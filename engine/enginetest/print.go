@@ -6,12 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// printNewEntries prints the entries of all cases that were not printed yet, in commit order.
+// printNewEntries prints the entries of all cases that were not printed yet, in commit order. It
+// reads the store, so it shows only what is written.
 func (r *runner) printNewEntries(ctx context.Context) error {
 	for i := range r.logs {
 		if err := r.printNewEntriesOf(ctx, &r.logs[i]); err != nil {
@@ -22,17 +24,21 @@ func (r *runner) printNewEntries(ctx context.Context) error {
 }
 
 func (r *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
-	for next, err := range r.engine.Feed(ctx, l.district, l.seen) {
+	for rec, err := range r.store.Log(ctx, l.district, l.seen) {
 		if err != nil {
 			return err
 		}
-		l.seen = next.Position
-		r.addChildren(next.Entry.ChildRequests)
-		prefix := ""
-		if c := r.caseByID(next.Case); c != r.cases[0] {
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return err
+		}
+		l.seen = rec.Position
+		r.addChildren(entry.ChildRequests)
+		c, prefix := r.caseByID(rec.Case.String()), ""
+		if c.isOpened = true; c != r.cases[0] {
 			prefix = "@" + c.name + " "
 		}
-		fmt.Fprintf(&r.out, "  %s%s\n", prefix, describe(&next.Entry))
+		fmt.Fprintf(&r.out, "  %s%s\n", prefix, describe(&entry))
 	}
 	return nil
 }
@@ -63,63 +69,64 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 
 // show prints who holds a case, what they owe and by when.
 func (r *runner) show(ctx context.Context, c *namedCase) error {
-	v, err := r.engine.Case(ctx, c.district, c.id)
+	v, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}
-	if v.Outcome != "" {
-		fmt.Fprintf(&r.out, "  %s = %s\n", v.State, v.Outcome)
+	if v.Outcome != nil {
+		fmt.Fprintf(&r.out, "  %s = %s\n", v.State, *v.Outcome)
 	} else {
-		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, formatHolder(v.Holder), v.Duty.EN, formatDue(&v))
+		holder := formatHolder(v.Holder.Unit, deref(v.Holder.Officer))
+		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, holder, deref(v.Duty), formatDue(&v.Case))
 	}
 	for _, k := range v.Clocks {
 		fmt.Fprintf(&r.out, "  clock %s\n", formatClock(&k))
 	}
-	cycles, err := r.engine.DependencyCycles(ctx, c.district, c.id)
-	for _, cycle := range cycles {
-		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Text().EN)
+	for _, cycle := range v.Cycles {
+		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Message)
 	}
-	return err
+	return nil
 }
 
-func formatHolder(h casefile.Holder) string {
-	if h.Officer != "" {
-		return h.Unit + "/" + h.Officer
+func formatHolder(unit, officer string) string {
+	if officer != "" {
+		return unit + "/" + officer
 	}
-	return h.Unit
+	return unit
 }
 
-func formatDue(v *engine.Case) string {
+// formatDue formats the dates of an open case: those of its step, and an earlier one of a clock.
+func formatDue(v *view.Case) string {
 	var parts []string
-	if !v.Target.IsZero() {
-		parts = append(parts, "target "+formatTime(v.Target))
+	if v.StepTarget != nil {
+		parts = append(parts, "target "+formatTime(*v.StepTarget))
 	}
-	if !v.Due.IsZero() {
-		parts = append(parts, "due "+formatTime(v.Due))
+	if v.StepDue != nil {
+		parts = append(parts, "due "+formatTime(*v.StepDue))
 	}
-	if !v.Wait.IsZero() {
-		parts = append(parts, "waits: "+v.Wait.EN)
+	if v.Wait != nil {
+		parts = append(parts, "waits: "+*v.Wait)
 	}
-	if v.Vacant {
+	if v.Holder.Vacant {
 		parts = append(parts, "vacant")
 	}
-	if !v.OfficerBackAt.IsZero() {
-		parts = append(parts, v.Holder.Officer+" is back "+formatTime(v.OfficerBackAt))
+	if v.Holder.Back != nil {
+		parts = append(parts, *v.Holder.Officer+" is back "+formatTime(*v.Holder.Back))
 	}
-	if !v.Earliest.IsZero() && v.EarliestOf != procedure.VisitClock {
-		parts = append(parts, "first "+v.EarliestOf+" "+formatTime(v.Earliest))
+	if v.Due != nil && *v.DueOf != procedure.VisitClock {
+		parts = append(parts, "first "+*v.DueOf+" "+formatTime(*v.Due))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func formatClock(k *engine.Clock) string {
+func formatClock(k *view.Clock) string {
 	words := []string{k.Name + ":"}
-	add := func(name string, t time.Time) {
-		if !t.IsZero() {
-			words = append(words, name+" "+formatTime(t))
+	add := func(name string, t *time.Time) {
+		if t != nil {
+			words = append(words, name+" "+formatTime(*t))
 		}
 	}
-	if !k.On {
+	if !k.Running {
 		words = append(words, "ended")
 	}
 	if k.Run > 1 {
@@ -138,19 +145,27 @@ func formatClock(k *engine.Clock) string {
 	return strings.Join(words, " ")
 }
 
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}
+
 // findings prints the findings of a case: the indicator, when it was proven, the entries
 // that prove it, and its message.
 func (r *runner) findings(ctx context.Context, c *namedCase) error {
-	found, err := r.engine.Findings(ctx, c.district, c.id)
+	v, err := r.client.Within(c.district).Case(ctx, c.id)
 	if err != nil {
 		return err
 	}
-	if len(found) == 0 {
+	if len(v.Findings) == 0 {
 		fmt.Fprintln(&r.out, "  nothing")
 	}
-	for i := range found {
-		f := &found[i]
-		fmt.Fprintf(&r.out, "  %s %s, entries %v: %s\n", f.Indicator, formatTime(f.At), f.Cites, f.Message.EN)
+	for i := range v.Findings {
+		f := &v.Findings[i]
+		fmt.Fprintf(&r.out, "  %s %s, entries %v: %s\n", f.Indicator, formatTime(f.At), f.Entries, f.Message)
 	}
 	return nil
 }
@@ -242,7 +257,7 @@ func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	if h := e.Holder; h.IsZero() {
 		word("; held by nobody")
 	} else {
-		word("; held by %s", formatHolder(h))
+		word("; held by %s", formatHolder(h.Unit, h.Officer))
 	}
 	if e.Handover.ReturnNumber > 0 {
 		word("(return %d, answers %d)", e.Handover.ReturnNumber, e.Handover.Reverses)

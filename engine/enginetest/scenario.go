@@ -15,8 +15,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // Config supplies the data that a scenario's folder does not contain.
@@ -62,7 +64,9 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 // runner is the state of a running scenario.
 type runner struct {
 	dir      string
+	store    store.Store
 	engine   *engine.Engine
+	client   *engine.Client // the operator, in English
 	district string
 	calendar *calendar.Calendar
 	out      bytes.Buffer
@@ -79,17 +83,21 @@ type logCursor struct {
 }
 
 // namedCase is a case with its name in the scenario.
-type namedCase struct{ name, id, district string }
+type namedCase struct {
+	name, id, district string
+	isOpened           bool // its first entry is written; a requested child may never get one
+}
 
 func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runner, error) {
-	r, st := &runner{dir: dir}, memory.New(memory.Config{Virtual: true})
+	r := &runner{dir: dir, store: memory.New(memory.Config{Virtual: true})}
 	var err error
 	r.engine, err = engine.Open(ctx, engine.Config{
-		Store: st, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
+		Store: r.store, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
 	})
 	if err != nil {
 		return nil, err
 	}
+	r.client = r.engine.Operator().In(i18n.EN)
 	file, err := os.ReadFile(filepath.Join(dir, "district.yaml"))
 	if errors.Is(err, os.ErrNotExist) {
 		var defs []*procedure.Definition
@@ -104,7 +112,7 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 		return nil, err
 	}
 	// Load the district before the first date of any scenario.
-	if err := st.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
+	if err := r.store.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
 	}
 	return r, r.loadDistrict(ctx, "district.yaml", file)
@@ -112,20 +120,21 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 
 // loadDistrict loads a district file. New cases are opened in its district.
 func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
-	loaded, err := r.engine.Load(ctx, name, file, r.lookup)
+	result, err := r.client.LoadDistrict(ctx, engine.File{Name: name, Text: file, Beside: r.lookup}, engine.LoadOptions{})
 	if err != nil {
 		return err
 	}
+	loaded := &result.Districts[0]
 	for _, w := range loaded.Warnings {
 		if r.district != "" { // warnings about the first file are not printed
-			fmt.Fprintf(&r.out, "  warning: %s\n", w.Text().EN)
+			fmt.Fprintf(&r.out, "  warning: %s\n", w)
 		}
 	}
 	if !slices.ContainsFunc(r.logs, func(l logCursor) bool { return l.district == loaded.District }) {
 		r.logs = append(r.logs, logCursor{district: loaded.District})
 	}
-	d, err := r.engine.District(ctx, loaded.District)
-	r.district, r.calendar = d.Name, d.Calendar
+	r.district = loaded.District
+	r.calendar, err = r.client.Within(r.district).Calendar(ctx, "")
 	return err
 }
 

@@ -6,9 +6,17 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
+
+// IsCirculation reports whether an indicator of the standard framework, named by its id, finds
+// cases that are passed around between units.
+func IsCirculation(indicator string) bool {
+	return slices.Contains([]string{
+		"ping-pong", "ping-pong-divisions", "cycle", "return-to-sender", "push-across", "push-up", "hot-potato", "pass-through",
+	}, indicator)
+}
 
 // hotPotato finds several different units in a row that each held the case for only a
 // moment of working time, did nothing and passed it on. A registry, which passes cases

@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -47,9 +47,9 @@ type Finding struct {
 
 // Party is a unit, or one of its officers, involved in a finding.
 type Party struct {
-	Part    Part   `json:"part"`
-	Unit    string `json:"unit"`
-	Officer string `json:"officer,omitempty"`
+	Part    Part   `json:"part"`              // how the party is involved
+	Unit    string `json:"unit"`              // the id of the unit; may be empty if an officer is named
+	Officer string `json:"officer,omitempty"` // the id of the officer; omitted if the whole unit is meant
 }
 
 // Part is how a party is involved in a finding.

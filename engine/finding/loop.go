@@ -3,7 +3,7 @@ package finding
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/history"
 )
 
 // pingPong finds two holders who throw a case back and forth (strict ping-pong, A-B-A,

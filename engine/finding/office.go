@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
@@ -33,8 +33,8 @@ type OfficeFinding struct {
 
 // Citation identifies an entry of a case.
 type Citation struct {
-	Case string `json:"case"`
-	Seq  int64  `json:"seq"`
+	Case string `json:"case"` // the id of the case
+	Seq  int64  `json:"seq"`  // the sequence number of the entry in its journal
 }
 
 // officeDetector finds a pattern that spans cases. Unlike a caseDetector it has

@@ -172,10 +172,12 @@ func (r onTimeReading) Values(s *Sum) []Value {
 }
 
 func (r onTimeReading) rate(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
-	whole := x.Settled()
+	var whole int
 	switch r.Among {
+	case amongSettled:
+		whole = x.Settled()
 	case amongDue:
-		whole += x.Overdue
+		whole = x.Settled() + x.Overdue
 	case amongReceived:
 		whole = t.Received()
 	}

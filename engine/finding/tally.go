@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -35,19 +35,23 @@ type Tally struct {
 
 // Outcomes counts cases by their status against one of the dues.
 type Outcomes struct {
-	// Early, InTime and Late count settled cases. A case that is withdrawn when already late
-	// stays late.
-	Early  int `json:"early"`
+	// Early counts the cases that were settled ahead of the due: on an earlier date or, for a limit
+	// in hours, with any time left.
+	Early int `json:"early"`
+	// InTime counts the cases that were settled in time, but not early.
 	InTime int `json:"in_time"`
-	Late   int `json:"late"`
+	// Late counts the cases that were settled after the due. A case that is withdrawn when already
+	// late stays late.
+	Late int `json:"late"`
 	// Unlimited counts cases settled without any clock, such as those turned down at the
 	// desk.
 	Unlimited int `json:"unlimited"`
 	// Stopped counts cases that ended in time but without an answer: withdrawn, lapsed,
 	// cancelled or passed to another authority.
 	Stopped int `json:"stopped"`
-	// Within and Overdue count open cases.
-	Within  int `json:"within"`
+	// Within counts the open cases that are not past the due.
+	Within int `json:"within"`
+	// Overdue counts the open cases that are past the due.
 	Overdue int `json:"overdue"`
 }
 

@@ -1,7 +1,7 @@
 package finding
 
 import (
-	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/history"
 )
 
 // Traffic describes how a district's cases move between officers, units and divisions.

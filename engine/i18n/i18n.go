@@ -34,8 +34,8 @@ const separator = " | "
 
 // Text is one message in both languages.
 type Text struct {
-	VI string `json:"vi"`
-	EN string `json:"en"`
+	VI string `json:"vi"` // the message in Vietnamese
+	EN string `json:"en"` // the message in English
 }
 
 // Verbatim returns a text that is the same in both languages, such as a name or an id.

@@ -13,13 +13,13 @@ type Kind string
 // The kinds of facts. Facts of one kind are told apart by their key.
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
-	UnitFact        Kind = "unit"         // key: the unit's id
-	LeaveFact       Kind = "leave"        // key: "officer from"
+	UnitFact        Kind = "unit"         // a unit with its officers; key: the unit's id
+	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
 	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
 	ProcedureFact   Kind = "procedure"    // the version in force; key: the procedure's name
 	TighteningFact  Kind = "tightening"   // a shorter allowance; key: "procedure/name"
-	ContinuesFact   Kind = "continues"    // key: a district whose open cases this one has taken over
-	ContinuedByFact Kind = "continued by" // key: the district that has taken over this one's cases
+	ContinuesFact   Kind = "continues"    // a merger into this district; key: a district whose open cases this one has taken over
+	ContinuedByFact Kind = "continued by" // a merger into another district; key: the district that has taken over this one's cases
 )
 
 // Fact is one piece of an organisation that can change independently. Body is canonical

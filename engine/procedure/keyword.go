@@ -12,10 +12,10 @@ type WaitsFor string
 // The things that a state can wait for. Waiting time is charged to the pair of the holder and
 // one of these.
 const (
-	WaitsForApplicant WaitsFor = "applicant"
-	WaitsForAgency    WaitsFor = "agency"
-	WaitsForChild     WaitsFor = "child"
-	WaitsForDate      WaitsFor = "date"
+	WaitsForApplicant WaitsFor = "applicant" // the applicant, who must bring papers, pay or collect
+	WaitsForAgency    WaitsFor = "agency"    // another agency
+	WaitsForChild     WaitsFor = "child"     // a child case
+	WaitsForDate      WaitsFor = "date"      // a date to arrive
 )
 
 // waitTargets lists every WaitsFor, sorted.
@@ -29,12 +29,12 @@ type Outcome string
 
 // The outcomes of cases.
 const (
-	Done        Outcome = "done"
-	Refused     Outcome = "refused"
-	Withdrawn   Outcome = "withdrawn"
-	Lapsed      Outcome = "lapsed"
-	Transferred Outcome = "transferred"
-	Cancelled   Outcome = "cancelled"
+	Done        Outcome = "done"        // the applicant got what was asked for
+	Refused     Outcome = "refused"     // the office said no
+	Withdrawn   Outcome = "withdrawn"   // the applicant took the request back
+	Lapsed      Outcome = "lapsed"      // a wait ran out
+	Transferred Outcome = "transferred" // it was passed to another authority
+	Cancelled   Outcome = "cancelled"   // it was called off without an answer
 )
 
 // outcomes lists every Outcome, sorted.
@@ -78,12 +78,12 @@ type IssuedDocument string
 
 // The documents a move can issue, with their Vietnamese names.
 const (
-	Receipt           IssuedDocument = "receipt"            // giấy tiếp nhận hồ sơ và hẹn trả kết quả
-	SupplementRequest IssuedDocument = "supplement_request" // phiếu yêu cầu bổ sung, hoàn thiện hồ sơ
-	Refusal           IssuedDocument = "refusal"            // phiếu (văn bản) từ chối
-	Apology           IssuedDocument = "apology"            // phiếu xin lỗi và hẹn lại ngày trả kết quả
-	Notice            IssuedDocument = "notice"             // thông báo
-	Result            IssuedDocument = "result"             // kết quả
+	Receipt           IssuedDocument = "receipt"            // the receipt, with the date for the result (giấy tiếp nhận hồ sơ và hẹn trả kết quả)
+	SupplementRequest IssuedDocument = "supplement_request" // a request for missing papers (phiếu yêu cầu bổ sung, hoàn thiện hồ sơ)
+	Refusal           IssuedDocument = "refusal"            // a written refusal (phiếu hoặc văn bản từ chối)
+	Apology           IssuedDocument = "apology"            // an apology, with a new date (phiếu xin lỗi và hẹn lại ngày trả kết quả)
+	Notice            IssuedDocument = "notice"             // a notice (thông báo)
+	Result            IssuedDocument = "result"             // the result itself (kết quả)
 )
 
 // issuedDocuments lists every IssuedDocument, sorted.

@@ -1,9 +1,6 @@
 package view
 
 import (
-	"context"
-
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -13,32 +10,10 @@ import (
 // Answer is the result of a command: its entry, and the case right after it.
 type Answer struct {
 	Case
-	Command  string `json:"command"`
-	Replayed bool   `json:"replayed"`
-	Entry    Entry  `json:"entry"`
-	// Notice is a warning for the sender of the command, or null.
-	Notice *string `json:"notice"`
-}
-
-// ShowAnswer returns the document of the engine's answer to a command.
-func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engine.Answer) (Answer, error) {
-	c, err := eng.CaseAfter(ctx, *a)
-	if err != nil {
-		return Answer{}, err
-	}
-	n, err := FetchNames(ctx, eng, &c)
-	v := Answer{Case: newCase(&c, lang), Command: a.Command, Replayed: a.Replayed, Entry: newEntry(&a.Entry, n, lang)}
-	if a.Entry.Kind == casefile.Erased {
-		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
-			EN: "Earlier backups still contain this data; delete or replace them too"}.In(lang))
-	}
-	if a.Entry.Kind == casefile.Opened && err == nil {
-		var m *procedure.Machine
-		if m, _, err = eng.Procedure(ctx, c.Procedure, c.Version); err == nil {
-			v.Notice = orNull(ExpiryWarning(m, calendar.DateOf(c.Offset.Local(c.Opened).Date())).In(lang))
-		}
-	}
-	return v, err
+	Command  string  `json:"command"`  // the id of the command, as its entry records it
+	Replayed bool    `json:"replayed"` // whether the command had been accepted before, so that nothing was done now
+	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
+	Notice   *string `json:"notice"`   // a warning for the sender of the command, or null
 }
 
 // ExpiryWarning returns the warning for a case that is opened on a date after the last one of
@@ -49,7 +24,7 @@ func ExpiryWarning(m *procedure.Machine, on calendar.Date) i18n.Text {
 	}
 	return i18n.Textf("Phiên bản %d của thủ tục này chỉ áp dụng cho hồ sơ tiếp nhận đến hết ngày %s; đề nghị quản trị viên nạp phiên bản tiếp theo",
 		"Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version",
-		m.Version, formatDate(m.Legal.To))
+		m.Version, FormatDate(m.Legal.To))
 }
 
 // Text confirms the command and summarises the case.
@@ -74,40 +49,21 @@ type Refusal struct {
 
 // RefusalDetail explains why a command is not possible, and lists the events that are.
 type RefusalDetail struct {
-	Code    casefile.Code `json:"code"`
-	Reason  string        `json:"reason"`
-	Names   []string      `json:"names,omitempty"`
-	Allowed []string      `json:"allowed,omitempty"` // events possible now
+	Code    casefile.Code `json:"code"`              // the kind of refusal, for programs
+	Reason  string        `json:"reason"`            // why, and what to do instead, in the reader's language
+	Names   []string      `json:"names,omitempty"`   // the fields, documents, clocks, units or events that it is about
+	Allowed []string      `json:"allowed,omitempty"` // the events that the caller may try now
 	Since   []Entry       `json:"since,omitempty"`   // the entries that overtook the command, if any
+	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
+	// be changed.
+	Machine *procedure.Machine `json:"-"`
 }
 
-func newRefusalDetail(r *casefile.Refusal, lang i18n.Lang) RefusalDetail {
-	return RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
-}
-
-// ShowRefusal returns the document of a refusal. If titles cannot be read, its entries use the
-// names from the procedure file.
-func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *engine.RefusedError) (v Refusal) {
-	v.Error = newRefusalDetail(r.Refusal, lang)
-	if len(r.Since) == 0 {
-		return v
-	}
-	n := Names{People: &engine.Names{}}
-	if c, err := eng.Case(ctx, r.District, r.Case); err == nil {
-		n, _ = FetchNames(ctx, eng, &c) // a failure must not hide the refusal
-	}
-	for i := range r.Since {
-		v.Error.Since = append(v.Error.Since, newEntry(&r.Since[i], n, lang))
-	}
-	return v
-}
-
-// ReceivedPaper is an uploaded file that no command has handed in yet. Document is the id to
-// put in a command; anyone who has it can hand the paper in.
+// ReceivedPaper is an uploaded file that no command has handed in yet.
 type ReceivedPaper struct {
-	Document string `json:"document"`
-	Type     string `json:"type"`
-	Size     int64  `json:"size"`
+	Document string `json:"document"` // the id to put in a command; anyone who has it can hand the paper in
+	Type     string `json:"type"`     // the media type, judged by the content
+	Size     int64  `json:"size"`     // the length of the file in bytes
 }
 
 // Text returns only the id.

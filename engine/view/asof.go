@@ -1,31 +1,23 @@
 package view
 
 import (
-	"context"
 	"fmt"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // AsOf states the basis of a document: an instant, and the positions up to which the district
 // logs were read.
 type AsOf struct {
-	At        time.Time        `json:"at"`
-	Positions map[string]int64 `json:"positions"` // by district
-	// ForAudit reports that the database is an audit copy, which lacks personal values,
-	// reasons and papers.
+	At        time.Time        `json:"at"`        // the instant that the document describes
+	Positions map[string]int64 `json:"positions"` // the last position read in each district's log, by district id
+	// ForAudit reports whether the database is an audit copy, which lacks personal values, reasons
+	// and papers.
 	ForAudit bool `json:"for_audit,omitempty"`
-}
-
-// fetchAsOf returns the engine's current position, limited to district if it is a known one.
-func fetchAsOf(ctx context.Context, eng *engine.Engine, district string) (AsOf, error) {
-	s, err := eng.Status(ctx)
-	if _, ok := s.Positions[district]; ok {
-		s.Positions = map[string]int64{district: s.Positions[district]}
-	}
-	return AsOf(s), err
+	// Unsettled is the error of the cases that could not be brought up to At, or nil. The
+	// document shows them as they were written.
+	Unsettled error `json:"-"`
 }
 
 // Text returns one line, and a second one for an audit copy.

@@ -2,18 +2,68 @@ package view
 
 import (
 	"cmp"
-	"context"
-	"encoding/hex"
+	"fmt"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/replay"
 )
 
-// Audit is the result of an audit: success, or the first discrepancy.
-type Audit struct{ replay.Verdict }
+// Audit is the result of an audit. An audit stops at the first discrepancy.
+type Audit struct {
+	// OK reports whether the audit found no discrepancy.
+	OK bool `json:"ok"`
+	// Cases is the number of cases that were verified.
+	Cases int64 `json:"cases"`
+	// Entries is the number of journal entries that were verified.
+	Entries int64 `json:"entries"`
+	// Erased counts the missing personal values whose erasure an entry records.
+	Erased int64 `json:"erased"`
+	// Withheld counts the personal values that were left out of a copy made for an audit.
+	Withheld int64 `json:"withheld"`
+	// Papers counts the documents whose file is the one that was handed in.
+	Papers int64 `json:"documents"`
+	// MissingPapers counts the documents whose file is not available, and so was not checked.
+	MissingPapers int64 `json:"documents_elsewhere"`
+	// FirstMissingPaper locates the first document whose file is not available. It is omitted if
+	// there is none.
+	FirstMissingPaper *Discrepancy `json:"first_elsewhere,omitempty"`
+	// Fingerprint is the hexadecimal SHA-256 of everything audited except the private values.
+	// Two audits with the same fingerprint have read the same history.
+	Fingerprint string `json:"fingerprint"`
+	// FirstDiscrepancy is where the audit stopped. It is null if the audit found nothing wrong.
+	FirstDiscrepancy *Discrepancy `json:"first_bad"`
+}
+
+// Discrepancy is a difference between what a store holds and what an audit recomputes.
+type Discrepancy struct {
+	// District is the id of the district. It is empty for a definition, the clock, or a row without
+	// a district.
+	District string `json:"district"`
+	// Case is the id of the case. It is empty for a record of the register, and for a position in
+	// the log that belongs to no case.
+	Case string `json:"case"`
+	// Number is the public case number. It is omitted unless the case's row was read.
+	Number string `json:"number,omitempty"`
+	// Seq is the entry's seq, the last seq for a case row, or the position for a register record.
+	Seq int64 `json:"seq"`
+	// Message describes the difference, in both languages.
+	Message i18n.Text `json:"message"`
+	// English repeats the "en" text of Message.
+	English string `json:"why"`
+}
+
+// Error describes the discrepancy in one line of English.
+func (d *Discrepancy) Error() string {
+	where := "case " + d.Case
+	switch {
+	case d.Case == "" && d.District == "":
+		return d.English
+	case d.Case == "":
+		where = "district " + d.District
+	}
+	return fmt.Sprintf("%s, entry %d: %s", where, d.Seq, d.English)
+}
 
 // Text returns the totals and the fingerprint, or the first discrepancy.
 func (v Audit) Text(lang i18n.Lang) string {
@@ -64,20 +114,11 @@ func (v Audit) totals(p *Printer) []string {
 // CaseAudit is the result of auditing one case.
 type CaseAudit struct {
 	Audit
-	// Hashes holds the hex hashes of the entries, in order. Each covers all earlier entries.
+	// Hashes are the hexadecimal hashes of the entries, in order. Each covers all earlier entries.
 	Hashes []string `json:"hashes"`
-}
 
-// ShowCaseAudit audits one case.
-func ShowCaseAudit(ctx context.Context, eng *engine.Engine, district, id string) (v CaseAudit, err error) {
-	if v.Audit.Verdict, err = eng.AuditCase(ctx, district, id); err != nil {
-		return v, err
-	}
-	hashes, err := eng.EntryHashes(ctx, district, id)
-	for _, h := range hashes {
-		v.Hashes = append(v.Hashes, hex.EncodeToString(h[:]))
-	}
-	return v, err
+	// Case is the id of the case, or "" if a whole ward was audited.
+	Case string `json:"-"`
 }
 
 // ShortFingerprint returns the first 80 bits of a hex fingerprint, in groups that can be read
@@ -137,14 +178,6 @@ type Backup struct {
 	Documents int64     `json:"documents"`         // papers copied, not counting those already there
 }
 
-// NewBackup returns the document of a backup that was written to the path to.
-func NewBackup(to string, c engine.BackupResult) Backup {
-	return Backup{
-		To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases,
-		Entries: c.Entries, Missing: c.Missing, Documents: c.Papers,
-	}
-}
-
 // Text returns one line, and a second one if papers are missing.
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
@@ -152,8 +185,8 @@ func (c Backup) Text(lang i18n.Lang) string {
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
 		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
 	if c.Missing > 0 {
-		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).",
-			"The copy is missing %s: no file in the papers folder (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
+		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ.",
+			"The copy is missing %s: no file in the papers folder."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
 	}
 	return p.String()
 }

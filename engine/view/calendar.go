@@ -64,49 +64,50 @@ func (b WorkingTime) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// Due is a due instant with its proof. The instant is null while an open pause stops the
-// count.
+// Due is a due instant with its proof.
 type Due struct {
-	Due     *time.Time      `json:"due"`
-	Expires *time.Time      `json:"expires"`
-	Proof   *calendar.Proof `json:"proof"`
+	Due     *time.Time      `json:"due"`     // the last instant that is in time; null while an open pause stops the count
+	Expires *time.Time      `json:"expires"` // the first instant that is late, a microsecond after Due; null if that is null
+	Proof   *calendar.Proof `json:"proof"`   // how the date was counted, day by day
 }
 
-func newDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }
+// NewDue returns the document of a proof.
+func NewDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }
 
 // Text returns the proof, day by day.
 func (d Due) Text(lang i18n.Lang) string { return d.Proof.Text(lang) }
 
 // Year is one year of a calendar.
 type Year struct {
-	Year        int                  `json:"year"`
-	Calendar    string               `json:"calendar"`
-	Title       i18n.Text            `json:"title"`
-	Provisional bool                 `json:"provisional"`
-	WorkingDays int                  `json:"working_days"`
-	Months      []Month              `json:"months"`
-	Sessions    []calendar.Sessions  `json:"sessions"`
-	Closures    []calendar.Closure   `json:"closures"`
-	Worked      []calendar.WorkedDay `json:"worked"`
-	Source      []string             `json:"source"`
+	Year        int                  `json:"year"`         // the year that is shown, such as 2026
+	Calendar    string               `json:"calendar"`     // the version of the calendar
+	Title       i18n.Text            `json:"title"`        // the name of the calendar
+	Provisional bool                 `json:"provisional"`  // whether the year's days off are not yet decided
+	WorkingDays int                  `json:"working_days"` // the number of days in the year on which offices open
+	Months      []Month              `json:"months"`       // the totals of the twelve months, January first
+	Sessions    []calendar.Sessions  `json:"sessions"`     // the opening hours; of several that match a date, the first applies
+	Closures    []calendar.Closure   `json:"closures"`     // the year's holidays and other closures
+	Worked      []calendar.WorkedDay `json:"worked"`       // the year's days of rest that are worked by swap
+	Source      []string             `json:"source"`       // the legal texts on which the calendar rests
 
 	days calendar.Year // for the grid of Text
 }
 
 // Month holds the totals of one month.
 type Month struct {
-	Month       int `json:"month"`
-	WorkingDays int `json:"working_days"`
-	OpenMinutes int `json:"open_minutes"`
+	Month       int `json:"month"`        // from 1 for January to 12
+	WorkingDays int `json:"working_days"` // the number of days in the month on which offices open
+	OpenMinutes int `json:"open_minutes"` // the opening hours of those days, added up, in minutes
 }
 
 // NewYear returns the document of year y of calendar c.
 func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
+	sessions := mapSlice(d.Sessions, func(s calendar.Sessions) calendar.Sessions { s.Hours = nonNil(s.Hours); return s })
 	return Year{
 		Year: y.Year, Calendar: c.Version(), Title: d.Title, Provisional: y.Provisional, WorkingDays: y.WorkingDays,
 		Months:   mapSlice(y.Months[:], func(m calendar.YearMonth) Month { return Month{int(m.Month), m.WorkingDays, m.OpenMinutes} }),
-		Sessions: d.Sessions, Closures: nonNil(y.Closures), Worked: nonNil(y.Worked), Source: nonNil(slices.Clone(d.Source)), days: y,
+		Sessions: sessions, Closures: nonNil(y.Closures), Worked: nonNil(y.Worked), Source: nonNil(slices.Clone(d.Source)), days: y,
 	}
 }
 
@@ -184,7 +185,7 @@ func (p *Printer) writeClosures(closures []calendar.Closure) {
 		for n < len(closures) && closures[n].Date == closures[n-1].Date+1 && sameClosure(closures[n], first) {
 			n++
 		}
-		when := p.weekdayDate(first.Date) + textIf(n > 1, " - "+p.weekdayDate(closures[n-1].Date)) + formatSpans(first.Hours)
+		when := p.weekdayDate(first.Date) + textIf(n > 1, " - "+p.weekdayDate(closures[n-1].Date)) + FormatSpans(first.Hours)
 		p.Line("* %s  %s%s", text.Pad(when, 23, ' '), first.Title.In(p.Lang), inParentheses(first.Basis, "; "))
 		closures = closures[n:]
 	}

@@ -2,86 +2,66 @@ package view
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Case is the summary of a case, as lists show it.
 type Case struct {
-	Number        string          `json:"number"` // the public case number
-	ID            string          `json:"id"`
-	Procedure     string          `json:"procedure"`
-	Version       int             `json:"version"`
-	Title         string          `json:"title"` // of the procedure
-	District      string          `json:"district"`
-	DistrictTitle string          `json:"district_title"`
-	State         string          `json:"state"`
-	StateTitle    string          `json:"state_title"`
-	Outcome       *string         `json:"outcome"`
-	Ended         *time.Time      `json:"ended"`
-	Holder        *Holder         `json:"holder"`
-	Duty          *string         `json:"duty"`
-	Due           *time.Time      `json:"due"`           // the first date of any running limit: the one to work to
-	DueOf         *string         `json:"due_of"`        // "visit", or the name of a clock
-	DueIsTarget   bool            `json:"due_is_target"` // Due is the district's own target, which makes nobody overdue
-	StepDue       *time.Time      `json:"step_due"`      // of this step alone
-	StepTarget    *time.Time      `json:"step_target"`   // the district's own tighter date for this step
-	Wait          *string         `json:"wait"`
-	WaitsFor      *string         `json:"waits_for"`
-	Overdue       bool            `json:"overdue"`
-	Suspended     bool            `json:"suspended"`
-	Seq           int64           `json:"seq"`
-	At            time.Time       `json:"at"`
-	Opened        time.Time       `json:"opened"`
-	Received      *time.Time      `json:"received"` // when the first case in its Follows chain was received; null if no list says
-	AgeDays       int             `json:"age_days"` // since Received
-	Offset        calendar.Offset `json:"offset"`   // of local time
-	Follows       *string         `json:"follows"`
-	Parent        *string         `json:"parent"`
-	Watched       *Watched        `json:"watched"` // null unless it is a dossier of an official system
+	Number        string          `json:"number"`         // the public case number; for a watched dossier, its code
+	ID            string          `json:"id"`             // a UUID that never changes; for a watched dossier, its code
+	Procedure     string          `json:"procedure"`      // the name of the procedure; empty for a watched dossier
+	Version       int             `json:"version"`        // the version of the procedure, which the case keeps; 0 for a watched dossier
+	Title         string          `json:"title"`          // the title of the procedure
+	District      string          `json:"district"`       // the id of the district in which the case was opened
+	DistrictTitle string          `json:"district_title"` // the name of the district that answers for it
+	State         string          `json:"state"`          // the name of the current state; empty for a watched dossier
+	StateTitle    string          `json:"state_title"`    // the title of that state; for a watched dossier, its listed status
+	Outcome       *string         `json:"outcome"`        // how the case ended; null while it is open
+	Ended         *time.Time      `json:"ended"`          // when the case ended; null while it is open
+	Holder        *Holder         `json:"holder"`         // who has the case; null once it has ended, or if a list names nobody
+	Duty          *string         `json:"duty"`           // what the holder must do, in words; null if nothing is owed
+	Due           *time.Time      `json:"due"`            // the date to work to: the first of any running limit; null if none runs
+	DueOf         *string         `json:"due_of"`         // the limit that sets Due: "visit" for the step, or the name of a clock
+	DueIsTarget   bool            `json:"due_is_target"`  // whether Due is the district's own target, which makes nobody overdue
+	StepDue       *time.Time      `json:"step_due"`       // the due of this step alone; null if it has none, or the case is suspended
+	StepTarget    *time.Time      `json:"step_target"`    // the district's own tighter date for this step, or null
+	Wait          *string         `json:"wait"`           // why an open case has no StepDue, in words; otherwise null
+	WaitsFor      *string         `json:"waits_for"`      // what the case waits for; null unless it is in a state of waiting
+	Overdue       bool            `json:"overdue"`        // whether the case is open and an office has missed the due of its step or of a clock
+	Suspended     bool            `json:"suspended"`      // whether the case is suspended, which pauses all its limits
+	Seq           int64           `json:"seq"`            // the sequence number of the latest entry; 0 for a watched dossier
+	At            time.Time       `json:"at"`             // the time of the latest entry, or of the latest list that names the dossier
+	Opened        time.Time       `json:"opened"`         // when this case was opened
+	Received      *time.Time      `json:"received"`       // when the first case in its Follows chain was received; null if no list says
+	AgeDays       int             `json:"age_days"`       // calendar days from Received until now, or until the case ended
+	Offset        calendar.Offset `json:"offset"`         // the offset of the district's local time from UTC, such as "+07:00"
+	Follows       *string         `json:"follows"`        // the id of the case that this one corrects, repeats or appeals against, or null
+	Parent        *string         `json:"parent"`         // the id of the case that opened this one, or null
+	Watched       *Watched        `json:"watched"`        // where the case is kept, if it is a dossier of an official system; otherwise null
 
-	deadline string // see describeDeadline
+	// BindingDue is the first date that the procedure sets. It differs from Due only if DueIsTarget.
+	BindingDue *time.Time `json:"-"`
+	// DueText is Due as the text shows it, with the title of its limit, or "".
+	DueText string `json:"-"`
 }
 
-// Holder is the unit, role and officer that hold a case. Officer is null until the case is
-// claimed.
+// Holder is the unit, role and officer that hold a case. For a watched dossier they are as its
+// list names them.
 type Holder struct {
-	Unit      string  `json:"unit"`
-	UnitTitle string  `json:"unit_title,omitempty"`
-	Role      string  `json:"role"`
-	RoleTitle string  `json:"role_title,omitempty"`
-	Officer   *string `json:"officer"`
-	// OfficerName is omitted if the name is unknown.
-	OfficerName string `json:"officer_name,omitempty"`
-	// Vacant reports that nobody in the unit has the role. Back is when the officer returns
-	// from leave, or null if they are not on leave.
-	Vacant bool       `json:"vacant"`
-	Back   *time.Time `json:"back"`
-}
-
-func newCase(c *engine.Case, lang i18n.Lang) Case {
-	v := Case{
-		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang),
-		District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
-		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: timeOrNull(c.Ended), Duty: orNull(c.Duty.In(lang)),
-		Due: timeOrNull(c.Earliest), DueOf: orNull(c.EarliestOf), DueIsTarget: c.EarliestOwn,
-		StepDue: timeOrNull(c.Due), StepTarget: timeOrNull(c.Target),
-		Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(string(c.WaitsFor)),
-		Overdue: c.Overdue, Suspended: c.Suspended, Seq: c.Seq, At: c.At, Opened: c.Opened, Received: timeOrNull(c.Received), AgeDays: c.Age,
-		Offset: c.Offset, Follows: orNull(c.Follows), Parent: orNull(c.Parent.Case), Watched: newWatched(c), deadline: describeDeadline(c, lang),
-	}
-	if !c.Holder.IsZero() {
-		v.Holder = &Holder{
-			Unit: c.Holder.Unit, UnitTitle: c.UnitTitle.In(lang), Role: c.Holder.Role, RoleTitle: c.RoleTitle.In(lang),
-			Officer: orNull(c.Holder.Officer), OfficerName: c.OfficerName,
-			Vacant: c.Vacant, Back: timeOrNull(c.OfficerBackAt),
-		}
-	}
-	return v
+	Unit        string  `json:"unit"`                   // the id of the unit
+	UnitTitle   string  `json:"unit_title,omitempty"`   // the name of the unit; omitted if unknown
+	Role        string  `json:"role"`                   // the role of the procedure in which it holds the case
+	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
+	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed or assigned
+	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	// Vacant reports whether nobody in the unit has the role. It is set only for a case's current
+	// holder.
+	Vacant bool `json:"vacant"`
+	// Back is when the officer returns from leave. It is null unless they hold the case now and are
+	// on leave.
+	Back *time.Time `json:"back"`
 }
 
 func (c *Case) holderCell() string {
@@ -89,6 +69,21 @@ func (c *Case) holderCell() string {
 		return "-"
 	}
 	return c.Holder.label()
+}
+
+// DueAt returns the date to work to at an instant, or the zero time. The district's own target
+// counts only until it passes, because missing it makes nobody late.
+func (c *Case) DueAt(now time.Time) time.Time {
+	if c.DueIsTarget && c.Due.Before(now) {
+		return deref(c.BindingDue)
+	}
+	return deref(c.Due)
+}
+
+// IsLateAt reports whether the date to work to has passed at an instant.
+func (c *Case) IsLateAt(now time.Time) bool {
+	due := c.DueAt(now)
+	return !due.IsZero() && due.Before(now)
 }
 
 // label returns the officer with their unit, or the unit alone.
@@ -106,29 +101,9 @@ func (c *Case) absenceNote(p *Printer) string {
 	case c.Holder.Vacant:
 		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
 	case c.Holder.Back != nil:
-		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + formatTime(*c.Holder.Back, c.Offset)
+		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + FormatTime(*c.Holder.Back, c.Offset)
 	}
 	return ""
-}
-
-// describeDeadline formats the earliest running date, or returns "". It names the limit unless
-// that is the visit's. A district's own tighter date is followed by the date from which the
-// office counts as late.
-func describeDeadline(c *engine.Case, lang i18n.Lang) string {
-	if c.Earliest.IsZero() {
-		return ""
-	}
-	p := Printer{Lang: lang}
-	date := func(at time.Time, of string, notes ...string) string {
-		if i := slices.IndexFunc(c.Clocks, func(k engine.Clock) bool { return k.Name == of }); i >= 0 {
-			notes = append(notes, cmp.Or(c.Clocks[i].Title.In(lang), of))
-		}
-		return formatDue(at, c.Offset) + inParentheses(notes, ", ")
-	}
-	if !c.EarliestOwn {
-		return date(c.Earliest, c.EarliestOf)
-	}
-	return date(c.Earliest, c.EarliestOf, p.Say("địa phương", "district")) + ", " + date(c.Limit, c.LimitOf)
 }
 
 // dueCell returns the deadline of c for a table, or the reason why it has none.
@@ -139,8 +114,8 @@ func (p *Printer) dueCell(c *Case) string {
 		return "-"
 	case c.Suspended:
 		return p.Say("tạm đình chỉ", "suspended") + late
-	case c.deadline != "":
-		return c.deadline + late
+	case c.DueText != "":
+		return c.DueText + late
 	case c.Watched != nil:
 		return deref(c.Wait)
 	}
@@ -151,7 +126,7 @@ func (p *Printer) dueCell(c *Case) string {
 func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
 	if c.Outcome != nil {
-		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+formatTime(*c.Ended, c.Offset))
+		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+FormatTime(*c.Ended, c.Offset))
 		return rows
 	}
 	if c.StateTitle != deref(c.Duty) {
@@ -169,7 +144,7 @@ func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 		row("Người xử lý", "Holder", holder+c.absenceNote(p))
 		row("Việc", "Duty", deref(c.Duty))
 	}
-	row("Hạn", "Due", cmp.Or(c.deadline, deref(c.Wait))+textIf(c.Overdue, p.Say(" — QUÁ HẠN", " — OVERDUE")))
+	row("Hạn", "Due", cmp.Or(c.DueText, deref(c.Wait))+textIf(c.Overdue, p.Say(" — QUÁ HẠN", " — OVERDUE")))
 	return rows
 }
 
@@ -179,4 +154,33 @@ func holderLabel(unit, officer string) string {
 		return unit + officer
 	}
 	return officer + " (" + unit + ")"
+}
+
+// Progress is what the holder of a receipt may know of a case. It names no person.
+type Progress struct {
+	Case
+	// Promised is when the result can be collected: the date on the receipt, or a later one
+	// from an apology. It is null if no clock runs.
+	Promised *time.Time `json:"promised"`
+	// IsReady reports that the result waits to be collected.
+	IsReady bool `json:"ready"`
+	// Awaits is what the applicant must do, or "". Lacks are the titles of the papers to bring.
+	Awaits string   `json:"awaits"`
+	Lacks  []string `json:"lacks"`
+	// Stages are the states that the case has entered, in order.
+	Stages []Stage `json:"stages"`
+
+	// IsLate reports that the promised date has passed or, if there is none, that an office is
+	// overdue. A delay within the promised time is no concern of the applicant's.
+	IsLate bool `json:"-"`
+	// Procedure shows the way ahead, and Calendar is the district's.
+	Procedure Procedure          `json:"-"`
+	Calendar  *calendar.Calendar `json:"-"`
+}
+
+// Stage is one visit of a case to a state.
+type Stage struct {
+	State string    `json:"state"`
+	Title string    `json:"title"`
+	Since time.Time `json:"since"`
 }

@@ -2,209 +2,146 @@ package view
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // CaseDetail is a case with its clocks, papers, family, findings and journal.
 type CaseDetail struct {
 	Case
-	Identity   string      `json:"identity"`
-	Applicant  string      `json:"applicant,omitempty"` // omitted unless the person may read it
-	Recognised bool        `json:"recognised"`          // the case it follows was matched by applicant
-	Clocks     []Clock     `json:"clocks"`
-	Documents  []CasePaper `json:"documents"` // the latest paper of each document
-	Children   []Child     `json:"children"`
-	Followers  []string    `json:"followers"`
+	// Identity is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty
+	// for a watched dossier.
+	Identity string `json:"identity"`
+	// Applicant is the applicant's name. It is omitted unless the caller may read it.
+	Applicant string `json:"applicant,omitempty"`
+	// Recognised reports whether the case that this one follows was found by its applicant, rather
+	// than named at the opening.
+	Recognised bool `json:"recognised"`
+	// Values are the current values by field, written as a command gives them. Personal ones
+	// are there only if the caller may read them, and until they are erased.
+	Values map[string]string `json:"values"`
+	// Clocks are the time limits of the whole case that are running or have run.
+	Clocks []Clock `json:"clocks"`
+	// Documents are the papers that were handed in, the latest one of each document.
+	Documents []CasePaper `json:"documents"`
+	// Children are the cases that this one opened, in that order.
+	Children []Child `json:"children"`
+	// Followers are the ids of the cases that correct, repeat or appeal against this one.
+	Followers []string `json:"followers"`
 	// Numbers maps the ids in Follows and Followers to case numbers.
-	Numbers  map[string]string `json:"numbers"`
-	Next     []Option          `json:"next"`
-	Findings []Finding         `json:"findings"`
-	Cycles   []DependencyCycle `json:"cycles"` // missing documents that the applicant cannot obtain
-	Journal  []Entry           `json:"journal"`
-	Lists    []ListRow         `json:"lists"` // the daily rows of a watched dossier, which its findings cite
-	AsOf     AsOf              `json:"as_of"`
-	// Holders are in the order in which they first held the case. Their times add up to Time.
+	Numbers map[string]string `json:"numbers"`
+	// Next lists the commands that the caller could send now, each marked as possible or not.
+	Next []Option `json:"next"`
+	// Findings are what should be checked in the case, in the order in which they came true.
+	Findings []Finding `json:"findings"`
+	// Cycles are the requested documents that the applicant cannot obtain.
+	Cycles []DependencyCycle `json:"cycles"`
+	// Journal holds all entries of the case, the oldest first. It is empty for a watched dossier.
+	Journal []Entry `json:"journal"`
+	// Lists holds a watched dossier's row in each daily list, the earliest first. It is empty for
+	// other cases.
+	Lists []ListRow `json:"lists"`
+	// AsOf is the instant and the log positions that the document reflects.
+	AsOf AsOf `json:"as_of"`
+	// Holders are those who have held the case, in the order in which they first did. Their times
+	// add up to Time.
 	Holders []HolderTime `json:"holders"`
-	Time    int64        `json:"working_microseconds"`
+	// Time is the working time that the case has taken so far, in microseconds.
+	Time int64 `json:"working_microseconds"`
+
+	// IsReadable reports that the caller may read personal values, reasons and papers.
+	IsReadable bool `json:"-"`
+	// Fields are Values as people read them, in the order of the opening's form.
+	Fields []Value `json:"-"`
+	// Dues are those of [CaseDues].
+	Dues []CaseDue `json:"-"`
+	// Settled is since when no office owes work, because the result is ready or the case has ended.
+	Settled *time.Time `json:"-"`
+	// IsParentVisible reports that the caller may see the parent case.
+	IsParentVisible bool `json:"-"`
+	// Timeline is the way of the case, with its limits and findings.
+	Timeline Timeline `json:"-"`
+	// Stages are those of [Progress].
+	Stages []Stage `json:"-"`
+	// Calendar is the one in force in the case's district. It is shared.
+	Calendar *calendar.Calendar `json:"-"`
 }
+
+// Value is the current value of a field, as people read it.
+type Value struct {
+	Name       string `json:"name"`  // the name of the field in the procedure
+	Title      string `json:"title"` // the field's label, in the reader's language
+	Value      string `json:"value"` // the value as text; for a choice, its title
+	IsPersonal bool   `json:"-"`
+}
+
+// PersonalValues holds the personal values of a case, except those that were erased.
+type PersonalValues struct {
+	Number string  `json:"number"` // the public case number
+	ID     string  `json:"id"`     // the id of the case
+	Values []Value `json:"values"` // one for each personal field that has a value
+}
+
+// PersonalValues returns the personal part of Fields, sorted by name.
+func (v *CaseDetail) PersonalValues() PersonalValues {
+	values := slices.DeleteFunc(slices.Clone(v.Fields), func(f Value) bool { return !f.IsPersonal })
+	slices.SortFunc(values, func(a, b Value) int { return cmp.Compare(a.Name, b.Name) })
+	return PersonalValues{Number: v.Number, ID: v.ID, Values: nonNil(values)}
+}
+
+// Text returns one line per value.
+func (v PersonalValues) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Table("", 2, mapSlice(v.Values, Value.row)...)
+	return p.String()
+}
+
+func (v Value) row() []string { return []string{v.Title + ":", v.Value} }
 
 // HolderTime is the working time for which a unit, or one of its officers, held a case.
 type HolderTime struct {
-	Unit        string  `json:"unit"`
-	UnitTitle   string  `json:"unit_title"`
-	Officer     *string `json:"officer"`                // null while unclaimed
-	OfficerName string  `json:"officer_name,omitempty"` // as in Holder
-	Worked      int64   `json:"worked_microseconds"`    // while the holder owed work
-	Waited      int64   `json:"waiting_microseconds"`   // while the case waited or was suspended
+	Unit        string  `json:"unit"`                   // the id of the unit
+	UnitTitle   string  `json:"unit_title"`             // the name that the unit had when it got the case
+	Officer     *string `json:"officer"`                // the id of the officer; null for the time in which nobody had claimed it
+	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	Worked      int64   `json:"worked_microseconds"`    // working microseconds in which the holder owed work
+	Waited      int64   `json:"waiting_microseconds"`   // working microseconds in which the case waited or was suspended
 }
 
-// Clock is a time limit of a case that is running or has run. Title comes from the procedure.
+// Clock is a time limit of a case that is running or has run.
 type Clock struct {
-	Name     string     `json:"name"`
-	Title    string     `json:"title"`
-	Running  bool       `json:"running"`
-	Paused   bool       `json:"paused"`
-	Overdue  bool       `json:"overdue"`
-	Run      int        `json:"run"`
-	First    *time.Time `json:"first"`
-	Due      *time.Time `json:"due"`
-	Target   *time.Time `json:"target"`
-	Promised *time.Time `json:"promised"`
+	Name     string     `json:"name"`     // the name of the clock in the procedure, or "visit" for the limit of the step
+	Title    string     `json:"title"`    // what the limit is called, in the reader's language
+	Running  bool       `json:"running"`  // whether it has started and not stopped; it may be paused
+	Paused   bool       `json:"paused"`   // whether it is running, but time does not count now
+	Overdue  bool       `json:"overdue"`  // whether Due passed while it ran
+	Run      int        `json:"run"`      // the number of its latest run, from 1; a clock may start again
+	First    *time.Time `json:"first"`    // the due of its first run, without pauses and extensions; null if there was none
+	Due      *time.Time `json:"due"`      // the due in force; null if a pause holds it off, or no date can be counted
+	Target   *time.Time `json:"target"`   // the district's own tighter date, or null
+	Promised *time.Time `json:"promised"` // the new date that an apology gave, or null
+	// Stopped is when its last run ended, or nil.
+	Stopped *time.Time `json:"-"`
 }
 
-func newClock(k *engine.Clock, lang i18n.Lang) Clock {
-	return Clock{
-		Name: k.Name, Title: k.Title.In(lang), Running: k.On, Paused: k.Paused, Overdue: k.Overdue, Run: k.Run,
-		First: timeOrNull(k.First), Due: timeOrNull(k.Due), Target: timeOrNull(k.Target), Promised: timeOrNull(k.Promised),
-	}
-}
-
-// Child is a child case. Outcome is null while it is open.
+// Child is a case that another case opened.
 type Child struct {
-	Number        string  `json:"number"`
-	ID            string  `json:"id"`
-	Name          string  `json:"name"`
-	Procedure     string  `json:"procedure"`
-	Title         string  `json:"title,omitempty"` // of the procedure
-	District      string  `json:"district"`
-	DistrictTitle string  `json:"district_title,omitempty"` // omitted in entries
-	State         *string `json:"state"`
-	Outcome       *string `json:"outcome"`
-	Vacant        bool    `json:"vacant"` // it is open, and nobody in its district can take it
-}
-
-// ShowCase returns everything about a case that person may read. If district is empty, it is
-// looked up.
-func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, person string) (v CaseDetail, err error) {
-	c, err := findCase(ctx, eng, district, id)
-	if err != nil {
-		return v, err
-	}
-	v = CaseDetail{
-		Case: newCase(&c, lang), Identity: c.Identity, Recognised: c.Recognised,
-		Clocks: []Clock{}, Documents: []CasePaper{}, Children: []Child{}, Followers: []string{}, Numbers: map[string]string{},
-		Next: []Option{}, Findings: []Finding{}, Cycles: []DependencyCycle{}, Journal: []Entry{}, Lists: []ListRow{}, Holders: []HolderTime{},
-	}
-	if v.AsOf, err = fetchAsOf(ctx, eng, c.District); err != nil {
-		return v, err
-	}
-	if c.Watched != nil {
-		v.addWatched(&c, lang)
-		return v, nil
-	}
-	if v.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
-		return v, err
-	}
-	for _, k := range c.Clocks {
-		v.Clocks = append(v.Clocks, newClock(&k, lang))
-	}
-	if v.Documents, err = fetchPapers(ctx, eng, lang, c.District, c.ID); err != nil {
-		return v, err
-	}
-	names, err := FetchNames(ctx, eng, &c)
-	if err != nil {
-		return v, err
-	}
-	if err := v.addFamily(ctx, eng, lang, &c, &names); err != nil {
-		return v, err
-	}
-	if err := v.addNext(ctx, eng, lang, &c, person); err != nil {
-		return v, err
-	}
-	holders, total, err := eng.HolderTimes(ctx, c.District, c.ID)
-	if err != nil {
-		return v, err
-	}
-	v.Time = total.Microseconds()
-	for _, h := range holders {
-		v.Holders = append(v.Holders, HolderTime{
-			Unit: h.Unit, UnitTitle: h.UnitTitle.In(lang), Officer: orNull(h.Officer), OfficerName: names.People.Officers[h.Officer].Name,
-			Worked: h.Worked.Microseconds(), Waited: h.Waited.Microseconds(),
-		})
-	}
-	findings, err := eng.Findings(ctx, c.District, c.ID)
-	if err != nil {
-		return v, err
-	}
-	cycles, err := eng.DependencyCycles(ctx, c.District, c.ID)
-	if err != nil {
-		return v, err
-	}
-	v.Cycles = newDependencyCycles(c.Procedure, c.Title, cycles, lang)
-	// The journal is read after the findings, so that it holds every answer they cite.
-	if v.Journal, err = names.fetchJournal(ctx, eng, &c, lang, person); err != nil {
-		return v, err
-	}
-	for i := range findings {
-		v.Findings = append(v.Findings, newFinding(&findings[i], lang, v.Journal))
-	}
-	return v, nil
-}
-
-// findCase returns a case, looking its district up if district is empty.
-func findCase(ctx context.Context, eng *engine.Engine, district, id string) (c engine.Case, err error) {
-	if district == "" {
-		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
-			return c, err
-		}
-	}
-	return eng.Case(ctx, district, id)
-}
-
-// addFamily adds the children and followers of c, and the numbers of related cases.
-func (v *CaseDetail) addFamily(ctx context.Context, eng *engine.Engine, lang i18n.Lang, c *engine.Case, names *Names) error {
-	for i, ch := range c.Children {
-		vacant := false
-		if ch.Open() {
-			child, err := eng.Case(ctx, ch.District, ch.ID)
-			if err != nil && !errors.Is(err, engine.ErrNotFound) {
-				return err
-			}
-			vacant = err != nil || child.Vacant
-		}
-		childDistrict, err := eng.Names(ctx, ch.District)
-		if err != nil {
-			return err
-		}
-		v.Children = append(v.Children, Child{
-			Number: childNumber(c, i), ID: ch.ID, Name: ch.Name,
-			Procedure: ch.Procedure, Title: names.Labels.Children[ch.Procedure].Title.In(lang),
-			District: ch.District, DistrictTitle: childDistrict.District.In(lang),
-			State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)), Vacant: vacant,
-		})
-	}
-	followers, err := eng.Followers(ctx, c.District, c.ID)
-	if err != nil {
-		return err
-	}
-	v.Followers = nonNil(followers)
-	v.Numbers, err = eng.CaseNumbers(ctx, c.District, append(followers, c.Follows)...)
-	return err
-}
-
-// addNext adds the next moves of c, each with its form as person would fill it in.
-func (v *CaseDetail) addNext(ctx context.Context, eng *engine.Engine, lang i18n.Lang, c *engine.Case, person string) error {
-	if len(c.Next) == 0 {
-		return nil
-	}
-	options, err := eng.Options(ctx, engine.Opening{Command: engine.Command{District: c.District, Case: c.ID, Actor: person}})
-	if err != nil {
-		return err
-	}
-	for _, o := range options {
-		if slices.ContainsFunc(c.Next, func(n engine.Option) bool { return n.Event == o.Event }) {
-			v.Next = append(v.Next, newOption(&o, lang))
-		}
-	}
-	return nil
+	Number        string  `json:"number"`                   // the parent's number with a suffix such as ".1"; empty in an entry
+	ID            string  `json:"id"`                       // the id of the child case
+	Name          string  `json:"name"`                     // what the parent's procedure calls this child
+	Procedure     string  `json:"procedure"`                // the name of the child's procedure
+	Title         string  `json:"title,omitempty"`          // the title of that procedure; omitted if it is not published
+	District      string  `json:"district"`                 // the id of the district that handles the child
+	DistrictTitle string  `json:"district_title,omitempty"` // the name of that district; omitted in an entry
+	State         *string `json:"state"`                    // the state in which it ended; null while it is open, and in an entry
+	Outcome       *string `json:"outcome"`                  // how it ended; null while it is open, and in an entry
+	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
+	// IsVisible reports that the caller may see the child case itself. It is not set in entries.
+	IsVisible bool `json:"-"`
 }
 
 // Text starts with the holder, duty and deadline, and ends with the journal.
@@ -220,18 +157,11 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}
 	rows = append(rows, []string{
-		p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*v.Received, v.Offset) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
+		p.Say("Ngày tiếp nhận:", "Received:"), FormatTime(*v.Received, v.Offset) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
 	})
 	p.Table("", 2, slices.Concat(rows, v.clockRows(&p), v.paperRows(&p), v.familyRows(&p))...)
-	if len(v.Next) > 0 {
-		p.Line("%s", p.Say("Có thể làm tiếp:", "Next:"))
-	}
-	rows = nil
-	for _, n := range v.Next {
-		needs := textIf(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
-		rows = append(rows, []string{n.Event, n.Title + " — " + strings.Join(n.ByTitles, "; ") + needs})
-	}
-	p.Table("  ", 2, rows...)
+	v.writeFields(&p)
+	v.writeNext(&p)
 	v.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Signs to check (not a verdict):"))
 	v.writeFindings(&p, true, p.Say("Biểu dương:", "Well done:"))
 	for _, x := range v.Cycles {
@@ -243,9 +173,37 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
+// writeFields lists the values, except the applicant's name, which stands above.
+func (v *CaseDetail) writeFields(p *Printer) {
+	fields := slices.DeleteFunc(slices.Clone(v.Fields), func(f Value) bool { return f.IsPersonal && f.Value == v.Applicant })
+	if len(fields) > 0 {
+		p.Line("%s", p.Say("Nội dung đã khai:", "Values:"))
+	}
+	p.Table("  ", 2, mapSlice(fields, Value.row)...)
+}
+
+// writeNext lists the moves that somebody may still make, and who: first those that the reader can.
+func (v *CaseDetail) writeNext(p *Printer) {
+	write := func(isPossible bool, heading string) {
+		var rows [][]string
+		for i := range v.Next {
+			if n := &v.Next[i]; !n.IsSpent && n.Possible == isPossible {
+				needs := textIf(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
+				rows = append(rows, []string{n.Event, n.Title + textIf(len(n.ByTitles) > 0, " — "+strings.Join(n.ByTitles, "; ")) + needs})
+			}
+		}
+		if len(rows) > 0 {
+			p.Line("%s", heading)
+		}
+		p.Table("  ", 2, rows...)
+	}
+	write(true, p.Say("Có thể làm tiếp:", "Next:"))
+	write(false, p.Say("Việc của người khác, hoặc chưa làm được:", "For others, or not possible now:"))
+}
+
 // writeFindings lists either the praise or the other findings, if there are any.
 func (v *CaseDetail) writeFindings(p *Printer, praise bool, heading string) {
-	findings := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return (f.Severity == finding.Praise) != praise })
+	findings := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return f.IsPraise() != praise })
 	if len(findings) > 0 {
 		p.Line("%s", heading)
 	}
@@ -297,15 +255,15 @@ func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 		case k.Running && k.Paused:
 			text = p.Say("tạm dừng", "paused")
 		case k.Running && k.Due != nil:
-			text = p.Say("đến ", "until ") + formatDue(*k.Due, v.Offset)
+			text = p.Say("đến ", "until ") + FormatDue(*k.Due, v.Offset)
 		case k.Running:
 			text = p.Say("đang tính, chưa có hạn", "running, no due date yet")
 		}
 		if k.Target != nil {
-			text += p.Say("; địa phương: ", "; district: ") + formatDue(*k.Target, v.Offset)
+			text += p.Say("; địa phương: ", "; district: ") + FormatDue(*k.Target, v.Offset)
 		}
 		if k.Promised != nil {
-			text += p.Say("; hẹn lại: ", "; promised: ") + formatDue(*k.Promised, v.Offset)
+			text += p.Say("; hẹn lại: ", "; promised: ") + FormatDue(*k.Promised, v.Offset)
 		}
 		text += textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
 		rows = append(rows, []string{p.Say("Thời hạn:", "Limit:"), cmp.Or(k.Title, k.Name) + ": " + text})
@@ -342,27 +300,13 @@ func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 	return rows
 }
 
-// CasePaper is a document that was handed in. Type and Size are null if it was erased or its
-// file is not here.
+// CasePaper is a document that was handed in.
 type CasePaper struct {
-	Name   string  `json:"name"`
-	Title  string  `json:"title"`
-	Type   *string `json:"type"`
-	Size   *int64  `json:"size"`
-	Erased bool    `json:"erased"`
-}
-
-func fetchPapers(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id string) ([]CasePaper, error) {
-	found, err := eng.Documents(ctx, district, id)
-	all := []CasePaper{}
-	for _, d := range found {
-		p := CasePaper{Name: d.Name, Title: d.Title.In(lang), Type: orNull(d.Type), Erased: d.Erased}
-		if p.Type != nil {
-			p.Size = &d.Size
-		}
-		all = append(all, p)
-	}
-	return all, err
+	Name   string  `json:"name"`   // the name of the document in the procedure
+	Title  string  `json:"title"`  // what the document is called, in the reader's language
+	Type   *string `json:"type"`   // the media type; null if the file was erased or is not here
+	Size   *int64  `json:"size"`   // the length in bytes; null if the file was erased or is not here
+	Erased bool    `json:"erased"` // whether the file was erased
 }
 
 // paperRows returns one row that lists the documents, or none.

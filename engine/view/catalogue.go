@@ -2,52 +2,39 @@ package view
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Catalogue lists every procedure version in the store.
 type Catalogue struct {
-	Procedures []CatalogueVersion `json:"procedures"`
+	Procedures []CatalogueVersion `json:"procedures"` // one element for each version of each procedure
+	// Warnings are the faults of files that were published all the same.
+	Warnings []string `json:"-"`
 }
 
 // CatalogueVersion is one version, with the districts that use it for new cases.
 type CatalogueVersion struct {
 	VersionRef
-	Title     string   `json:"title"`
-	Code      string   `json:"code"` // in the national catalogue; "" if it has none
-	Districts []string `json:"districts"`
+	Title     string   `json:"title"`     // the title of the procedure in this version
+	Code      string   `json:"code"`      // its code in the national catalogue; empty if it has none
+	Districts []string `json:"districts"` // the ids of the districts that open new cases under this version
+	// Adoptions say more of each of Districts.
+	Adoptions []Adoption `json:"-"`
 }
 
-// NewCatalogue returns the document of the given versions.
-func NewCatalogue(all []engine.CatalogueVersion, lang i18n.Lang) Catalogue {
-	v := Catalogue{Procedures: []CatalogueVersion{}}
-	for _, p := range all {
-		x := CatalogueVersion{
-			VersionRef: VersionRef{p.Name, p.Version, p.Identity, p.Wording}, Title: p.Title.In(lang), Code: p.Code, Districts: []string{},
-		}
-		for _, r := range p.Runs {
-			x.Districts = append(x.Districts, r.District)
-		}
-		v.Procedures = append(v.Procedures, x)
-	}
-	return v
-}
-
-// ShowPublished returns the part of the catalogue that was just published.
-func ShowPublished(ctx context.Context, eng *engine.Engine, lang i18n.Lang, published []engine.Published) (Catalogue, error) {
-	all, err := eng.Catalogue(ctx)
-	return NewCatalogue(slices.DeleteFunc(all, func(v engine.CatalogueVersion) bool {
-		return !slices.ContainsFunc(published, func(p engine.Published) bool { return p.Identity == v.Identity })
-	}), lang), err
+// Adoption is the use of a version by one district.
+type Adoption struct {
+	DistrictTitle string
+	// Since is when the district adopted it, or the zero time for from the beginning.
+	Since time.Time
+	// Tightened are the district's shorter limits in words, by the name of their clock or state.
+	Tightened map[string][]string
 }
 
 // Text returns one row per version.
@@ -66,124 +53,46 @@ func (c Catalogue) Text(lang i18n.Lang) string {
 
 // Coverage reports which districts run which procedures, and how well.
 type Coverage struct {
-	Districts  []string            `json:"districts"`
-	Titles     map[string]string   `json:"district_titles"`
-	Procedures []ProcedureCoverage `json:"procedures"`
-	Common     []string            `json:"common"` // procedures that all districts run in the same version
+	Districts  []string            `json:"districts"`       // the ids of all districts that are compared
+	Titles     map[string]string   `json:"district_titles"` // their names, by id
+	Procedures []ProcedureCoverage `json:"procedures"`      // one element for each published procedure
+	Common     []string            `json:"common"`          // the procedures that all districts run in the same version
 }
 
 // ProcedureCoverage is one procedure across all districts.
 type ProcedureCoverage struct {
-	Procedure string             `json:"procedure"`
-	Title     string             `json:"title"`
-	Districts []DistrictCoverage `json:"districts"`
-	Lacking   []string           `json:"lacking"` // districts that do not run it
-	// Best is the district with the highest on-time share among those with enough settled
+	Procedure string             `json:"procedure"` // the name of the procedure
+	Title     string             `json:"title"`     // the title of its latest version
+	Districts []DistrictCoverage `json:"districts"` // the districts that run it
+	Lacking   []string           `json:"lacking"`   // the ids of the districts that do not run it
+	// Best is the id of the district with the highest on-time share among those with enough settled
 	// cases, or null.
 	Best *string `json:"best"`
 }
 
-// DistrictCoverage is one procedure in one district.
+// DistrictCoverage is one procedure in one district. Its counts are 0 unless the caller may see
+// the district's report.
 type DistrictCoverage struct {
-	District string              `json:"district"`
-	Version  int                 `json:"version"`
-	Identity string              `json:"identity"`
-	Since    *time.Time          `json:"since"`  // null: from the beginning
-	Within   map[string][]string `json:"within"` // the allowances that the district tightened
+	District string     `json:"district"` // the id of the district
+	Version  int        `json:"version"`  // the version under which it opens new cases
+	Identity string     `json:"identity"` // the SHA-256, in hexadecimal, of that version's rules
+	Since    *time.Time `json:"since"`    // when it took that version up; null if from the beginning
+	Allowances
 	CaseCounts
-	OnTime *float64 `json:"on_time"` // share of the settled cases; null if there are none
-
-	tightened []string // Within as text
+	OnTime *float64 `json:"on_time"` // the share of Settled that was in time, from 0 to 1; null if there are none
 }
 
 // CaseCounts counts the cases of a procedure.
 type CaseCounts struct {
-	Cases int64 `json:"cases"`
-	Late  int64 `json:"late"` // open, and an office is late
-	// Settled counts cases that people filed and that were settled under a time limit.
-	// SettledLate counts those settled after the due in force.
-	Settled     int64 `json:"settled"`
-	SettledLate int64 `json:"settled_late"`
+	Cases       int64 `json:"cases"`        // the number of cases, open and ended
+	Late        int64 `json:"late"`         // the number of open cases in which an office is late
+	Settled     int64 `json:"settled"`      // the number of cases that people filed and that were settled under a time limit
+	SettledLate int64 `json:"settled_late"` // how many of Settled were settled after the due in force
 }
 
-func (c CaseCounts) plus(o CaseCounts) CaseCounts {
+// Plus returns the sum of two counts.
+func (c CaseCounts) Plus(o CaseCounts) CaseCounts {
 	return CaseCounts{c.Cases + o.Cases, c.Late + o.Late, c.Settled + o.Settled, c.SettledLate + o.SettledLate}
-}
-
-func (c CaseCounts) onTimeShare() *float64 {
-	if c.Settled == 0 {
-		return nil
-	}
-	return new(float64(c.Settled-c.SettledLate) / float64(c.Settled))
-}
-
-// minSettled is the number of settled cases that a district needs to be compared.
-const minSettled = 20
-
-// ShowCoverage returns the coverage of all procedures and districts.
-func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Coverage, error) {
-	doc := Coverage{Procedures: []ProcedureCoverage{}, Common: []string{}}
-	var err error
-	if doc.Districts, err = eng.Districts(ctx); err != nil {
-		return doc, err
-	}
-	doc.Districts = nonNil(doc.Districts)
-	if doc.Titles, err = externalTitles(ctx, eng, lang, doc.Districts, nil); err != nil {
-		return doc, err
-	}
-	all, err := eng.Catalogue(ctx)
-	if err != nil {
-		return doc, err
-	}
-	overviews, err := eng.Overview(ctx, engine.Grouping{Procedure: true})
-	if err != nil {
-		return doc, err
-	}
-	type key struct{ district, procedure string }
-	counts := map[key]CaseCounts{}
-	for _, o := range overviews {
-		for _, g := range o.Groups {
-			k := key{o.District, g.Procedure}
-			counts[k] = counts[k].plus(CaseCounts{g.Cases, g.Late, g.Settled, g.SettledLate})
-		}
-	}
-	for _, v := range all {
-		if len(doc.Procedures) == 0 || doc.Procedures[len(doc.Procedures)-1].Procedure != v.Name {
-			doc.Procedures = append(doc.Procedures, ProcedureCoverage{Procedure: v.Name, Districts: []DistrictCoverage{}, Lacking: []string{}})
-		}
-		p := &doc.Procedures[len(doc.Procedures)-1]
-		p.Title = v.Title.In(lang)
-		for _, r := range v.Runs {
-			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity,
-				Since: timeOrNull(r.Since), Within: map[string][]string{},
-				CaseCounts: counts[key{r.District, v.Name}]}
-			x.OnTime = x.onTimeShare()
-			for _, t := range r.Within {
-				x.Within[t.Name], x.tightened = formatLimits(t.Tightening), append(x.tightened, describeTightened(t, lang))
-			}
-			p.Districts = append(p.Districts, x)
-		}
-	}
-	for i := range doc.Procedures {
-		p := &doc.Procedures[i]
-		slices.SortFunc(p.Districts, func(a, b DistrictCoverage) int { return strings.Compare(a.District, b.District) })
-		for _, d := range doc.Districts {
-			if !slices.ContainsFunc(p.Districts, func(r DistrictCoverage) bool { return r.District == d }) {
-				p.Lacking = append(p.Lacking, d)
-			}
-		}
-		var best *DistrictCoverage
-		for j := range p.Districts {
-			if d := &p.Districts[j]; d.Settled >= minSettled && (best == nil || *d.OnTime > *best.OnTime) {
-				best, p.Best = d, &d.District
-			}
-		}
-		if len(p.Lacking) == 0 && len(doc.Districts) > 0 &&
-			!slices.ContainsFunc(p.Districts, func(r DistrictCoverage) bool { return r.Identity != p.Districts[0].Identity }) {
-			doc.Common = append(doc.Common, p.Procedure)
-		}
-	}
-	return doc, nil
 }
 
 // Text returns one row per procedure, followed by the differing versions and the tightened
@@ -191,8 +100,7 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 func (c Coverage) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if len(c.Districts) == 0 {
-		p.Line("%s", p.Say("Chưa có địa phương nào; nạp bằng motcua district load",
-			"There are no districts yet; load one with motcua district load"))
+		p.Line("%s", p.Say("Chưa nạp địa phương nào.", "No district is loaded."))
 		return p.String()
 	}
 	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
@@ -203,7 +111,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 		var sum CaseCounts
 		for _, d := range x.Districts {
 			versions = append(versions, fmt.Sprint(d.Version))
-			sum = sum.plus(d.CaseCounts)
+			sum = sum.Plus(d.CaseCounts)
 		}
 		slices.Sort(versions)
 		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
@@ -230,7 +138,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 	}
 	for _, x := range c.Procedures {
 		for _, d := range x.Districts {
-			for _, s := range d.tightened {
+			for _, s := range d.Tightened {
 				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
 			}
 		}
@@ -276,28 +184,23 @@ type VersionCopy struct {
 	wording string
 }
 
-// Add adds a database, given the results of its [engine.Engine.Catalogue]. It records an
-// engine.ErrCorrupt as a divergence and returns any other error.
-func (v *Verification) Add(source string, all []engine.CatalogueVersion, err error) error {
-	v.Sources = append(v.Sources, source)
-	if errors.Is(err, engine.ErrCorrupt) {
-		v.Divergences = append(v.Divergences, Divergence{Kind: "unreadable", Message: err.Error(), Copies: []VersionCopy{{Source: source}}})
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	v.readable = append(v.readable, source)
+// Add adds a database with its catalogue.
+func (v *Verification) Add(source string, c Catalogue) {
+	v.Sources, v.readable = append(v.Sources, source), append(v.readable, source)
 	if v.copies == nil {
 		v.copies = map[string][]VersionCopy{}
 	}
-	for _, x := range all {
-		v.copies[x.Name] = append(v.copies[x.Name], VersionCopy{source, "", x.Version, x.Identity, x.Wording})
-		for _, r := range x.Runs {
-			v.copies[x.Name] = append(v.copies[x.Name], VersionCopy{source, r.District, x.Version, x.Identity, x.Wording})
+	for _, x := range c.Procedures {
+		for _, district := range append([]string{""}, x.Districts...) {
+			v.copies[x.Procedure] = append(v.copies[x.Procedure], VersionCopy{source, district, x.Version, x.Identity, x.Wording})
 		}
 	}
-	return nil
+}
+
+// AddUnreadable adds a database that is corrupt, as a divergence.
+func (v *Verification) AddUnreadable(source string, why error) {
+	v.Sources = append(v.Sources, source)
+	v.Divergences = append(v.Divergences, Divergence{Kind: "unreadable", Message: why.Error(), Copies: []VersionCopy{{Source: source}}})
 }
 
 // Compare finds the divergences between the databases that were added.

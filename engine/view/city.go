@@ -2,43 +2,77 @@ package view
 
 import (
 	"cmp"
-	"context"
+	"fmt"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
-// City is an overview of all districts: case counts, overdue cases, and the cases that changed
-// hands most often.
+// City is the overview of one or more wards. Its figures cover all their cases. Its lists are
+// short, and name no applicant.
 type City struct {
-	Until     time.Time       `json:"until"`
-	Cases     int             `json:"cases"`
-	Children  int             `json:"children"`
-	Entries   int             `json:"entries"`
-	Districts []DistrictCount `json:"districts"`
-	States    []StateCount    `json:"states"`
-	Overdue   []OverdueCase   `json:"overdue"`   // the longest overdue first
-	Travelled []TravelledCase `json:"travelled"` // the most handovers first
+	Until time.Time `json:"until"` // the instant of the answer
+	Cases int       `json:"cases"`
+	// Children is how many of the cases are child cases. It is null without a census.
+	Children *int `json:"children"`
+	// Entries is the number of journal entries that the figures rest on. Behind is the number of
+	// later ones, which they do not include yet.
+	Entries int `json:"entries"`
+	Behind  int `json:"behind"`
+	// OmitsWatched reports that there are too many wards to include the overdue dossiers of
+	// official systems.
+	OmitsWatched bool            `json:"omits_watched"`
+	Districts    []DistrictCount `json:"districts"` // sorted by id
+	// States are sorted by district, procedure and state. They are null without a census.
+	States []StateCount `json:"states"`
+	// Overdue are the five cases that have been overdue longest or, with a census, all. The
+	// longest overdue comes first.
+	Overdue []OverdueCase `json:"overdue"`
+	// Travelled are the three cases with the most handovers, among the thousand with the longest
+	// journals. They are null without a census.
+	Travelled []TravelledCase `json:"travelled"`
+
+	// Compared are the ids of at most four districts: the caller's own and, if there are too many
+	// others, those with the most overdue cases. The fields below are about these only.
+	Compared   []string            `json:"compared"`
+	Procedures []ProcedureProgress `json:"procedures"` // the most settled cases first
+	// Circulating are at most two recently changed cases that are being passed around, and are not
+	// among the first five of Overdue.
+	Circulating []Highlight `json:"circulating"`
+	// Early are at most five results of the last week that came a working day or more before
+	// their due, the earliest first. Each unit has at most one, and a refusal is none.
+	Early []EarlyCase `json:"early"`
+	// Pairs are at most seven, those with the most detours first.
+	Pairs []UnitPair `json:"pairs"`
 }
 
-// DistrictCount counts the cases of a district by status.
+// DistrictCount counts the cases of a ward. Only Overdue includes watched dossiers.
 type DistrictCount struct {
-	District  string `json:"district"`
-	Title     string `json:"title"`
-	Cases     int    `json:"cases"`
-	Working   int    `json:"working"`
-	Waiting   int    `json:"waiting"`
-	Suspended int    `json:"suspended"`
-	Overdue   int    `json:"overdue"` // also counted under their status
-	Done      int    `json:"done"`
-	Refused   int    `json:"refused"`
-	Withdrawn int    `json:"withdrawn"`
-	Other     int    `json:"other"` // lapsed, transferred, cancelled
+	District string `json:"district"`
+	Title    string `json:"title"`
+	Cases    int    `json:"cases"`
+	Open     int    `json:"open"`
+	// Working, Waiting and Suspended divide the open cases. They are null without a census.
+	Working     *int `json:"working"`
+	Waiting     *int `json:"waiting"`
+	Suspended   *int `json:"suspended"`
+	Overdue     int  `json:"overdue"`     // open cases in which an office is late
+	Circulating int  `json:"circulating"` // open cases that are being passed around
+	Done        int  `json:"done"`
+	Refused     int  `json:"refused"`
+	Withdrawn   int  `json:"withdrawn"`
+	Other       int  `json:"other"` // lapsed, transferred, cancelled
+	Punctuality
+}
+
+// Punctuality counts the applications that were settled under a time limit, as reports do, and
+// those of them that were settled by the due in force.
+type Punctuality struct {
+	Settled int `json:"settled"`
+	OnTime  int `json:"on_time"`
 }
 
 // StateCount counts the cases of a district in one state of a procedure.
@@ -53,14 +87,32 @@ type StateCount struct {
 	Overdue        int     `json:"overdue"`
 }
 
-// OverdueCase is an overdue case. Limit is the clock, or "visit", that expired first among
-// those still overdue.
-type OverdueCase struct {
+// Highlight is a case that an overview singles out.
+type Highlight struct {
 	Case
+	// Units are the titles of the units that have held it, in the order in which it reached them.
+	Units []string `json:"units"`
+
+	// Timeline has no limits and no findings. Calendar is the district's.
+	Timeline Timeline           `json:"-"`
+	Calendar *calendar.Calendar `json:"-"`
+}
+
+// OverdueCase is an overdue case. Limit is the clock, or "visit", that expired first among
+// those still overdue. It is "" for a watched dossier.
+type OverdueCase struct {
+	Highlight
 	Limit       string    `json:"limit"`
 	LimitTitle  string    `json:"limit_title"`
 	PassedAt    time.Time `json:"passed_at"`
 	LateMinutes int64     `json:"late_minutes"` // of working time
+}
+
+// EarlyCase is a case whose result was ready at Settled, well before Deadline.
+type EarlyCase struct {
+	Highlight
+	Settled  time.Time `json:"settled"`
+	Deadline time.Time `json:"deadline"`
 }
 
 // TravelledCase is a case with its numbers of handovers and returns.
@@ -71,159 +123,54 @@ type TravelledCase struct {
 	Journal   []Entry `json:"journal"`
 }
 
-// maxTravelled is the length of [City.Travelled].
-const maxTravelled = 3
-
-// ShowCity reads the journal of every case. It skips watched dossiers, which have none.
-func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, error) {
-	v := City{Districts: []DistrictCount{}, States: []StateCount{}, Overdue: []OverdueCase{}}
-	names, err := eng.Districts(ctx)
-	if err == nil {
-		v.Until, err = eng.Now(ctx)
-	}
-	if err != nil {
-		return v, err
-	}
-	var most []route
-	for _, name := range names {
-		d, err := eng.District(ctx, name)
-		if err != nil {
-			return v, err
-		}
-		sum := DistrictCount{District: name, Title: d.Names.District.In(lang)}
-		for c, err := range eng.List(ctx, engine.Query{District: name, Brief: true}) {
-			if err != nil {
-				return v, err
-			}
-			if c.Watched != nil {
-				continue
-			}
-			var journal []casefile.Entry
-			for e, err := range eng.Journal(ctx, name, c.ID, 0) {
-				if err != nil {
-					return v, err
-				}
-				journal = append(journal, e)
-			}
-			r := route{c: c, entries: len(journal)}
-			for _, e := range casefile.WithoutTakenBack(journal) {
-				r.add(&e)
-			}
-			sum.add(&c)
-			v.count(&c, r.entries, lang)
-			if c.Overdue {
-				v.Overdue = append(v.Overdue, r.overdueCase(d.Calendar, v.Until, lang))
-			}
-			most = append(most, r)
-			slices.SortStableFunc(most, func(a, b route) int {
-				return cmp.Or(cmp.Compare(b.handovers, a.handovers), cmp.Compare(b.entries, a.entries))
-			})
-			most = firstN(most, maxTravelled)
-		}
-		v.Districts = append(v.Districts, sum)
-	}
-	slices.SortFunc(v.States, func(a, b StateCount) int {
-		return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Procedure, b.Procedure), cmp.Compare(a.State, b.State))
-	})
-	slices.SortStableFunc(v.Overdue, func(a, b OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
-	v.Travelled = make([]TravelledCase, len(most))
-	for i, r := range most {
-		journal, err := fetchJournal(ctx, eng, &r.c, lang, "")
-		if err != nil {
-			return v, err
-		}
-		v.Travelled[i] = TravelledCase{Case: newCase(&r.c, lang), Handovers: r.handovers, Returns: r.returns, Journal: journal}
-	}
-	return v, nil
+// ProcedureProgress compares the settled cases of one procedure. Districts follow City.Compared.
+type ProcedureProgress struct {
+	Procedure string             `json:"procedure"`
+	Title     string             `json:"title"`
+	Districts []DistrictProgress `json:"districts"`
 }
 
-func (v *City) count(c *engine.Case, entries int, lang i18n.Lang) {
-	v.Cases++
-	v.Entries += entries
-	if c.Parent.Case != "" {
-		v.Children++
-	}
-	i := slices.IndexFunc(v.States, func(s StateCount) bool {
-		return s.District == c.District && s.Procedure == c.Procedure && s.State == c.State
-	})
-	if i < 0 {
-		i, v.States = len(v.States), append(v.States, StateCount{
-			District: c.District, Procedure: c.Procedure, ProcedureTitle: c.Title.In(lang),
-			State: c.State, Title: c.StateTitle.In(lang), Outcome: orNull(c.Outcome),
-		})
-	}
-	v.States[i].Cases++
-	if c.Overdue {
-		v.States[i].Overdue++
-	}
+// DistrictProgress is one procedure in one district.
+type DistrictProgress struct {
+	Punctuality
+	// Margins has, for each recently changed case that is settled, the share of its time limit
+	// that was left. It is negative if the case was late.
+	Margins []float64 `json:"margins"`
 }
 
-func (n *DistrictCount) add(c *engine.Case) {
-	n.Cases++
-	if c.Overdue {
-		n.Overdue++
-	}
-	switch {
-	case c.Suspended:
-		n.Suspended++
-	case c.Outcome == "" && c.WaitsFor != "":
-		n.Waiting++
-	case c.Outcome == "":
-		n.Working++
-	case c.Outcome == string(procedure.Done):
-		n.Done++
-	case c.Outcome == string(procedure.Refused):
-		n.Refused++
-	case c.Outcome == string(procedure.Withdrawn):
-		n.Withdrawn++
-	default:
-		n.Other++
-	}
+// UnitPair is two units of a district that handed recently changed cases to each other more than
+// once, in either direction.
+type UnitPair struct {
+	District  string    `json:"district"`
+	Units     [2]string `json:"units"` // ids, sorted
+	Titles    [2]string `json:"titles"`
+	Handovers int       `json:"handovers"`
+	Detours   int       `json:"detours"` // the handovers that did not advance the case
 }
 
-// route accumulates the handovers and missed deadlines of one case from its journal.
-type route struct {
-	c                           engine.Case
-	entries, handovers, returns int
-	visit                       casefile.DeadlineEvent   // missed in the current visit
-	clocks                      []casefile.DeadlineEvent // missed
-}
-
-func (r *route) add(e *casefile.Entry) {
-	if e.Kind == casefile.RefusedByPolicy {
-		return // the case stayed where it was
-	}
-	if e.Handover != (casefile.Handover{}) {
-		r.handovers++
-	}
-	if e.Handover.ReturnNumber > 0 {
-		r.returns++
-	}
-	switch {
-	case e.Kind.ChangesState():
-		r.visit = casefile.DeadlineEvent{}
-	case e.Kind != casefile.Expired || e.Deadline.Class != casefile.Overdue:
-	case e.Deadline.Timer == procedure.VisitClock:
-		r.visit = e.Deadline
-	default:
-		r.clocks = append(r.clocks, e.Deadline)
-	}
-}
-
-// overdueCase returns the case with the limit that expired first among those still overdue.
-func (r *route) overdueCase(cal *calendar.Calendar, now time.Time, lang i18n.Lang) OverdueCase {
-	first, title := r.visit, i18n.Text{VI: "hạn của bước", EN: "this step"}
-	for _, x := range r.clocks {
-		for _, k := range r.c.Clocks {
-			if k.Name == x.Timer && k.Run == x.Run && k.On && k.Overdue && (first.Due.IsZero() || x.Due.Before(first.Due)) {
-				first, title = x, k.Title
-			}
+// Total adds up Districts. It has no id and no title.
+func (v City) Total() (sum DistrictCount) {
+	add := func(total **int, n *int) {
+		if n != nil {
+			*total = new(deref(*total) + *n)
 		}
 	}
-	return OverdueCase{
-		Case: newCase(&r.c, lang), Limit: first.Timer, LimitTitle: title.In(lang),
-		PassedAt: first.Due, LateMinutes: wholeMinutes(cal.Between(first.Due, now)),
+	for _, d := range v.Districts {
+		sum.Cases += d.Cases
+		sum.Open += d.Open
+		add(&sum.Working, d.Working)
+		add(&sum.Waiting, d.Waiting)
+		add(&sum.Suspended, d.Suspended)
+		sum.Overdue += d.Overdue
+		sum.Circulating += d.Circulating
+		sum.Done += d.Done
+		sum.Refused += d.Refused
+		sum.Withdrawn += d.Withdrawn
+		sum.Other += d.Other
+		sum.Settled += d.Settled
+		sum.OnTime += d.OnTime
 	}
+	return sum
 }
 
 // The text lists at most maxOverdue cases, and gives each district a column only if there are
@@ -233,14 +180,18 @@ const (
 	maxDistrictColumns = 4
 )
 
-// Text returns the counts by district and state, the overdue cases with their holders, and the
-// journals of the most travelled cases.
+// Text returns the counts by district and the overdue cases with their holders. With a census, it
+// has the counts by state and the journals of the most travelled cases too.
 func (v City) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	v.writeDistricts(&p)
-	v.writeStates(&p)
+	if v.States != nil {
+		v.writeStates(&p)
+	}
 	v.writeOverdue(&p)
-	p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most handovers:"))
+	if v.Travelled != nil {
+		p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most handovers:"))
+	}
 	for i, t := range v.Travelled {
 		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
 		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"),
@@ -253,28 +204,34 @@ func (v City) Text(lang i18n.Lang) string {
 
 func (v *City) writeDistricts(p *Printer) {
 	p.Line("\n%s", p.Say("Hồ sơ theo địa phương:", "Cases by district:"))
-	rows := [][]string{{"", p.Say("tất cả", "all"), p.Say("đang làm", "working"),
-		p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended"),
-		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other")}}
-	sum := DistrictCount{Title: p.Say("cộng", "total")}
+	sum := v.Total()
+	sum.Title = p.Say("cộng", "total")
+	open := []string{p.Say("đang giải quyết", "open")}
+	if sum.Working != nil {
+		open = []string{p.Say("đang làm", "working"), p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended")}
+	}
+	rows := [][]string{slices.Concat([]string{"", p.Say("tất cả", "all")}, open, []string{
+		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other"),
+	})}
 	for _, d := range v.Districts {
 		rows = append(rows, d.cells())
-		sum.Cases += d.Cases
-		sum.Working += d.Working
-		sum.Waiting += d.Waiting
-		sum.Suspended += d.Suspended
-		sum.Overdue += d.Overdue
-		sum.Done += d.Done
-		sum.Refused += d.Refused
-		sum.Withdrawn += d.Withdrawn
-		sum.Other += d.Other
 	}
 	p.Table("  ", 1, append(rows, sum.cells())...)
+	if v.Behind > 0 {
+		p.Line(p.Say("  Chưa tính %s mới nhất.", "  Not counted yet: the latest %s."), p.Count(v.Behind, "mục nhật ký", "entry", "entries"))
+	}
 }
 
 func (n *DistrictCount) cells() []string {
-	return []string{n.Title, FormatCount(n.Cases), FormatCount(n.Working), FormatCount(n.Waiting), FormatCount(n.Suspended),
-		FormatCount(n.Overdue), FormatCount(n.Done), FormatCount(n.Refused), FormatCount(n.Withdrawn), FormatCount(n.Other)}
+	open := []int{n.Open}
+	if n.Working != nil {
+		open = []int{*n.Working, deref(n.Waiting), deref(n.Suspended)}
+	}
+	cells := []string{n.Title}
+	for _, count := range slices.Concat([]int{n.Cases}, open, []int{n.Overdue, n.Done, n.Refused, n.Withdrawn, n.Other}) {
+		cells = append(cells, FormatCount(count))
+	}
+	return cells
 }
 
 // writeStates counts open cases by state, with a column per district if there are few.
@@ -317,23 +274,25 @@ func (v *City) writeStates(p *Printer) {
 }
 
 func (v *City) writeOverdue(p *Printer) {
-	if len(v.Overdue) == 0 {
+	total := max(v.Total().Overdue, len(v.Overdue)) // the figure may be behind the list
+	if total == 0 {
 		p.Line("\n%s", p.Say("Không có hồ sơ quá hạn.", "No case is overdue."))
 		return
 	}
 	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, most overdue first (delay in working hours):"),
-		p.Cases(len(v.Overdue)))
+		p.Cases(total))
 	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "time limit"),
 		p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
 		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
 	for _, l := range firstN(v.Overdue, maxOverdue) {
-		officer := cmp.Or(l.Holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
-		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), formatDue(l.PassedAt, l.Offset),
-			truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
+		holder := deref(l.Holder) // a list may name none
+		officer := cmp.Or(holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), FormatDue(l.PassedAt, l.Offset),
+			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
 			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32)})
 	}
 	p.Table("  ", len(rows[0]), rows...)
-	if more := len(v.Overdue) - maxOverdue; more > 0 {
+	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {
 		p.Line(p.Say("  và %d hồ sơ nữa", "  and %d more"), more)
 	}
 }
@@ -374,8 +333,12 @@ func (d Demo) Text(lang i18n.Lang) string {
 	p.Line(p.Say("Thành phố mẫu: %d địa phương, %d tuần, từ %s đến %s, mã khởi tạo %d.",
 		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)
-	p.Line(p.Say("%d hồ sơ (%d hồ sơ thành phần), %d mục nhật ký; %d lệnh được nhận, %d bị từ chối.",
-		"%d cases (%d of them child cases), %d journal entries; %d commands accepted, %d refused."),
-		d.Cases, d.Children, d.Entries, d.Accepted, d.Refused)
+	children := ""
+	if d.Children != nil {
+		children = fmt.Sprintf(p.Say(" (%d hồ sơ thành phần)", " (%d of them child cases)"), *d.Children)
+	}
+	p.Line(p.Say("%d hồ sơ%s, %d mục nhật ký; %d lệnh được nhận, %d bị từ chối.",
+		"%d cases%s, %d journal entries; %d commands accepted, %d refused."),
+		d.Cases, children, d.Entries, d.Accepted, d.Refused)
 	return p.String() + d.City.Text(lang)
 }

@@ -2,217 +2,112 @@ package view
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"maps"
-	"slices"
-	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Districts is a list of districts.
 type Districts struct {
-	Districts []District `json:"districts"`
-	AsOf      AsOf       `json:"as_of"`
-}
-
-// ShowDistricts returns the named districts, or all if none is named.
-func ShowDistricts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, names ...string) (l Districts, err error) {
-	l.Districts = []District{}
-	one := ""
-	if len(names) == 1 {
-		one = names[0]
-	}
-	if len(names) == 0 {
-		if names, err = eng.Districts(ctx); err != nil {
-			return l, err
-		}
-	}
-	for _, name := range names {
-		d, err := eng.District(ctx, name)
-		if err != nil {
-			return l, err
-		}
-		v := newDistrict(&d, lang)
-		var bound []string
-		for i := range d.Runs {
-			for _, role := range d.Runs[i].Roles {
-				bound = append(bound, role.Units...)
-			}
-		}
-		if v.Elsewhere, err = externalTitles(ctx, eng, lang, append(slices.Clone(d.Continues), d.ContinuedBy), bound); err != nil {
-			return l, err
-		}
-		l.Districts = append(l.Districts, v)
-	}
-	l.AsOf, err = fetchAsOf(ctx, eng, one)
-	return l, err
+	Districts []District `json:"districts"` // those asked for, or all that the caller may see
+	AsOf      AsOf       `json:"as_of"`     // the instant and the log positions that the document reflects
 }
 
 // District is the organisation of a district, with its calendar and the procedures it runs.
 type District struct {
-	District string `json:"district"`
-	Title    string `json:"title"`
-	// Continues lists the districts whose cases this one took over. ContinuedBy is the
-	// district that took over this one's.
-	Continues   []string `json:"continues,omitempty"`
-	ContinuedBy string   `json:"continued_by,omitempty"`
+	District string `json:"district"` // the id of the district
+	Title    string `json:"title"`    // its name, in the reader's language
+	// Continues lists the ids of the districts whose cases this one took over. It is omitted if
+	// there are none.
+	Continues []string `json:"continues,omitempty"`
+	// ContinuedBy is the id of the district that took over this one's cases. It is omitted if none
+	// did.
+	ContinuedBy string `json:"continued_by,omitempty"`
 
-	Position int64           `json:"position"` // of the register
-	Calendar string          `json:"calendar"`
-	Units    []Unit          `json:"units"`
-	Leave    []Leave         `json:"leave"`
-	Planned  []calendar.Date `json:"planned"` // dates on which stored district files take effect
-	// Names maps officer ids to known names, former officers included.
+	Position int64           `json:"position"` // the position of the latest record in its register
+	Calendar string          `json:"calendar"` // the version of the calendar in force
+	Units    []Unit          `json:"units"`    // its offices, with their officers
+	Leave    []Leave         `json:"leave"`    // the recorded absences of its officers
+	Planned  []calendar.Date `json:"planned"`  // the dates on which stored district files will take effect
+	// Names maps the ids of officers to their names where these are known, former officers included.
 	Names map[string]string `json:"names"`
+	// Roles maps the names of roles to their titles.
 	Roles map[string]string `json:"role_titles"`
-	// Elsewhere holds the titles of other districts, and of their units, that this one refers
-	// to.
-	Elsewhere  map[string]string   `json:"elsewhere"`
+	// Elsewhere holds the names of the other districts, and of their units, that this one refers to.
+	// Its keys are "district" and "district:unit".
+	Elsewhere map[string]string `json:"elsewhere"`
+	// Procedures are those for which the district opens new cases.
 	Procedures []DistrictProcedure `json:"procedures"`
 }
 
-// Leave is an officer's absence. Both dates are included.
-type Leave struct {
-	Officer    string          `json:"officer"`
-	From       calendar.Date   `json:"from"`
-	To         calendar.Date   `json:"to"`
-	Hours      []calendar.Span `json:"hours,omitempty"` // empty: all day
-	Substitute string          `json:"substitute,omitempty"`
+// OfficerName returns the name of an officer, or their id if it is unknown.
+func (d *District) OfficerName(id string) string { return titleOf(d.Names, id) }
+
+// LeaveOn returns an officer's leave that includes a date, or nil.
+func (d *District) LeaveOn(officer string, day calendar.Date) *Leave {
+	for i := range d.Leave {
+		if l := &d.Leave[i]; l.Officer == officer && l.From <= day && day <= l.To {
+			return l
+		}
+	}
+	return nil
 }
 
-// Unit is an office. Officers maps each officer to their roles.
+// Runs returns a procedure as the district runs it, or the zero value if it does not.
+func (d *District) Runs(procedure string) DistrictProcedure {
+	for _, p := range d.Procedures {
+		if p.Procedure == procedure {
+			return p
+		}
+	}
+	return DistrictProcedure{}
+}
+
+// Leave is an officer's absence.
+type Leave struct {
+	Officer    string          `json:"officer"`              // the id of the officer who is away
+	From       calendar.Date   `json:"from"`                 // the first day of the absence
+	To         calendar.Date   `json:"to"`                   // the last day of the absence
+	Hours      []calendar.Span `json:"hours,omitempty"`      // the hours away, such as "08:00-12:00"; omitted for whole days
+	Substitute string          `json:"substitute,omitempty"` // the id of the officer who stands in; omitted if nobody does
+}
+
+// Unit is an office.
 type Unit struct {
-	ID       string              `json:"id"`
-	Title    string              `json:"title"`
-	Parent   *string             `json:"parent"`
-	Level    *string             `json:"level"`
-	Division string              `json:"division"`
-	Head     *string             `json:"head"`
-	Officers map[string][]string `json:"officers"`
+	ID       string              `json:"id"`       // identifies the unit within its district
+	Title    string              `json:"title"`    // its name, in the reader's language
+	Parent   *string             `json:"parent"`   // the id of the unit above it; null at the top
+	Level    *string             `json:"level"`    // its administrative level, such as "commune"; null if none is given
+	Division string              `json:"division"` // the group of units in which findings count it
+	Head     *string             `json:"head"`     // the id of the officer who may assign its cases, or null
+	Officers map[string][]string `json:"officers"` // the roles of each of its officers, by officer id
 }
 
 // DistrictProcedure is a procedure as a district runs it: the units bound to each role, and
 // the allowances that the district tightened.
 type DistrictProcedure struct {
-	Procedure    string              `json:"procedure"`
-	Version      int                 `json:"version"`
-	Identity     string              `json:"identity"`
-	Title        string              `json:"title"`
-	Roles        map[string][]string `json:"roles"`
-	Within       map[string][]string `json:"within"`
-	WithinTitles map[string]string   `json:"within_titles"`
-	Unverified   []string            `json:"unverified"` // points that no jurist has confirmed
-
-	tightened []string // Within as text
+	Procedure string              `json:"procedure"` // the name of the procedure
+	Version   int                 `json:"version"`   // the version under which the district opens new cases
+	Identity  string              `json:"identity"`  // the SHA-256, in hexadecimal, of that version's rules
+	Title     string              `json:"title"`     // the title of the procedure
+	Roles     map[string][]string `json:"roles"`     // the units bound to each role; "district:unit" is one of another district
+	Allowances
+	Unverified []string `json:"unverified"` // the points of its legal basis that no jurist has confirmed
+	// MayOpen reports that the caller has a role that opens cases of it.
+	MayOpen bool `json:"-"`
 }
 
-// externalTitles returns the titles of other districts and of their units, keyed as a district
-// file names them: "ward" and "ward:desk". It skips empty names, and local units, which have
-// no colon.
-func externalTitles(ctx context.Context, eng *engine.Engine, lang i18n.Lang, districts, units []string) (map[string]string, error) {
-	titles := map[string]string{}
-	for _, name := range slices.Concat(districts, units) {
-		district, unit, isUnit := strings.Cut(name, ":")
-		if name == "" || titles[name] != "" || !isUnit && !slices.Contains(districts, name) {
-			continue
-		}
-		names, err := eng.Names(ctx, district)
-		if err != nil {
-			return nil, err
-		}
-		if titles[name] = names.District.In(lang); !isUnit {
-			continue
-		}
-		org, err := eng.Organisation(ctx, district)
-		if err != nil && !errors.Is(err, engine.ErrNotFound) {
-			return nil, err
-		}
-		if err == nil && org.Unit(unit) != nil {
-			unit = org.Unit(unit).Title.In(lang)
-		}
-		titles[name] = unit + " (" + titles[name] + ")"
-	}
-	return titles, nil
-}
-
-// roleTitles returns the titles of all roles in a district.
-func roleTitles(d *engine.District, lang i18n.Lang) map[string]string {
-	titles := map[string]string{
-		organisation.Auditor: auditor.In(lang), organisation.Administrator: administrator.In(lang),
-	}
-	for i := range d.Runs {
-		for _, role := range d.Runs[i].Roles {
-			titles[role.Role] = role.Title.In(lang)
-		}
-	}
-	return titles
-}
-
-func newDistrict(d *engine.District, lang i18n.Lang) District {
-	v := District{
-		District: d.Name, Title: d.Names.District.In(lang), Continues: d.Continues,
-		ContinuedBy: d.ContinuedBy, Position: d.Position, Calendar: d.Calendar.Version(),
-		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang),
-		Planned: nonNil(d.Planned), Procedures: []DistrictProcedure{},
-	}
-	for id, p := range d.Names.Officers {
-		if p.Name != "" {
-			v.Names[id] = p.Name
-		}
-	}
-	for _, u := range d.Units {
-		x := Unit{
-			ID: u.ID, Title: u.Title.In(lang), Parent: orNull(u.Parent), Level: orNull(u.Level),
-			Division: u.Division, Head: orNull(u.Head), Officers: map[string][]string{},
-		}
-		for _, o := range u.Officers {
-			x.Officers[o.ID] = nonNil(o.Roles)
-		}
-		v.Units = append(v.Units, x)
-	}
-	for _, l := range d.Leave {
-		v.Leave = append(v.Leave, Leave{Officer: l.Officer, From: l.From, To: l.To, Hours: l.Hours, Substitute: l.Substitute})
-	}
-	for _, r := range d.Runs {
-		x := DistrictProcedure{
-			Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{},
-			Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: nonNil(r.Unverified),
-		}
-		for _, t := range r.Within {
-			x.Within[t.Name], x.WithinTitles[t.Name] = formatLimits(t.Tightening), t.Title.In(lang)
-			x.tightened = append(x.tightened, describeTightened(t, lang))
-		}
-		for _, role := range r.Roles {
-			x.Roles[role.Role] = nonNil(role.Units)
-		}
-		v.Procedures = append(v.Procedures, x)
-	}
-	return v
-}
-
-// describeTightened describes a tightened allowance under its title.
-func describeTightened(s engine.TightenedLimit, lang i18n.Lang) string {
-	return "«" + s.Title.In(lang) + "»: " + describeLimits(s.Items, lang)
-}
-
-func describeLimits(limits []organisation.TightenedLimit, lang i18n.Lang) string {
-	return joinMapped(limits, "; ", func(l organisation.TightenedLimit) string {
-		return textIf(l.When != "", l.When+": ") + l.Limit.Text().In(lang)
-	})
-}
-
-// formatLimits formats each limit of a tightened allowance as a district file does.
-func formatLimits(t organisation.Tightening) []string {
-	return mapSlice(t.Items, func(l organisation.TightenedLimit) string {
-		return textIf(l.When != "", l.When+": ") + l.Limit.String()
-	})
+// Allowances are the time limits of a procedure that a district has tightened, by the name of
+// their clock or state.
+type Allowances struct {
+	// Within holds the limits that the district has tightened, by the name of their clock or state.
+	// They are written as in a district file.
+	Within map[string][]string `json:"within"`
+	// WithinTitles holds the title of each clock or state in Within.
+	WithinTitles map[string]string `json:"within_titles"`
+	// Tightened describes each in words, under its title.
+	Tightened []string `json:"-"`
 }
 
 // Text describes each district in turn.
@@ -252,11 +147,11 @@ func (d *District) write(p *Printer) {
 	}
 	for _, l := range d.Leave {
 		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer),
-			formatDate(l.From), formatDate(l.To), formatSpans(l.Hours),
+			FormatDate(l.From), FormatDate(l.To), FormatSpans(l.Hours),
 			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " substitutes")))
 	}
 	for _, on := range d.Planned {
-		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file is scheduled for"), formatDate(on))
+		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file is scheduled for"), FormatDate(on))
 	}
 	p.Line("%s", p.Say("Thủ tục:", "Procedures:"))
 	for _, r := range d.Procedures {
@@ -266,7 +161,7 @@ func (d *District) write(p *Printer) {
 			rows = append(rows, []string{"  " + titleOf(d.Roles, role), joinTitles(units, bound)})
 		}
 		p.Table("  ", 2, rows...)
-		for _, s := range r.tightened {
+		for _, s := range r.Tightened {
 			p.Line("    %s %s", p.Say("rút ngắn", "shortened"), s)
 		}
 		for _, u := range r.Unverified {
@@ -284,100 +179,47 @@ func joinTitles(titles map[string]string, names []string) string {
 	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
 }
 
-// findUnit returns a current or former unit of d, or nil.
-func findUnit(d *engine.District, id string) *organisation.Unit {
-	for _, list := range [][]organisation.Unit{d.Units, d.Former} {
-		if i := slices.IndexFunc(list, func(u organisation.Unit) bool { return u.ID == id }); i >= 0 {
-			return &list[i]
-		}
-	}
-	return nil
-}
-
-// unitTitle returns the latest title of a unit, or its id if d never had it.
-func unitTitle(d *engine.District, id string, lang i18n.Lang) string {
-	if u := findUnit(d, id); u != nil {
-		return u.Title.In(lang)
-	}
-	return id
-}
-
 // LoadResult reports the changes made by loading district files.
 type LoadResult struct {
-	Districts []LoadedDistrict `json:"districts"`
+	Districts []LoadedDistrict `json:"districts"` // one element for each file
 }
 
-// LoadedDistrict reports the changes made by one file: the number of records added to the
-// register, and its new position.
+// LoadedDistrict reports the changes made by one file.
 type LoadedDistrict struct {
-	District string `json:"district"`
-	Title    string `json:"title"`
-	Records  int    `json:"records"`
-	Position int64  `json:"position"`
-	Calendar string `json:"calendar"`
-	// Continued reports the same for each district that this one continues.
+	District string `json:"district"` // the id of the district that the file describes
+	Title    string `json:"title"`    // its name, in the reader's language
+	Records  int    `json:"records"`  // the number of records added to its register; 0 if nothing changed
+	Position int64  `json:"position"` // the position of the register's latest record
+	Calendar string `json:"calendar"` // the version of the calendar that results from the file
+	// Continued lists the districts that this one continues and whose registers the file changed
+	// too.
 	Continued []ContinuedDistrict `json:"continued,omitempty"`
 	// On is the date on which the file takes effect, or null if it was recorded at once.
-	// Planned lists the dates of all stored files.
-	On      *calendar.Date  `json:"on"`
+	On *calendar.Date `json:"on"`
+	// Planned lists the dates on which the district's stored files will take effect.
 	Planned []calendar.Date `json:"planned"`
 	// Reorganised lists the open cases whose holder changed as a result.
 	Reorganised []ReorganisedCase `json:"reorganised"`
-	Warnings    []string          `json:"warnings"`
+	// Warnings are the faults of the file that did not prevent loading it, in words.
+	Warnings []string `json:"warnings"`
+	// IsEarly reports that the file names a procedure which takes effect only later.
+	IsEarly bool `json:"-"`
 }
 
 // ContinuedDistrict is a continued district whose register the same file changed.
 type ContinuedDistrict struct {
-	District string `json:"district"`
-	Title    string `json:"title"`
-	Records  int    `json:"records"`
-	Position int64  `json:"position"`
+	District string `json:"district"` // the id of the continued district
+	Title    string `json:"title"`    // its name, in the reader's language
+	Records  int    `json:"records"`  // the number of records added to its register
+	Position int64  `json:"position"` // the position of the register's latest record
 }
 
 // ReorganisedCase is a case that moved to another unit, or back to its unit's queue.
 type ReorganisedCase struct {
-	Case   string `json:"case"`
-	Number string `json:"number"`
-	From   Holder `json:"from"`
-	To     Holder `json:"to"`
-}
-
-// Add adds the result of loading one file.
-func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d *engine.LoadResult) error {
-	names, err := eng.Names(ctx, d.District)
-	if err != nil {
-		return err
-	}
-	x := LoadedDistrict{
-		District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar,
-		On: orNull(d.On), Planned: nonNil(d.Planned), Reorganised: []ReorganisedCase{},
-		Warnings: mapSlice(d.Warnings, func(f source.Fault) string { return f.In(lang) }),
-	}
-	for _, c := range d.Continued {
-		old, err := eng.Names(ctx, c.District)
-		if err != nil {
-			return err
-		}
-		x.Continued = append(x.Continued, ContinuedDistrict{c.District, old.District.In(lang), c.Records, c.Position})
-	}
-	var now engine.District
-	if len(d.Reassigned) > 0 {
-		if now, err = eng.District(ctx, d.District); err != nil {
-			return err
-		}
-	}
-	holder := func(h *casefile.Holder) Holder {
-		return Holder{
-			Unit: h.Unit, UnitTitle: unitTitle(&now, h.Unit, lang), Role: h.Role,
-			Officer: orNull(h.Officer), OfficerName: names.Officers[h.Officer].Name,
-		}
-	}
-	for i := range d.Reassigned {
-		r := &d.Reassigned[i]
-		x.Reorganised = append(x.Reorganised, ReorganisedCase{r.Case, r.Number, holder(&r.From), holder(&r.To)})
-	}
-	l.Districts = append(l.Districts, x)
-	return nil
+	Case   string `json:"case"`   // the id of the case
+	Number string `json:"number"` // its public case number
+	From   Holder `json:"from"`   // who held it before the file took effect
+	To     Holder `json:"to"`     // who holds it now
 }
 
 // Text summarises the changes of each district.
@@ -386,7 +228,7 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 	for _, d := range l.Districts {
 		if d.On != nil {
 			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file is scheduled for %s and will be recorded then"),
-				d.Title, formatDate(*d.On))
+				d.Title, FormatDate(*d.On))
 			continue
 		}
 		p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register up to record %d, calendar %s"),
@@ -398,9 +240,9 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 			p.Line(p.Say("  hồ sơ %s: %s → %s", "  case %s: %s → %s"), r.Number, r.From.label(), r.To.label())
 		}
 		for _, on := range d.Planned {
-			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại với --on",
-				"  the file scheduled for %s will replace all of this; if it lacks these changes, add them and load it again with --on"),
-				formatDate(on))
+			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại cho ngày đó",
+				"  the file scheduled for %s will replace all of this; if it lacks these changes, add them and load it again for that date"),
+				FormatDate(on))
 		}
 	}
 	return p.String()

@@ -2,12 +2,10 @@ package view
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"time"
 	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -16,67 +14,41 @@ import (
 // CaseDues explains the due dates of a case, the earliest first.
 type CaseDues struct {
 	Case
-	Dues []CaseDue `json:"dues"`
-	AsOf AsOf      `json:"as_of"`
+	Dues []CaseDue `json:"dues"`  // the running limits or, for an ended case, the last run of each clock
+	AsOf AsOf      `json:"as_of"` // the instant and the log positions that the document reflects
 }
 
-// CaseDue is one time limit of a case, with a proof in the format of `calendar due`. Proof is
-// null if nothing is counted; then Explanation gives the reason, or Until names the field that
-// holds the date.
+// CaseDue is one time limit of a case, with the proof of its date.
 type CaseDue struct {
 	Clock
-	Expires     *time.Time      `json:"expires"`
-	Basis       []string        `json:"basis"`
-	Proof       *calendar.Proof `json:"proof"`
-	Explanation *string         `json:"words"`
-	Until       *string         `json:"until"`
-	District    *Due            `json:"district_due"` // the district's tighter date, or null
-	Changes     []DueChange     `json:"changes"`
+	// Expires is the first instant that is late, a microsecond after Due. It is null if that is
+	// null.
+	Expires *time.Time `json:"expires"`
+	// Basis lists the legal provisions that set the limit. It is empty for the limit of a step.
+	Basis []string `json:"basis"`
+	// Proof shows how the date was counted. It is null if nothing is counted; then Explanation or
+	// Until says why.
+	Proof *calendar.Proof `json:"proof"`
+	// Explanation says why no date can be counted: the procedure gives the limit only in words, or
+	// the calendar ends too soon. Otherwise it is null.
+	Explanation *string `json:"words"`
+	// Until is the name of the field that holds the date, or null if the date is not taken from a
+	// field.
+	Until *string `json:"until"`
+	// District is the district's own tighter date with its proof, or null.
+	District *Due `json:"district_due"`
+	// Changes are the entries that moved the due in this run, the oldest first.
+	Changes []DueChange `json:"changes"`
 }
 
 // DueChange is an entry that moved a due date.
 type DueChange struct {
-	Entry int64                    `json:"entry"`
-	At    time.Time                `json:"at"`
-	Kind  casefile.TimerChangeKind `json:"kind"` // extend, move, recompute
-	Added *string                  `json:"added"`
-	From  *time.Time               `json:"from"`
-	To    *time.Time               `json:"to"`
-}
-
-// ShowCaseDues explains one clock of a case, or all running limits if clock is empty. If
-// district is empty, it is looked up.
-func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, clock string) (v CaseDues, err error) {
-	c, err := findCase(ctx, eng, district, id)
-	if err != nil {
-		return v, err
-	}
-	v = CaseDues{Case: newCase(&c, lang), Dues: []CaseDue{}}
-	dues, err := eng.Dues(ctx, c.District, c.ID, clock)
-	if err != nil {
-		return v, err
-	}
-	for i := range dues {
-		d := &dues[i]
-		x := CaseDue{
-			Clock: newClock(&d.Clock, lang), Basis: nonNil(d.Basis), Proof: d.Proof,
-			Explanation: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{},
-		}
-		if x.Due != nil {
-			x.Expires = timeOrNull(x.Due.Add(calendar.Tick))
-		}
-		if d.TargetProof != nil {
-			x.District = new(newDue(*d.TargetProof))
-		}
-		for _, k := range d.Changes {
-			x.Changes = append(x.Changes, DueChange{
-				Entry: k.Seq, At: k.At, Kind: k.Kind, Added: orNull(k.Added.In(lang)), From: timeOrNull(k.Old), To: timeOrNull(k.Due),
-			})
-		}
-		v.Dues = append(v.Dues, x)
-	}
-	v.AsOf, err = fetchAsOf(ctx, eng, c.District)
-	return v, err
+	Entry int64                    `json:"entry"` // the sequence number of the entry
+	At    time.Time                `json:"at"`    // when the entry was made
+	Kind  casefile.TimerChangeKind `json:"kind"`  // what moved the date: "extend", "move" or "recompute"
+	Added *string                  `json:"added"` // the amount of an extension, in words; otherwise null
+	From  *time.Time               `json:"from"`  // the due before the entry; null if there was none
+	To    *time.Time               `json:"to"`    // the due after the entry; null if there was none
 }
 
 // Text returns the proof of each due date, day by day.
@@ -107,7 +79,7 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	case d.Proof != nil:
 		p.writeIndented("  ", d.Proof.Text(p.Lang))
 	case d.Until != nil && d.Due != nil:
-		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), formatDue(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
+		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), FormatDue(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
 	case d.Until != nil:
 		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due date yet: it will be the date in"), *d.Until)
 	default:
@@ -120,9 +92,9 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
 		}[k.Kind]
 		if k.From != nil && k.To != nil {
-			what += ": " + formatDue(*k.From, at) + " → " + formatDue(*k.To, at)
+			what += ": " + FormatDue(*k.From, at) + " → " + FormatDue(*k.To, at)
 		}
-		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, formatTime(k.At, at), what)
+		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, FormatTime(k.At, at), what)
 	}
 	if d.District != nil {
 		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, shorter limit:"))
@@ -207,7 +179,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	}
 	question.Restart = deref(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(question)
-	return newDue(proof), err
+	return NewDue(proof), err
 }
 
 func (q *DueQuestion) limit() (calendar.Limit, error) {

@@ -1,259 +1,147 @@
 package view
 
 import (
-	"context"
-	"encoding/hex"
+	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Entry is one entry of a journal. Empty fields are omitted. Message describes the entry in a
-// sentence.
+// Entry is one entry of a journal. Its kind determines which fields it has; empty ones are
+// omitted.
 type Entry struct {
-	Seq        int64                      `json:"seq"`
-	At         time.Time                  `json:"at"`
-	Kind       casefile.Kind              `json:"kind"`
-	Event      string                     `json:"event,omitempty"`
-	Actor      string                     `json:"actor,omitempty"`
-	By         string                     `json:"by,omitempty"` // display names of the actor and whom they acted for
-	For        string                     `json:"for,omitempty"`
-	Channel    engine.Channel             `json:"channel,omitempty"`
-	Command    string                     `json:"command,omitempty"`
-	Rules      int                        `json:"rules"`
-	Register   int64                      `json:"register"`
-	Calendar   string                     `json:"calendar"`
-	Holder     *Holder                    `json:"holder"`
-	To         string                     `json:"to,omitempty"`
-	Outcome    string                     `json:"outcome,omitempty"`
-	Branch     int                        `json:"branch,omitempty"`
-	Effective  *time.Time                 `json:"effective,omitempty"`
-	Data       map[string]any             `json:"data,omitempty"` // a personal value appears as its commitment
-	HasReason  bool                       `json:"has_reason,omitempty"`
-	ReasonText string                     `json:"reason_text,omitempty"` // the reason or note, if the person may read it
-	Erased     bool                       `json:"erased,omitempty"`      // the reason was erased
-	Documents  []string                   `json:"documents,omitempty"`
-	Lacks      []string                   `json:"lacks,omitempty"`
-	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`
-	Clocks     []TimerChange              `json:"clocks,omitempty"`
-	Handover   *Handover                  `json:"handover,omitempty"`
-	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`
-	Children   []Child                    `json:"children,omitempty"`
-	Child      *ChildUpdate               `json:"child,omitempty"`
-	Cites      []int64                    `json:"cites,omitempty"`
-	TakesBack  int64                      `json:"takes_back,omitempty"` // sequence number of the move that is undone
-	Finding    string                     `json:"finding,omitempty"`    // indicator of the finding answered; Cites are its evidence
-	Message    string                     `json:"message"`
+	Seq       int64            `json:"seq"`                 // its sequence number in the case's journal, from 1 without gaps
+	At        time.Time        `json:"at"`                  // when it was recorded
+	Kind      casefile.Kind    `json:"kind"`                // what it records
+	Event     string           `json:"event,omitempty"`     // the name of the move or of the built-in command
+	Actor     string           `json:"actor,omitempty"`     // an officer's id, "applicant" or "parent"; omitted for the engine
+	By        string           `json:"by,omitempty"`        // the names of the actor and of whom they acted for
+	For       string           `json:"for,omitempty"`       // whom the actor acted for: an officer's id or "applicant"
+	Channel   casefile.Channel `json:"channel,omitempty"`   // how the command arrived
+	Command   string           `json:"command,omitempty"`   // the id of the command; omitted if only time passed
+	Rules     int              `json:"rules"`               // the edition of the engine's rules that decided it
+	Register  int64            `json:"register"`            // the position of the district's register that it was decided by
+	Calendar  string           `json:"calendar"`            // the version of the calendar that counted its dates
+	Holder    *Holder          `json:"holder"`              // who holds the case after it; null once the case has ended
+	To        string           `json:"to,omitempty"`        // the state that the case entered; omitted if it stayed
+	Outcome   string           `json:"outcome,omitempty"`   // how the case ended, if this entry ended it
+	Branch    int              `json:"branch,omitempty"`    // which of the move's branches was taken, from 1, if it has several
+	Effective *time.Time       `json:"effective,omitempty"` // when it took effect, if that was before At
+	// Data holds the values that the entry set, by field. A personal value appears only as its
+	// salted hash: {"commitment": "…"}.
+	Data       map[string]any             `json:"data,omitempty"`
+	HasReason  bool                       `json:"has_reason,omitempty"`  // whether a reason or note was given
+	ReasonText string                     `json:"reason_text,omitempty"` // that reason or note, if the caller may read it
+	Erased     bool                       `json:"erased,omitempty"`      // whether it was erased; told only to those who could read it
+	Documents  []string                   `json:"documents,omitempty"`   // the names of the documents handed in, or of what was erased
+	Lacks      []string                   `json:"lacks,omitempty"`       // the names of the documents asked of the applicant
+	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`       // the documents that the move issued
+	Clocks     []TimerChange              `json:"clocks,omitempty"`      // what it did to the time limits
+	Handover   *Handover                  `json:"handover,omitempty"`    // the change of the holding unit, if there was one
+	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`    // the due, target or warning that passed or was lifted
+	Children   []Child                    `json:"children,omitempty"`    // the child cases that it opened
+	Child      *ChildUpdate               `json:"child,omitempty"`       // what a parent and its child case told each other
+	// Cites lists the sequence numbers of earlier entries: the returns that the loop policy counted,
+	// or the evidence of the finding that is answered.
+	Cites     []int64 `json:"cites,omitempty"`
+	TakesBack int64   `json:"takes_back,omitempty"` // the sequence number of the move that it undoes
+	Finding   string  `json:"finding,omitempty"`    // the indicator of the finding that it answers
+	Message   string  `json:"message"`              // the entry in a sentence, in the reader's language
+	// Brief is set in the journal of a [CaseDetail].
+	Brief EntryBrief `json:"-"`
 }
 
-// TimerChange is the effect of an entry on a time limit. The name "visit" is the limit of the
-// current state.
+// EntryBrief is an entry in a few words, for a table: the action, where it sent the case, and
+// the papers that it concerns.
+type EntryBrief struct {
+	Action, Destination string
+	Papers              []EntryPaper
+}
+
+// EntryPaper is a paper that an entry handed in, issued or asked for. If the caller may see
+// it, Document is the name of its file or Slip is the kind of its form.
+type EntryPaper struct {
+	Title    string
+	Document string
+	Slip     SlipKind
+}
+
+// TimerChange is the effect of an entry on a time limit.
 type TimerChange struct {
-	Name     string     `json:"name"`
-	Kind     string     `json:"kind"`
-	Run      int        `json:"run,omitempty"`
-	Limit    string     `json:"limit,omitempty"`
-	Added    string     `json:"added,omitempty"`
-	Old      *time.Time `json:"old,omitempty"`
-	Due      *time.Time `json:"due,omitempty"`
-	Target   *time.Time `json:"target,omitempty"`
-	Promised *time.Time `json:"promised,omitempty"`
+	Name     string     `json:"name"`               // the name of the clock, or "visit" for the limit of the step
+	Kind     string     `json:"kind"`               // what happened to the limit
+	Run      int        `json:"run,omitempty"`      // the number of the run that starts, from 1
+	Limit    string     `json:"limit,omitempty"`    // the whole allowance after a start or an extension: "2 working days"
+	Added    string     `json:"added,omitempty"`    // the amount of an extension, written like Limit
+	Old      *time.Time `json:"old,omitempty"`      // the due before it was extended, moved or recomputed
+	Due      *time.Time `json:"due,omitempty"`      // the due after the change; omitted if there is none
+	Target   *time.Time `json:"target,omitempty"`   // the district's own tighter date after the change, if any
+	Promised *time.Time `json:"promised,omitempty"` // the new date that an apology gives
 }
 
-// Handover is a change of the holding unit. Return numbers the returns between the two units,
-// and Answers is the sequence number of the handover that this one reverses.
+// Handover is a change of the holding unit.
 type Handover struct {
-	From    string `json:"from"`
-	To      string `json:"to"`
-	Return  int    `json:"return,omitempty"`
-	Answers int64  `json:"answers,omitempty"`
+	From    string `json:"from"`              // the id of the unit that gave the case away
+	To      string `json:"to"`                // the id of the unit that got it
+	Return  int    `json:"return,omitempty"`  // which return between the two units this is, from 1; omitted if it is none
+	Answers int64  `json:"answers,omitempty"` // the sequence number of the handover that a return reverses
 }
 
 // DeadlineEvent is a deadline that passed or was lifted.
 type DeadlineEvent struct {
-	Clock  string     `json:"clock,omitempty"`
-	Run    int        `json:"run,omitempty"`
-	Due    *time.Time `json:"due,omitempty"`
-	Class  string     `json:"class,omitempty"`
-	Reason string     `json:"reason,omitempty"`
-	Lifts  int64      `json:"lifts,omitempty"`
+	Clock  string     `json:"clock,omitempty"`  // the name of the clock, or "visit" for the limit of the step
+	Run    int        `json:"run,omitempty"`    // the run of that limit, from 1
+	Due    *time.Time `json:"due,omitempty"`    // the instant that passed; for a warning, the due that it warns of
+	Class  string     `json:"class,omitempty"`  // what an expiry or a warning means
+	Reason string     `json:"reason,omitempty"` // why an automatic move was not taken
+	Lifts  int64      `json:"lifts,omitempty"`  // the sequence number of the entry that is withdrawn
 }
 
 // ChildUpdate is what a parent learnt about a child, or told it.
 type ChildUpdate struct {
-	ID      string     `json:"id"`
-	State   string     `json:"state,omitempty"`
-	Outcome string     `json:"outcome,omitempty"`
-	EndedAt *time.Time `json:"ended_at,omitempty"`
-	Event   string     `json:"event,omitempty"`
+	ID      string     `json:"id"`                 // the id of the child; in the child's own journal, that of the parent
+	State   string     `json:"state,omitempty"`    // the state in which the other case ended
+	Outcome string     `json:"outcome,omitempty"`  // how the other case ended
+	EndedAt *time.Time `json:"ended_at,omitempty"` // when the other case ended
+	Event   string     `json:"event,omitempty"`    // the move that the child makes because its parent ended, if any
 }
 
-func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
-	v := Entry{
-		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Command: e.Command,
-		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
-		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Lacks: e.Lacks,
-		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack,
-	}
-	if !e.Holder.IsZero() {
-		v.Holder = &Holder{
-			Unit: e.Holder.Unit, UnitTitle: n.holderTitle(e).In(lang), Role: e.Holder.Role,
-			RoleTitle: n.Labels.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer),
-			OfficerName: n.People.Officers[e.Holder.Officer].Name,
-		}
-	}
-	for i := range e.Data {
-		if v.Data == nil {
-			v.Data = map[string]any{}
-		}
-		v.Data[e.Data[i].Name] = jsonValue(&e.Data[i])
-	}
-	v.Documents = documentNames(e)
-	for i := range e.TimerChanges {
-		v.Clocks = append(v.Clocks, newTimerChange(&e.TimerChanges[i]))
-	}
-	if h := e.Handover; h != (casefile.Handover{}) {
-		v.Handover = &Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
-	}
-	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
-		v.Deadline = &DeadlineEvent{
-			Clock: m.Timer, Run: m.Run, Due: timeOrNull(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts,
-		}
-	}
-	for i := range e.ChildRequests {
-		o := &e.ChildRequests[i]
-		v.Children = append(v.Children, Child{
-			ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Labels.Children[o.Procedure].Title.In(lang), District: o.District,
-		})
-	}
-	if c := e.Child; c.ID != "" {
-		v.Child = &ChildUpdate{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: timeOrNull(c.EndedAt), Event: c.Event}
-	}
-	if q := e.Question; q != nil {
-		v.Finding, v.Cites = q.Indicator, q.Cites
-	}
-	s := entryDescriber{Printer: Printer{Lang: lang}, Names: n}
-	v.By = textIf(e.Actor != casefile.Engine, s.actor(e))
-	v.Message = s.describe(e)
-	return v
-}
-
-func documentNames(e *casefile.Entry) (names []string) {
-	for _, d := range e.Documents {
-		names = append(names, d.Name)
-	}
-	return names
-}
-
-// jsonValue returns the JSON form of a value, or of its commitment if it is personal.
-func jsonValue(d *casefile.Datum) any {
-	switch d.Value.Type {
-	case "":
-		return map[string]string{"commitment": hex.EncodeToString(d.Commitment[:])}
-	case procedure.Integer, procedure.Money:
-		return d.Value.Int
-	case procedure.Boolean:
-		return d.Value.Int == 1
-	case procedure.Instant:
-		return d.Value.Time
-	}
-	return d.Value.Text
-}
-
-func newTimerChange(t *casefile.TimerChange) TimerChange {
-	v := TimerChange{
-		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
-		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
-	}
-	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend {
-		v.Limit = casefile.LimitText(t.Limit)
-	}
-	if t.Kind == casefile.TimerExtend {
-		v.Added = t.Added.String()
-	}
-	return v
-}
-
-// fetchJournal returns the journal of a case, with the reasons that person may read.
-func fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
-	n, err := FetchNames(ctx, eng, c)
-	if err != nil {
-		return nil, err
-	}
-	return n.fetchJournal(ctx, eng, c, lang, person)
-}
-
-// fetchJournal is like the function fetchJournal, for a caller that already has the names.
-func (n Names) fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
-	reasons, readable, err := eng.Reasons(ctx, c.District, c.ID, person)
-	if err != nil {
-		return nil, err
-	}
-	journal := []Entry{}
-	for e, err := range eng.Journal(ctx, c.District, c.ID, 0) {
-		if err != nil {
-			return nil, err
-		}
-		v := newEntry(&e, n, lang)
-		v.ReasonText = reasons[e.Seq]
-		v.Erased = readable && v.HasReason && v.ReasonText == ""
-		journal = append(journal, v)
-	}
-	return journal, nil
-}
-
-// FeedEvent is an entry in the log of a district. It has no reasons or notes.
-type FeedEvent struct {
-	Position  int64  `json:"position"` // in the log; a client resumes after it
-	District  string `json:"district"`
-	Case      string `json:"case"`
-	Number    string `json:"number"`
-	Procedure string `json:"procedure"`
-	Title     string `json:"title"` // of the procedure
-	Entry     Entry  `json:"entry"`
-}
-
-// ShowFeedEvents returns at most limit events of a district's log that follow the position
-// after.
-func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string, after int64, limit int) ([]FeedEvent, error) {
-	var events []FeedEvent
-	cases, names := map[string]engine.Case{}, map[string]Names{}
-	for l, err := range eng.Feed(ctx, district, after) {
-		if err != nil {
-			return events, err
-		}
-		c, known := cases[l.Case]
-		if !known {
-			if c, err = eng.Case(ctx, district, l.Case); err != nil {
-				return events, err
-			}
-			cases[l.Case] = c
-		}
-		n, known := names[c.Identity]
-		if !known {
-			if n, err = FetchNames(ctx, eng, &c); err != nil {
-				return events, err
-			}
-			names[c.Identity] = n
-		}
-		events = append(events, FeedEvent{
-			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure,
-			Title: c.Title.In(lang), Entry: newEntry(&l.Entry, n.forCase(&c), lang),
-		})
-		if len(events) == limit {
-			break
-		}
-	}
-	return events, nil
+// Event is an entry in the log of a district. It has no reasons or notes.
+type Event struct {
+	Position  int64  `json:"position"`  // its position in the log; a client resumes after it
+	District  string `json:"district"`  // the id of the district whose log it is in
+	Case      string `json:"case"`      // the id of the case
+	Number    string `json:"number"`    // its public case number
+	Procedure string `json:"procedure"` // the name of the case's procedure
+	Title     string `json:"title"`     // the title of that procedure
+	Entry     Entry  `json:"entry"`     // the entry, as the case's journal has it
 }
 
 // Text returns one line: position, time, case number and description.
-func (e FeedEvent) Text(lang i18n.Lang) string {
+func (e Event) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, formatTime(e.Entry.At, calendar.Vietnam), e.Number, e.Entry.Message)
+	p.Line("%6d  %s  %s  %s", e.Position, FormatTime(e.Entry.At, calendar.Vietnam), e.Number, e.Entry.Message)
 	return p.String()
+}
+
+// writeJournal writes one line per entry, each followed by its reason.
+func (p *Printer) writeJournal(entries []Entry, at calendar.Offset) {
+	for i := range entries {
+		e := &entries[i]
+		p.Line("  %3d  %s  %s", e.Seq, FormatTime(e.At, at), e.Message)
+		p.writeReason(e, "         ")
+	}
+}
+
+// writeReason quotes the reason, note or answer of an entry.
+func (p *Printer) writeReason(e *Entry, indent string) {
+	for line := range strings.Lines(e.ReasonText) {
+		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
+	}
+	if e.Erased {
+		p.Line("%s%s", indent, p.Say("(nội dung đã xóa)", "(text erased)"))
+	}
 }

@@ -5,58 +5,42 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicator"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Finding is something in a case that should be checked. It is not an accusation. Entries
-// holds the sequence numbers of its evidence.
+// Finding is something in a case that should be checked. It is not an accusation.
 type Finding struct {
-	ID             string            `json:"id"` // such as "idle:7"
-	Indicator      string            `json:"indicator"`
-	Framework      string            `json:"framework"`
-	Title          string            `json:"title"`
-	Severity       finding.Severity  `json:"severity"`
-	Message        string            `json:"message"`
-	At             time.Time         `json:"at"`
-	Since          time.Time         `json:"since"` // when an ongoing finding first applied
-	From           time.Time         `json:"from"`
-	To             time.Time         `json:"to"`
-	WorkingSeconds float64           `json:"working_seconds"`
-	Count          int               `json:"count"`
-	Designed       bool              `json:"designed"` // the procedure prescribes this path
-	Clock          *string           `json:"clock"`
-	Entries        []int64           `json:"entries"`
-	Parties        []finding.Party   `json:"parties"`
-	Parameters     map[string]string `json:"parameters"`
-	// Asked names the parties that should explain the finding. Answers holds their
-	// explanations.
-	Asked   []string `json:"asked"`
-	Answers []Entry  `json:"answers"`
+	ID             string            `json:"id"`              // identifies it within its case, such as "idle:7"
+	Indicator      string            `json:"indicator"`       // the id of the indicator that found it, such as "ping-pong"
+	Framework      string            `json:"framework"`       // the version of the set of indicators that defines it
+	Title          string            `json:"title"`           // the name of the indicator, in the reader's language
+	Severity       finding.Severity  `json:"severity"`        // how serious it is, or that it is praise
+	Message        string            `json:"message"`         // what was found, in a sentence
+	At             time.Time         `json:"at"`              // when it came true
+	Since          time.Time         `json:"since"`           // when an ongoing finding first applied; for others, the same as At
+	From           time.Time         `json:"from"`            // the start of the period concerned
+	To             time.Time         `json:"to"`              // the end of the period concerned
+	WorkingSeconds float64           `json:"working_seconds"` // the working time lost in that period, in seconds
+	Count          int               `json:"count"`           // how often it happened; 0 if the indicator does not count
+	Designed       bool              `json:"designed"`        // whether the procedure prescribes this path
+	Clock          *string           `json:"clock"`           // the clock concerned, "visit" for the limit of a step, or null
+	Entries        []int64           `json:"entries"`         // the sequence numbers of the entries (or a dossier's lists) that prove it
+	Parties        []finding.Party   `json:"parties"`         // who is involved; if anybody is answerable, it is the first
+	Parameters     map[string]string `json:"parameters"`      // the thresholds of the indicator, by name
+	Asked          []string          `json:"asked"`           // the names of the parties that should explain it; empty for praise
+	Answers        []Entry           `json:"answers"`         // the entries that hold their explanations
 }
 
-// newFinding returns the document of f. It takes the answers from the journal of f's case.
-func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
-	return Finding{
-		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang),
-		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(),
-		Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
-		Entries: f.Cites, Parties: f.Parties, Parameters: parameterMap(f.Parameters),
-		Asked:   textsIn(f.Respondents, lang),
-		Answers: mapSlice(f.Answers, func(e casefile.Entry) Entry { return journal[e.Seq-1] }),
-	}
-}
+// IsPraise reports whether the finding is of something done well, which asks for no answer.
+func (f *Finding) IsPraise() bool { return f.Severity == finding.Praise }
 
 // writeAnswers writes the answers to a finding, or whose answer is awaited.
 func (p *Printer) writeAnswers(f *Finding, indent string, at calendar.Offset) {
 	for i := range f.Answers {
 		e := &f.Answers[i]
-		p.Line("%s%s, %s", indent, e.By, formatTime(e.At, at))
+		p.Line("%s%s, %s", indent, e.By, FormatTime(e.At, at))
 		p.writeReason(e, indent)
 	}
 	if len(f.Answers) == 0 && len(f.Asked) > 0 {
@@ -64,38 +48,33 @@ func (p *Printer) writeAnswers(f *Finding, indent string, at calendar.Offset) {
 	}
 }
 
-func parameterMap(list []indicator.Parameter) map[string]string {
-	out := map[string]string{}
-	for _, p := range list {
-		out[p.Name] = p.Value
-	}
-	return out
-}
-
-// citations formats sequence numbers: "entries 3, 7".
-func (p *Printer) citations(seqs []int64) string {
-	word := p.Say("mục ", "entries ")
+// Citations names entries by their sequence numbers: "entries 3, 7".
+func Citations(seqs []int64) i18n.Text {
+	list := joinMapped(seqs, ", ", formatSeq)
 	if len(seqs) == 1 {
-		word = p.Say("mục ", "entry ")
+		return i18n.Text{VI: "mục " + list, EN: "entry " + list}
 	}
-	return word + joinMapped(seqs, ", ", formatSeq)
+	return i18n.Text{VI: "mục " + list, EN: "entries " + list}
 }
 
 func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }
 
+func (p *Printer) citations(seqs []int64) string { return Citations(seqs).In(p.Lang) }
+
 // DependencyCycle is a document that nobody can obtain, because procedures require each
 // other's results.
 type DependencyCycle struct {
-	Procedure      string `json:"procedure"`
+	// Procedure is the name of the procedure that needs the document.
+	Procedure string `json:"procedure"`
+	// ProcedureTitle is the title of that procedure.
 	ProcedureTitle string `json:"procedure_title"`
-	Document       string `json:"document"`
-	DocumentTitle  string `json:"document_title"`
-	Path           string `json:"path"`
-	Message        string `json:"message"`
-}
-
-func newDependencyCycles(name string, title i18n.Text, cycles []procedure.DependencyCycle, lang i18n.Lang) []DependencyCycle {
-	return mapSlice(cycles, func(c procedure.DependencyCycle) DependencyCycle {
-		return DependencyCycle{name, title.In(lang), c.Document, c.Title.In(lang), c.Path, c.Text().In(lang)}
-	})
+	// Document is the name of the document in that procedure.
+	Document string `json:"document"`
+	// DocumentTitle is what the document is called, in the reader's language.
+	DocumentTitle string `json:"document_title"`
+	// Path is the shortest cycle, with the document that each procedure needs: "alley (land_plan) →
+	// land-use (alley_plan) → alley".
+	Path string `json:"path"`
+	// Message describes the cycle in a sentence.
+	Message string `json:"message"`
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -21,10 +20,10 @@ var page = template.Must(template.New("").Parse(`<h1>{{.Title}}</h1><form method
 `))
 
 // form serves the opening form of any procedure, with the fields that the engine reports.
-type form struct{ *engine.Engine }
+type form struct{ *engine.Client }
 
 func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	o := engine.Opening{Procedure: strings.Trim(r.URL.Path, "/"), Command: engine.Command{District: "phuong-hoan-kiem", Actor: "uy", Values: map[string]string{}}}
+	o := engine.Opening{Procedure: strings.Trim(r.URL.Path, "/"), Command: engine.Command{Values: map[string]string{}}}
 	_ = r.ParseForm() // unreadable values count as missing
 	for name := range r.Form {
 		o.Values[name] = r.Form.Get(name)
@@ -34,7 +33,7 @@ func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(w, "opened, now at", a.Entry.To, err)
 		return
 	}
-	can, err := view.ShowOptions(r.Context(), f.Engine, i18n.EN, o)
+	can, err := f.Options(r.Context(), "", o)
 	if err != nil || page.Execute(w, can.Options[0]) != nil {
 		http.Error(w, "there is no such form", http.StatusNotFound)
 	}
@@ -44,10 +43,11 @@ func Example_form() {
 	ctx := context.Background()
 	eng, _ := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar})
 	file, _ := procedures.District("phuong-hoan-kiem")
-	_, _ = eng.Load(ctx, "ward.yaml", file, nil)
+	_, _ = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: file}, engine.LoadOptions{})
+	uy := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "uy"}).In(i18n.EN)
 	w := httptest.NewRecorder()
-	form{eng}.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/environmental-permit-receipt", nil))
-	form{eng}.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/environmental-permit-receipt?deadline=2099-01-01T10:00", nil))
+	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/environmental-permit-receipt", nil))
+	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/environmental-permit-receipt?deadline=2099-01-01T10:00", nil))
 	fmt.Println(w.Body)
 	// Output:
 	// <h1>Record the receipt</h1><form method="post">

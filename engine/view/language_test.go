@@ -13,8 +13,9 @@ import (
 
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
-	"engine", "engine/access", "engine/finding", "engine/replay", "engine/view", "engine/watch",
-	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
+	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/watch",
+	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "adapters/internal/web",
+	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 
 // technical lists functions whose English users never see, or see only as a detail below a

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -9,34 +8,37 @@ import (
 
 // Lint holds the faults found in files.
 type Lint struct {
-	OK       bool       `json:"ok"`
-	Errors   int        `json:"errors"`
-	Warnings int        `json:"warnings"`
-	Files    []LintFile `json:"files"`
+	OK       bool       `json:"ok"`       // whether no file has an error; warnings are allowed
+	Errors   int        `json:"errors"`   // the number of errors in all files
+	Warnings int        `json:"warnings"` // the number of warnings in all files
+	Files    []LintFile `json:"files"`    // the result for each file
 }
 
-// LintFile is the result for one file. It is OK if it has no errors; warnings are allowed.
+// LintFile is the result for one file.
 type LintFile struct {
-	File      string     `json:"file"`
-	OK        bool       `json:"ok"`
-	Procedure string     `json:"procedure,omitempty"`
-	Version   int        `json:"version,omitempty"`
-	Identity  string     `json:"identity,omitempty"`
-	Faults    []Fault    `json:"faults"`
-	Error     *i18n.Text `json:"error,omitempty"` // why the file cannot be read
+	File      string     `json:"file"`                // the name of the file
+	OK        bool       `json:"ok"`                  // whether it has no errors; warnings are allowed
+	Procedure string     `json:"procedure,omitempty"` // the name of the procedure in it, if that could be read
+	Version   int        `json:"version,omitempty"`   // the version of that procedure, if that could be read
+	Identity  string     `json:"identity,omitempty"`  // the SHA-256, in hexadecimal, of its rules; omitted if it has errors
+	Faults    []Fault    `json:"faults"`              // its errors and warnings, in the order of their positions
+	Error     *i18n.Text `json:"error,omitempty"`     // why the file cannot be read; omitted if it can
+
+	// Compiled is the procedure, or nil if the file has errors.
+	Compiled *Procedure `json:"-"`
 
 	faults source.Faults // for Text
 }
 
 // Fault is an error or warning, with its position in the file.
 type Fault struct {
-	File    string    `json:"file"`
-	Line    int       `json:"line"`
-	Col     int       `json:"col"`
-	Path    string    `json:"path"`
-	Code    string    `json:"code"`
-	Warning bool      `json:"warning"`
-	Text    i18n.Text `json:"text"`
+	File    string    `json:"file"`    // the name of the file
+	Line    int       `json:"line"`    // the line, from 1
+	Col     int       `json:"col"`     // the column in characters, from 1
+	Path    string    `json:"path"`    // the keys that lead to the place, joined by dots; may be empty
+	Code    string    `json:"code"`    // the rule that is broken
+	Warning bool      `json:"warning"` // whether it is only a warning, which does not prevent publishing
+	Text    i18n.Text `json:"text"`    // the problem and its remedy
 }
 
 // NewLint returns the document of the faults for which files were refused, whatever their kind.
@@ -56,7 +58,7 @@ func NewLint(refused *source.Error) (l Lint) {
 func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, faults source.Faults) {
 	for _, f := range l.Files {
 		if f.File != file && d.Name != "" && f.Procedure == d.Name && f.Version == d.Version {
-			duplicate := engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
+			duplicate := source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
 			faults = append(faults, source.Fault{
 				File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text(),
 			})
@@ -66,7 +68,7 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 	}
 	f := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version}
 	if m != nil {
-		f.Identity = m.Identity
+		f.Identity, f.Compiled = m.Identity, new(NewProcedure(m, d))
 	}
 	l.add(f, faults)
 }

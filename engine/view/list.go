@@ -2,95 +2,76 @@ package view
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Cases is a page of cases. Next is the cursor of the next page, or null on the last.
+// Cases is a page of cases.
 type Cases struct {
-	Cases []ListedCase `json:"cases"`
-	Next  *string      `json:"next"`
-	AsOf  AsOf         `json:"as_of"`
+	Cases []ListedCase `json:"cases"` // the cases of this page, in the order asked for
+	Next  *string      `json:"next"`  // the cursor of the next page; null on the last
+	AsOf  AsOf         `json:"as_of"` // the instant and the log positions that the document reflects
 
-	isWorklist bool // the page lists one officer's work
+	IsWorklist bool `json:"-"` // the page lists one officer's work
+	// Between are the titles of the two units, if the query asks for the cases between them.
+	Between [2]string `json:"-"`
 }
 
-// ListedCase is a case in a list. In an officer's worklist, Why is the reason it is there:
-// held, unclaimed, substitute, waiting, listed, vacant, absent or asked. For is the officer
-// whom they stand in for.
+// ListedCase is a case in a list.
 type ListedCase struct {
 	Case
-	Asked   bool    `json:"asked"` // a finding awaits the officer's answer
-	Why     *string `json:"why"`
-	For     *string `json:"for"`
-	ForName string  `json:"for_name,omitempty"`
-	// Applicant is set only by [Cases.NameApplicants].
+	Asked   bool    `json:"asked"`              // whether a finding awaits the answer of the officer whose work is listed
+	Why     *Why    `json:"why"`                // why it is among that officer's work; null in other lists
+	For     *string `json:"for"`                // the id of the officer whose case it is, if they stand in for one; otherwise null
+	ForName string  `json:"for_name,omitempty"` // the name of that officer
+	// Applicant is the applicant's name. It is omitted unless the list is a search or asks for
+	// applicants, and the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
+
+	// Next, Settled and Timeline are those of [CaseDetail], if the query asks for details. The
+	// timeline has no limits and no findings. A query for settled cases sets Settled too.
+	Next     []Option   `json:"-"`
+	Settled  *time.Time `json:"-"`
+	Timeline Timeline   `json:"-"`
+	// Calendar is the district's.
+	Calendar *calendar.Calendar `json:"-"`
 }
 
-// ShowCases returns a page of the cases that match q.
-func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine.Query) (l Cases, err error) {
-	page, err := eng.Page(ctx, q)
-	if err != nil {
-		return l, err
-	}
-	l = Cases{Cases: make([]ListedCase, len(page.Cases)), Next: orNull(page.Next), isWorklist: q.Mine != ""}
-	for i := range page.Cases {
-		c := &page.Cases[i]
-		l.Cases[i] = ListedCase{Case: newCase(c, lang), Why: orNull(string(c.Why)), Asked: c.NeedsAnswer, For: orNull(c.For)}
-		if c.For != "" {
-			people, err := eng.Names(ctx, c.District)
-			if err != nil {
-				return l, err
-			}
-			l.Cases[i].ForName = people.Officer(c.For)
-		}
-	}
-	l.AsOf, err = fetchAsOf(ctx, eng, q.District)
-	return l, err
-}
+// Why is the reason that a case is among an officer's work.
+type Why string
 
-// NameApplicants fills in the applicant of each case, where that may be read. reader returns
-// the person as whom a case is read.
-func (l *Cases) NameApplicants(ctx context.Context, eng *engine.Engine, reader func(district, id string) (string, error)) error {
-	for i := range l.Cases {
-		c := &l.Cases[i]
-		if c.Watched != nil {
-			continue // Watched has the applicant from the list
-		}
-		person, err := reader(c.District, c.ID)
-		if err != nil {
-			return err
-		}
-		if c.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+// The values of ListedCase.Why.
+const (
+	WhyHeld       Why = "held"       // they have claimed it
+	WhyUnclaimed  Why = "unclaimed"  // it is in the pool of one of their units
+	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
+	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
+	WhyListed     Why = "listed"     // a list of an official system names them
+	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding
+	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role
+	WhyAbsent     Why = "absent"     // they lead its unit, and its officer is away without a substitute
+)
 
 // Text returns the page as a table.
 func (l Cases) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	var rows [][]string
 	switch {
-	case len(l.Cases) == 0 && l.isWorklist:
+	case len(l.Cases) == 0 && l.IsWorklist:
 		return p.Say("Không có việc nào.\n", "There is nothing to do.\n")
 	case len(l.Cases) == 0:
 		return p.Say("Không có hồ sơ nào.\n", "There are no cases.\n")
-	case l.isWorklist:
+	case l.IsWorklist:
 		rows = p.taskRows(l.Cases)
 	default:
 		rows = p.caseRows(l.Cases)
 	}
 	p.Table("", len(rows[0]), rows...)
 	if l.Next != nil {
-		p.Line("%s: --after %q", p.Say("Còn nữa", "More results"), *l.Next)
+		p.Line(p.Say("Còn nữa, sau %q", "More results after %q"), *l.Next)
 	}
 	return p.String()
 }
@@ -132,52 +113,26 @@ func (p *Printer) taskRows(list []ListedCase) [][]string {
 
 func (p *Printer) whyCell(c *ListedCase) string {
 	asked := p.Say("có dấu hiệu chờ trả lời", "a finding needs an answer")
-	if engine.Why(deref(c.Why)) == engine.WhyAsked {
+	if deref(c.Why) == WhyAsked {
 		return asked
 	}
 	return p.whyListed(c) + textIf(c.Asked, "; "+asked)
 }
 
 func (p *Printer) whyListed(c *ListedCase) string {
-	switch engine.Why(deref(c.Why)) {
-	case engine.WhyHeld:
+	switch deref(c.Why) {
+	case WhyHeld:
 		return p.Say("đang xử lý", "yours")
-	case engine.WhyUnclaimed:
+	case WhyUnclaimed:
 		return p.Say("chưa phân công", "not claimed")
-	case engine.WhyWaiting:
+	case WhyWaiting:
 		return p.Say("chờ nơi khác", "waiting on others")
-	case engine.WhyVacant:
+	case WhyVacant:
 		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can take it; assign someone")
-	case engine.WhyAbsent:
+	case WhyAbsent:
 		return c.Holder.officerLabel() + c.absenceNote(p)
-	case engine.WhyListed:
+	case WhyListed:
 		return p.Say("theo danh sách của hệ thống chính thức", "listed by an official system")
 	}
 	return p.Say("thay ", "for ") + c.ForName
-}
-
-// DateFilters selects cases by date, as a user typed the bounds. Each is an instant, a date,
-// which includes the whole day, or "" for no bound.
-type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
-
-// Apply parses the bounds into q.
-func (s DateFilters) Apply(q *engine.Query, at calendar.Offset) (err error) {
-	read := func(text string, after time.Duration) (t time.Time) {
-		if err == nil {
-			t, err = parseBound(text, at, after)
-		}
-		return t
-	}
-	until := func(text string, after time.Duration) time.Time {
-		t := read(text, after)
-		if !t.IsZero() {
-			t = t.Add(calendar.Tick) // the bound is inclusive
-		}
-		return t
-	}
-	const day = 24 * time.Hour
-	q.Due = engine.Span{From: read(s.DueFrom, calendar.Tick), Until: until(s.DueUntil, day)} // 24:00 belongs to the date it ends
-	q.Opened = engine.Span{From: read(s.OpenedFrom, 0), Until: until(s.OpenedUntil, day-calendar.Tick)}
-	q.Changed = engine.Span{From: read(s.ChangedFrom, 0), Until: until(s.ChangedUntil, day-calendar.Tick)}
-	return err
 }

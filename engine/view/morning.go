@@ -78,9 +78,9 @@ func (m Morning) PlaceName() string {
 		}
 	}
 	if place != strings.ToUpper(place) {
-		return capitalise(place)
+		return Capitalise(place)
 	}
-	return joinMapped(strings.Fields(strings.ToLower(place)), " ", capitalise)
+	return joinMapped(strings.Fields(strings.ToLower(place)), " ", Capitalise)
 }
 
 // When describes how late the dossier is or when it is due: "trễ 8 ngày", "trễ 2 giờ", "hôm

@@ -213,10 +213,10 @@ func (m Morning) Message(lang i18n.Lang) (text string) {
 // message names at most limit dossiers per holder and urgency.
 func (m Morning) message(lang i18n.Lang, limit int) string {
 	p := Printer{Lang: lang}
-	p.Line("%s", capitalise(m.dateline(lang)))
+	p.Line("%s", Capitalise(m.dateline(lang)))
 	p.Line("%s.", i18n.Join(m.Headline(), ", ").In(lang))
 	lists := m.Worklists()
-	titles := []string{Overdue: p.Say("Trễ", "Late"), DueToday: p.Say("Hôm nay", "Today"), DueTomorrow: capitalise(m.nextWorkingDay().In(lang))}
+	titles := []string{Overdue: p.Say("Trễ", "Late"), DueToday: p.Say("Hôm nay", "Today"), DueTomorrow: Capitalise(m.nextWorkingDay().In(lang))}
 	for urgency, title := range titles {
 		var lines []string
 		for _, w := range lists {

@@ -1,90 +1,79 @@
 package view
 
 import (
-	"cmp"
-	"context"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Option is a command that can be tried now. By holds roles, or holder, applicant, head or
-// officer. Needs that end in "?" are optional.
+// Option is a command that can be tried now.
 type Option struct {
-	Event    string         `json:"event"`
-	Title    string         `json:"title"`
-	By       []string       `json:"by"`
-	ByTitles []string       `json:"by_titles"`
-	Needs    []string       `json:"needs"`
-	For      *string        `json:"for"`      // whom the user would act for
-	Fields   []FormField    `json:"fields"`   // its form, given the values filled in so far
-	Possible bool           `json:"possible"` // once all required fields are given
-	Refusal  *RefusalDetail `json:"refusal"`  // null if it is possible
+	// Event is the event to name in the command.
+	Event string `json:"event"`
+	// Title is what the action is called, in the reader's language.
+	Title string `json:"title"`
+	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "head" (of
+	// the holding unit), "officer" (any of the procedure), "maker" (of the last move) or "respondent"
+	// (whom a finding concerns).
+	By []string `json:"by"`
+	// ByTitles describes each element of By in words.
+	ByTitles []string `json:"by_titles"`
+	// Needs lists the names of its inputs. Those that end in "?" are optional.
+	Needs []string `json:"needs"`
+	// For is whom the caller would act for: an officer's id or "applicant". It is null if they would
+	// act for themselves.
+	For *string `json:"for"`
+	// Fields are the inputs of its form, given the values filled in so far.
+	Fields []FormField `json:"fields"`
+	// Possible reports whether the caller can do it, once all required fields are given.
+	Possible bool `json:"possible"`
+	// Refusal says why it is not possible. It is null if it is.
+	Refusal *RefusalDetail `json:"refusal"`
+
+	// Onward reports that it leads towards the result: it does not send the case back, ask for
+	// missing papers, or end the case without a result. The first such option is the usual one.
+	Onward bool `json:"-"`
+	// Ends are the titles of the final states without a result to which it leads. It is empty
+	// if the case may stay open or get a result.
+	Ends []string `json:"-"`
+	// AskedBefore is the entry that first asked for missing papers, if this move would ask
+	// again, and otherwise 0. The national portal counts a second request as late.
+	AskedBefore int64 `json:"-"`
+	// IsSpent reports that nobody can make the move any more. It is listed to say why.
+	IsSpent bool `json:"-"`
 }
 
-// FormField is one input of a form. Kind is the part of the command that carries it. Need is
-// required, optional, or dependent on other fields; in the last case, query again once they
-// are filled in.
+// FormField is one input of a form.
 type FormField struct {
-	Name     string             `json:"name"`
-	Title    string             `json:"title"`
-	Kind     casefile.FieldKind `json:"kind"`
-	Type     *string            `json:"type"` // of a value
-	Need     casefile.FieldNeed `json:"need"`
-	Given    bool               `json:"given"`
-	Choices  []Choice           `json:"choices"` // null: any value of the type
-	Min      *string            `json:"min"`
-	Max      *string            `json:"max"`
-	MaxBytes int                `json:"max_bytes,omitempty"`
+	Name  string             `json:"name"`  // the name of the value, document, clock or child case that is asked for
+	Title string             `json:"title"` // its label, in the reader's language
+	Kind  casefile.FieldKind `json:"kind"`  // what is asked for, and so which part of the command carries it
+	Type  *string            `json:"type"`  // the type of a value; null for other kinds
+	Need  casefile.FieldNeed `json:"need"`  // whether it must be filled in
+	Given bool               `json:"given"` // whether the draft of the command already fills it in
+	// Choices are the only values that are accepted. They are null if any value of the type is.
+	Choices  []Choice `json:"choices" nullable:"true"`
+	Min      *string  `json:"min"`                 // the least date, instant or amount allowed, written like the value, or null
+	Max      *string  `json:"max"`                 // the greatest date, instant or amount allowed, likewise, or null
+	MaxBytes int      `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
 }
 
 // Choice is a possible value of a field.
 type Choice struct {
-	Value string `json:"value"`
-	Title string `json:"title"`
-}
-
-func newOption(n *engine.Option, lang i18n.Lang) Option {
-	v := Option{
-		Event: n.Event, Title: n.Title.In(lang), By: nonNil(n.By), ByTitles: textsIn(n.ByTitles, lang), Needs: nonNil(n.Needs),
-		For: orNull(n.For), Fields: []FormField{}, Possible: n.Refusal == nil,
-	}
-	if n.Refusal != nil {
-		v.Refusal = new(newRefusalDetail(n.Refusal, lang))
-	}
-	for i := range n.Fields {
-		f := &n.Fields[i]
-		out := FormField{
-			Name: f.Name, Title: f.Title.In(lang), Kind: f.Kind, Type: orNull(string(f.Type)), Need: f.Need, Given: f.Filled,
-			Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
-		}
-		for _, c := range f.Choices {
-			out.Choices = append(out.Choices, Choice{c.Value, cmp.Or(c.Title.In(lang), c.Value)})
-		}
-		v.Fields = append(v.Fields, out)
-	}
-	return v
+	Value string `json:"value"` // what to send in the command
+	Title string `json:"title"` // what to show to people
 }
 
 // Options lists the commands for a case, or for opening one.
 type Options struct {
-	Options []Option `json:"options"`
-	AsOf    AsOf     `json:"as_of"`
-}
+	Options []Option `json:"options"` // the moves that lead onward first, built-in commands last
+	AsOf    AsOf     `json:"as_of"`   // the instant and the log positions that the document reflects
 
-// ShowOptions returns the options, given the values filled in so far.
-func ShowOptions(ctx context.Context, eng *engine.Engine, lang i18n.Lang, o engine.Opening) (v Options, err error) {
-	found, err := eng.Options(ctx, o)
-	if err != nil {
-		return v, err
-	}
-	v.Options = mapSlice(found, func(o engine.Option) Option { return newOption(&o, lang) })
-	v.AsOf, err = fetchAsOf(ctx, eng, o.District)
-	return v, err
+	// Case is the id of the case, or "" for an opening.
+	Case string `json:"-"`
 }
 
 // Text lists the possible commands with their forms, then the others with the reasons.

@@ -10,7 +10,6 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -128,33 +127,38 @@ func FormatPoints(n int, lang i18n.Lang) string {
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
 var keywords = map[string]i18n.Text{
-	"holder":               {VI: "người đang xử lý", EN: "the holder"},
-	"applicant":            {VI: "người nộp", EN: "the applicant"},
-	"parent":               {VI: "hồ sơ mẹ", EN: "the parent case"},
-	"agency":               {VI: "cơ quan khác", EN: "another agency"},
-	"child":                {VI: "hồ sơ thành phần", EN: "child cases"},
-	"date":                 {VI: "đến ngày", EN: "a date"},
-	"visit":                {VI: "thời hạn của bước này", EN: "this step's time limit"},
-	"reason":               {VI: "lý do", EN: "the reason"},
-	"lacks":                {VI: "giấy tờ còn thiếu", EN: "the missing documents"},
-	"receipt":              {VI: "giấy tiếp nhận hồ sơ và hẹn trả kết quả", EN: "receipt"},
-	"supplement_request":   {VI: "yêu cầu bổ sung, hoàn thiện hồ sơ", EN: "supplement request"},
-	"refusal":              {VI: "văn bản từ chối", EN: "refusal"},
-	"apology":              {VI: "phiếu xin lỗi và hẹn lại", EN: "apology with a new date"},
-	"notice":               {VI: "thông báo", EN: "notice"},
-	"result":               {VI: "kết quả", EN: "result"},
-	"done":                 {VI: "xong", EN: "done"},
-	"refused":              {VI: "bị từ chối", EN: "refused"},
-	"withdrawn":            {VI: "đã rút", EN: "withdrawn"},
-	"lapsed":               {VI: "hết hạn", EN: "lapsed"},
-	"transferred":          {VI: "đã chuyển", EN: "transferred"},
-	"cancelled":            {VI: "đã hủy", EN: "cancelled"},
-	engine.OutcomeEnded:    {VI: "đã kết thúc", EN: "ended"},
-	engine.OutcomeUnlisted: {VI: "không còn trong danh sách", EN: "no longer listed"},
+	"holder":             {VI: "người đang xử lý", EN: "the holder"},
+	"applicant":          {VI: "người nộp", EN: "the applicant"},
+	"parent":             {VI: "hồ sơ mẹ", EN: "the parent case"},
+	"agency":             {VI: "cơ quan khác", EN: "another agency"},
+	"child":              {VI: "hồ sơ thành phần", EN: "child cases"},
+	"date":               {VI: "đến ngày", EN: "a date"},
+	"visit":              {VI: "thời hạn của bước này", EN: "this step's time limit"},
+	"reason":             {VI: "lý do", EN: "the reason"},
+	"lacks":              {VI: "giấy tờ còn thiếu", EN: "the missing documents"},
+	"receipt":            {VI: "giấy tiếp nhận hồ sơ và hẹn trả kết quả", EN: "receipt"},
+	"supplement_request": {VI: "yêu cầu bổ sung, hoàn thiện hồ sơ", EN: "supplement request"},
+	"refusal":            {VI: "văn bản từ chối", EN: "refusal"},
+	"apology":            {VI: "phiếu xin lỗi và hẹn lại", EN: "apology with a new date"},
+	"notice":             {VI: "thông báo", EN: "notice"},
+	"result":             {VI: "kết quả", EN: "result"},
+	"done":               {VI: "xong", EN: "done"},
+	"refused":            {VI: "bị từ chối", EN: "refused"},
+	"withdrawn":          {VI: "đã rút", EN: "withdrawn"},
+	"lapsed":             {VI: "hết hạn", EN: "lapsed"},
+	"transferred":        {VI: "đã chuyển", EN: "transferred"},
+	"cancelled":          {VI: "đã hủy", EN: "cancelled"},
+	OutcomeEnded:         {VI: "đã kết thúc", EN: "ended"},
+	OutcomeUnlisted:      {VI: "không còn trong danh sách", EN: "no longer listed"},
+	"auditor":            {VI: "Người kiểm tra", EN: "Auditor"},
+	"administrator":      {VI: "Quản trị viên", EN: "Administrator"},
 }
 
-// keyword returns the display name of a keyword or outcome, or name itself.
-func (p *Printer) keyword(name string) string { return cmp.Or(keywords[name].In(p.Lang), name) }
+// Keyword returns the display text of a word that no procedure declares: an outcome, an issued
+// document, a built-in actor or role. Any other word is returned as it is.
+func Keyword(name string) i18n.Text { return cmp.Or(keywords[name], i18n.Verbatim(name)) }
+
+func (p *Printer) keyword(name string) string { return Keyword(name).In(p.Lang) }
 
 // writeIndented writes text with indent before each line.
 func (p *Printer) writeIndented(indent, text string) {

@@ -3,63 +3,67 @@ package view
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Procedure is a compiled procedure. States are in file order, and moves in the order of their
-// events.
+// Procedure is a compiled procedure.
 type Procedure struct {
 	VersionRef
-	Code       string              `json:"code,omitempty"`
-	Title      i18n.Text           `json:"title"`
-	Legal      Legal               `json:"legal"`
-	Fee        *i18n.Text          `json:"fee,omitempty"`
-	Roles      []Named             `json:"roles"`
-	Documents  []ProcedureDocument `json:"documents"`
-	Data       []ProcedureField    `json:"data"`
-	Clocks     []ProcedureClock    `json:"clocks"`
-	Open       Move                `json:"open"`
-	LoopPolicy *LoopPolicy         `json:"loop_policy,omitempty"`
-	States     []State             `json:"states"`
+	Code       string              `json:"code,omitempty"`        // its code in the national catalogue; omitted if it has none
+	Title      i18n.Text           `json:"title"`                 // its official name
+	Legal      Legal               `json:"legal"`                 // the law on which it rests
+	Fee        *i18n.Text          `json:"fee,omitempty"`         // what it costs, in words; omitted if the file does not say
+	Roles      []Named             `json:"roles"`                 // the roles to which a district binds its units
+	Documents  []ProcedureDocument `json:"documents"`             // the documents that can be handed in
+	Data       []ProcedureField    `json:"data"`                  // the fields that a case can have values for
+	Clocks     []ProcedureClock    `json:"clocks"`                // the time limits of the whole case
+	Open       Move                `json:"open"`                  // the move that opens a case
+	LoopPolicy *LoopPolicy         `json:"loop_policy,omitempty"` // the limit on returns between two units, if it has one
+	States     []State             `json:"states"`                // its states, in the order of the file
 
-	machine *procedure.Machine
+	// Machine and Definition are the procedure as it was compiled and as it was written. They
+	// are shared, and must not be changed. File is set for a published version.
+	Machine    *procedure.Machine    `json:"-"`
+	Definition *procedure.Definition `json:"-"`
+	File       []byte                `json:"-"`
 }
 
-// Legal is the legal basis of a procedure. Unverified lists points that no jurist has
-// confirmed.
+// Legal is the legal basis of a procedure.
 type Legal struct {
-	Basis      []string `json:"basis"`
-	Source     string   `json:"source,omitempty"`
-	Unverified []string `json:"unverified,omitempty"`
-	// From and To bound the dates on which the rules apply to new cases.
-	From *calendar.Date `json:"from,omitempty"`
-	To   *calendar.Date `json:"to,omitempty"`
-	// Differs gives, for each general rule, the reason why the procedure departs from it.
+	Basis      []string       `json:"basis"`                // the provisions relied on
+	Source     string         `json:"source,omitempty"`     // where their text was read
+	Unverified []string       `json:"unverified,omitempty"` // the points that no jurist has confirmed
+	From       *calendar.Date `json:"from,omitempty"`       // the first date on which the rules apply to new cases, if there is one
+	To         *calendar.Date `json:"to,omitempty"`         // the last date on which the rules apply to new cases, if there is one
+	// Differs lists the general rules from which the procedure departs. Each has the name of the
+	// rule, and the reason as its title.
 	Differs []Named `json:"differs,omitempty"`
 }
 
 // Named is a name with its title.
 type Named struct {
-	Name  string    `json:"name"`
-	Title i18n.Text `json:"title"`
+	Name  string    `json:"name"`  // the identifier that files, commands and other documents use
+	Title i18n.Text `json:"title"` // what people read in its place
 }
 
 // ProcedureDocument is a document that can be handed in.
 type ProcedureDocument struct {
 	Named
-	ResultOf []string `json:"result_of,omitempty"` // procedures, any of which produces it
+	ResultOf []string `json:"result_of,omitempty"` // the names of the procedures, any of which produces it
 }
 
 // ProcedureField is a data field.
 type ProcedureField struct {
 	Named
-	Type     string               `json:"type"`
-	Values   []string             `json:"values,omitempty"`
-	Titles   map[string]i18n.Text `json:"value_titles,omitempty"` // by value, where a value has one
-	Personal bool                 `json:"personal"`
+	Type     string               `json:"type"`                   // the type of its values
+	Values   []string             `json:"values,omitempty"`       // the possible values, if the type is "enum"
+	Titles   map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
+	Personal bool                 `json:"personal"`               // whether it is personal data, which few may read and which can be erased
 }
 
 // valueList lists values with their titles.
@@ -75,71 +79,75 @@ func (f *ProcedureField) valueList(values []string, lang i18n.Lang) string {
 // ProcedureClock is a time limit of the whole case.
 type ProcedureClock struct {
 	Named
-	Basis     []string  `json:"basis"`
-	Allowance i18n.Text `json:"allowance"`
-	Within    []Limit   `json:"within"`
-	Starts    []string  `json:"starts"` // empty: when the case is opened
-	Stops     []string  `json:"stops"`
-	PausedIn  []string  `json:"paused_in"`
-	WarnAt    []string  `json:"warn_at"`
+	Basis     []string  `json:"basis"`     // the legal provisions that set the limit
+	Allowance i18n.Text `json:"allowance"` // the time allowed, in words
+	Within    []Limit   `json:"within"`    // the time allowed; the first limit whose condition holds applies
+	Starts    []string  `json:"starts"`    // the states on entering which it starts; if empty, it starts at the opening
+	Stops     []string  `json:"stops"`     // the states on entering which it stops, if the case has not ended before
+	PausedIn  []string  `json:"paused_in"` // the states in which its time does not count
+	WarnAt    []string  `json:"warn_at"`   // when to warn: "80%", "1 working day before" or "2 days after"
 }
 
 // Limit is an allowance that applies under a condition.
 type Limit struct {
-	When  string `json:"when,omitempty"`
-	Limit string `json:"limit"`
+	When  string `json:"when,omitempty"` // the condition, in CEL; omitted for the last limit, which applies otherwise
+	Limit string `json:"limit"`          // the time allowed, as the file writes it: "3 working days"
 }
 
 // LoopPolicy limits the returns between two units.
 type LoopPolicy struct {
-	AtMost int       `json:"at_most"`
-	Refuse i18n.Text `json:"refuse"`
+	AtMost int       `json:"at_most"` // how often a case may be sent back between the same two units
+	Refuse i18n.Text `json:"refuse"`  // what is said to whoever tries once more
 }
 
-// State is a state of a procedure, with its owner, duty, allowance and moves.
+// State is a state of a procedure, with its owner, duty, allowance and moves. A final state has an
+// outcome instead.
 type State struct {
 	Named
-	// NationalStatus is the status that the national portal shows for a case in this state.
+	// NationalStatus is the status that the national portal shows for a case in this state. It is
+	// omitted if the procedure gives none.
 	NationalStatus int `json:"national_status,omitempty"`
 
-	Outcome   string            `json:"outcome,omitempty"` // set for a final state, which has none of the fields below
-	Owner     string            `json:"owner,omitempty"`
-	Duty      *i18n.Text        `json:"duty,omitempty"`
-	WaitsFor  string            `json:"waits_for,omitempty"`
-	Allowance *i18n.Text        `json:"allowance,omitempty"`
-	Within    []Limit           `json:"within,omitempty"`
-	WarnAt    []string          `json:"warn_at,omitempty"`
-	ForwardTo []string          `json:"forward_to,omitempty"`
-	Opens     []ChildDefinition `json:"opens,omitempty"`
-	Moves     []Move            `json:"moves,omitempty"`
+	Outcome   string            `json:"outcome,omitempty"`    // how a case ends here; only a final state has one
+	Owner     string            `json:"owner,omitempty"`      // the role that holds a case here
+	Duty      *i18n.Text        `json:"duty,omitempty"`       // what the holder must do
+	WaitsFor  string            `json:"waits_for,omitempty"`  // what a case waits for here; omitted if the owner works
+	Allowance *i18n.Text        `json:"allowance,omitempty"`  // the time allowed for the step, in words
+	Within    []Limit           `json:"within,omitempty"`     // the same; the first limit whose condition holds applies
+	WarnAt    []string          `json:"warn_at,omitempty"`    // when to warn: "80%", "1 working day before" or "2 days after"
+	ForwardTo []string          `json:"forward_to,omitempty"` // the roles to whose units the holder may forward a case
+	Opens     []ChildDefinition `json:"opens,omitempty"`      // the child cases that are opened on entering it
+	Moves     []Move            `json:"moves,omitempty"`      // the moves that can be made in it, sorted by event
 }
 
 // ChildDefinition declares a child case that is opened on entering a state.
 type ChildDefinition struct {
-	Name      string            `json:"name"`
-	Procedure string            `json:"procedure"`
-	At        string            `json:"at,omitempty"`
-	When      string            `json:"when,omitempty"`
-	With      map[string]string `json:"with,omitempty"`
-	Returns   map[string]string `json:"returns,omitempty"`
+	Name      string            `json:"name"`              // what this procedure calls the child
+	Procedure string            `json:"procedure"`         // the name of the child's procedure
+	At        string            `json:"at,omitempty"`      // the role whose unit first holds it; if omitted, its own procedure decides
+	When      string            `json:"when,omitempty"`    // the condition for opening it, in CEL; omitted if it is always opened
+	With      map[string]string `json:"with,omitempty"`    // what it is given: for each of its names, one of this procedure
+	Returns   map[string]string `json:"returns,omitempty"` // what it gives back: for each field of this procedure, one of its own
 
 	when i18n.Text // When as text
 }
 
 // Move is a transition that an event triggers.
 type Move struct {
-	Event    string            `json:"event"`
-	Title    i18n.Text         `json:"title"`
-	By       []string          `json:"by,omitempty"` // empty: the move is automatic
-	NotBy    []string          `json:"not_by,omitempty"`
-	When     string            `json:"when,omitempty"`
-	Needs    []string          `json:"needs,omitempty"`
-	AtMost   int               `json:"at_most,omitempty"`
-	After    *i18n.Text        `json:"after,omitempty"`
-	Issues   []string          `json:"issues,omitempty"`
-	Extends  map[string]string `json:"extends,omitempty"`
-	Suspends *i18n.Text        `json:"suspends,omitempty"`
-	Branches []Branch          `json:"branches"`
+	Event string    `json:"event"` // the name by which a command asks for it
+	Title i18n.Text `json:"title"` // what the action is called
+	// By lists who may make it: roles, "holder", "applicant" or "parent". It is omitted if the move
+	// is automatic.
+	By       []string          `json:"by,omitempty"`
+	NotBy    []string          `json:"not_by,omitempty"`   // events whose makers may not make it: the separation of duties
+	When     string            `json:"when,omitempty"`     // the condition for making it, in CEL; omitted if there is none
+	Needs    []string          `json:"needs,omitempty"`    // the names of its inputs; those that end in "?" are optional
+	AtMost   int               `json:"at_most,omitempty"`  // how often it may be made in one case; omitted if unbounded
+	After    *i18n.Text        `json:"after,omitempty"`    // what triggers an automatic move, in words
+	Issues   []string          `json:"issues,omitempty"`   // the documents that it issues
+	Extends  map[string]string `json:"extends,omitempty"`  // how much it may add to each clock, or to "visit" for the step
+	Suspends *i18n.Text        `json:"suspends,omitempty"` // for how long it suspends the case, in words, if it does
+	Branches []Branch          `json:"branches"`           // where it leads; the first branch whose condition holds is taken
 
 	// When and Extends, for Text.
 	when       i18n.Text
@@ -148,12 +156,12 @@ type Move struct {
 
 // Branch is the target of a move under a condition.
 type Branch struct {
-	When      string     `json:"when,omitempty"`
-	To        string     `json:"to,omitempty"` // empty: the case stays, or the move is refused
-	Refuse    *i18n.Text `json:"refuse,omitempty"`
-	Needs     []string   `json:"needs,omitempty"`
-	Issues    []string   `json:"issues,omitempty"`
-	SendsBack bool       `json:"sends_back,omitempty"`
+	When      string     `json:"when,omitempty"`       // the condition, in CEL; omitted if the branch has none
+	To        string     `json:"to,omitempty"`         // the next state; omitted if the case stays, or the move is refused
+	Refuse    *i18n.Text `json:"refuse,omitempty"`     // why the move is refused under this condition, if it is
+	Needs     []string   `json:"needs,omitempty"`      // the inputs that it needs besides those of the move
+	Issues    []string   `json:"issues,omitempty"`     // the documents that it issues besides those of the move
+	SendsBack bool       `json:"sends_back,omitempty"` // whether it sends the case back for rework
 
 	when i18n.Text // When as text
 }
@@ -165,14 +173,14 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(m.Fee),
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
-		Open: newMove(m, m.Open), machine: m,
+		Open: newMove(m, m.Open), Machine: m, Definition: d,
 	}
 	p.Open.Title = m.Open.Title
 	for _, f := range d.Documents {
-		p.Documents = append(p.Documents, ProcedureDocument{Named{f.Name, f.Title}, f.ResultOf})
+		p.Documents = append(p.Documents, ProcedureDocument{Named{f.Name, f.Title}, slices.Clone(f.ResultOf)})
 	}
 	for _, f := range d.Data {
-		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), f.Values, f.Titles, f.Personal})
+		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), slices.Clone(f.Values), maps.Clone(f.Titles), f.Personal})
 	}
 	for _, k := range d.Clocks {
 		p.Clocks = append(p.Clocks, newProcedureClock(m.Clock(k.Name)))
@@ -186,9 +194,29 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	return p
 }
 
+// ReceiptEvent returns the event that issues the receipt of a new case: procedure.OpenEvent, or
+// else a move of its first state, or else "".
+func (p *Procedure) ReceiptEvent() string {
+	issues := func(mv *procedure.Move) bool {
+		return slices.Contains(mv.Issues, procedure.Receipt) ||
+			slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Receipt) })
+	}
+	if issues(p.Machine.Open) {
+		return procedure.OpenEvent
+	}
+	for _, b := range p.Machine.Open.Branches {
+		if s := p.Machine.State(b.To); s != nil {
+			if i := slices.IndexFunc(s.Moves, issues); i >= 0 {
+				return s.Moves[i].Event
+			}
+		}
+	}
+	return ""
+}
+
 func newLegal(l procedure.Legal) Legal {
 	return Legal{
-		Basis: l.Basis, Source: l.Source, Unverified: l.Unverified,
+		Basis: slices.Clone(l.Basis), Source: l.Source, Unverified: slices.Clone(l.Unverified),
 		From: orNull(l.From), To: orNull(l.To), Differs: mapSlice(l.Differs, newNamed),
 	}
 }
@@ -197,8 +225,9 @@ func newNamed(n procedure.Named) Named { return Named(n) }
 
 func newProcedureClock(k *procedure.Clock) ProcedureClock {
 	return ProcedureClock{
-		Named: Named{k.Name, k.Title}, Basis: k.Basis, Allowance: k.Within.Text(), Within: newLimits(k.Within),
-		Starts: nonNil(k.Starts), Stops: nonNil(k.Stops), PausedIn: nonNil(k.PausedIn), WarnAt: mapSlice(k.WarnAt, formatWarning),
+		Named: Named{k.Name, k.Title}, Basis: slices.Clone(k.Basis), Allowance: k.Within.Text(), Within: nonNil(newLimits(k.Within)),
+		Starts: nonNil(slices.Clone(k.Starts)), Stops: nonNil(slices.Clone(k.Stops)), PausedIn: nonNil(slices.Clone(k.PausedIn)),
+		WarnAt: mapSlice(k.WarnAt, formatWarning),
 	}
 }
 
@@ -209,7 +238,7 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 	}
 	v.Owner, v.Duty, v.WaitsFor = s.Owner, orNull(s.Duty), string(s.WaitsFor)
 	v.Allowance, v.Within = orNull(s.Within.Text()), newLimits(s.Within)
-	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), s.ForwardTo
+	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), slices.Clone(s.ForwardTo)
 	for _, c := range s.Opens {
 		v.Opens = append(v.Opens, ChildDefinition{
 			c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When),
@@ -221,7 +250,7 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 
 func newMove(m *procedure.Machine, move *procedure.Move) Move {
 	v := Move{
-		Event: move.Event, Title: move.Title, By: move.By, NotBy: move.NotBy, When: guardSource(move.When),
+		Event: move.Event, Title: move.Title, By: slices.Clone(move.By), NotBy: slices.Clone(move.NotBy), When: guardSource(move.When),
 		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues),
 		when: guardText(move.When), extensions: move.Extends,
 	}

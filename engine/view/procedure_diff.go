@@ -2,13 +2,11 @@ package view
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -27,10 +25,10 @@ type ProcedureDiff struct {
 
 // VersionRef identifies a version of a procedure.
 type VersionRef struct {
-	Procedure string `json:"procedure"`
-	Version   int    `json:"version"`
-	Identity  string `json:"identity"`
-	Wording   string `json:"wording"`
+	Procedure string `json:"procedure"` // the name of the procedure, such as "certified-copy"
+	Version   int    `json:"version"`   // the number of the version, from 1
+	Identity  string `json:"identity"`  // the SHA-256, in hexadecimal, of the rules by which cases are decided
+	Wording   string `json:"wording"`   // the SHA-256, in hexadecimal, of the texts that people read
 }
 
 // The values of Difference.Change.
@@ -51,32 +49,15 @@ type Difference struct {
 	Is     string `json:"is"`
 }
 
-// ShowProcedureChange compares a version with the published one before it, or a draft with
-// the latest published version.
-func ShowProcedureChange(ctx context.Context, eng *engine.Engine, lang i18n.Lang, to Procedure, isDraft bool) (ProcedureDiff, error) {
-	versions, err := eng.Versions(ctx, to.Procedure)
-	if !isDraft {
-		versions = slices.DeleteFunc(versions, func(v int) bool { return v >= to.Version })
-	}
-	if err != nil || len(versions) == 0 {
-		return NewProcedureDiff(Procedure{}, to, lang), err
-	}
-	m, d, err := eng.Procedure(ctx, to.Procedure, versions[len(versions)-1])
-	if err != nil {
-		return ProcedureDiff{}, err
-	}
-	return NewProcedureDiff(NewProcedure(m, d), to, lang), nil
-}
-
 // NewProcedureDiff compares two versions; from is the zero value if to is the first.
 // Differences are in lang, except where only the other language changed.
 func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 	d := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
-	if from.machine == nil {
+	if from.Machine == nil {
 		return d
 	}
 	d.From = &from.VersionRef
-	d.SameRules = bytes.Equal(canonicalRules(from.machine), canonicalRules(to.machine))
+	d.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
 	was, is := outline(from, to, lang), outline(to, to, lang)
 	other := i18n.EN
 	if lang == i18n.EN {

@@ -87,10 +87,10 @@ func (w *procedurePrinter) writeHeader(p Procedure) {
 	w.writeField(0, "Căn cứ", "Basis", p.Legal.Basis...)
 	w.writeField(0, "Nguồn", "Source", p.Legal.Source)
 	if from := p.Legal.From; from != nil {
-		w.Line("%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận từ ngày", "For cases received from"), formatDate(*from))
+		w.Line("%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận từ ngày", "For cases received from"), FormatDate(*from))
 	}
 	if to := p.Legal.To; to != nil {
-		w.Line("%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận đến hết ngày", "For cases received until"), formatDate(*to))
+		w.Line("%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận đến hết ngày", "For cases received until"), FormatDate(*to))
 	}
 	w.writeField(0, "CHƯA XÁC MINH", "UNVERIFIED", p.Legal.Unverified...)
 	for _, d := range p.Legal.Differs {

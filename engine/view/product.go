@@ -2,12 +2,9 @@ package view
 
 import (
 	"cmp"
-	"context"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -15,133 +12,54 @@ import (
 
 // Products is an officer's work in one month, as their self-assessment lists it.
 type Products struct {
-	Officer     string `json:"officer"`
-	OfficerName string `json:"officer_name,omitempty"` // omitted if unknown
-	Month       string `json:"month"`                  // "2026-12"
+	Officer     string `json:"officer"`                // the id of the officer
+	OfficerName string `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	Month       string `json:"month"`                  // the month in local time, such as "2026-12"
 	ProductTotals
-	Kinds    []ProductCount `json:"kinds"`
-	Products []Product      `json:"products"`
-	AsOf     AsOf           `json:"as_of"`
+	Kinds    []ProductCount `json:"kinds"`    // the counts for each move of each procedure
+	Products []Product      `json:"products"` // every piece of work, in the order in which it was done
+	AsOf     AsOf           `json:"as_of"`    // the instant and the log positions that the document reflects
 }
 
 // ProductCount counts one kind of work: one move of one procedure.
 type ProductCount struct {
-	Procedure string `json:"procedure"`
-	Title     string `json:"title"`
-	Did       string `json:"did"`
+	Procedure string `json:"procedure"` // the name of the procedure
+	Title     string `json:"title"`     // the title of that procedure
+	Did       string `json:"did"`       // the title of the move
 	ProductTotals
 }
 
-// ProductTotals counts work by timeliness. Work that was already late when it reached the
-// officer is not their lateness: it counts in LateBefore, not in Late.
+// ProductTotals counts work by timeliness.
 type ProductTotals struct {
-	Count      int `json:"count"`
-	InTime     int `json:"in_time"`
-	Late       int `json:"late"`
-	LateBefore int `json:"late_before"`
-	NoDue      int `json:"no_due"`
+	Count      int `json:"count"`       // the number of pieces of work: the sum of InTime, Late, LateBefore and NoDue
+	InTime     int `json:"in_time"`     // how many were done by their due
+	Late       int `json:"late"`        // how many reached the officer in time and were done late
+	LateBefore int `json:"late_before"` // how many were already late when they came, which is not the officer's lateness
+	NoDue      int `json:"no_due"`      // how many had no due
 }
 
-func (t *ProductTotals) count(p *Product) {
-	t.Count++
-	switch {
-	case p.Due == nil:
-		t.NoDue++
-	case p.LateBefore:
-		t.LateBefore++
-	case p.Late:
-		t.Late++
-	default:
-		t.InTime++
-	}
-}
-
-// Product is one piece of work: a case received or a step completed.
+// Product is one piece of work: a case received or a step completed. Officers list products in
+// their monthly self-assessment, by number, quality and progress (Decree 335/2025/NĐ-CP art. 14).
 type Product struct {
-	Case       string                     `json:"case"`
-	Number     string                     `json:"number"`
-	District   string                     `json:"district"`
-	Procedure  string                     `json:"procedure"`
-	Title      string                     `json:"title"`
-	Duty       *string                    `json:"duty"` // null for the receipt of a case
-	Did        string                     `json:"did"`
-	Entry      int64                      `json:"entry"`
-	For        *string                    `json:"for"`
-	ForName    string                     `json:"for_name,omitempty"` // omitted if unknown
-	Issued     []procedure.IssuedDocument `json:"issued"`
-	Received   time.Time                  `json:"received"`
-	Due        *time.Time                 `json:"due"`
-	Done       time.Time                  `json:"done"`
-	Late       bool                       `json:"late"`
-	LateBefore bool                       `json:"late_before"` // it was already late when it reached the officer
-	Worked     float64                    `json:"worked_seconds"`
+	Case       string                     `json:"case"`               // the id of the case
+	Number     string                     `json:"number"`             // its public case number
+	District   string                     `json:"district"`           // the id of the district in which it was opened
+	Procedure  string                     `json:"procedure"`          // the name of its procedure
+	Title      string                     `json:"title"`              // the title of that procedure
+	Duty       *string                    `json:"duty"`               // what the step required; null for the receipt of a case
+	Did        string                     `json:"did"`                // the title of the move that the officer made
+	Entry      int64                      `json:"entry"`              // the sequence number of that move in the case's journal
+	For        *string                    `json:"for"`                // whom they acted for: an officer's id, "applicant", or null
+	ForName    string                     `json:"for_name,omitempty"` // the name of that person; omitted if unknown
+	Issued     []procedure.IssuedDocument `json:"issued"`             // the documents that the move issued
+	Received   time.Time                  `json:"received"`           // when the step came to the officer
+	Due        *time.Time                 `json:"due"`                // the due of the step; null if it had none or the office was waiting
+	Done       time.Time                  `json:"done"`               // when the move was made
+	Late       bool                       `json:"late"`               // whether Done is after Due
+	LateBefore bool                       `json:"late_before"`        // whether it was already late when it reached the officer
+	Worked     float64                    `json:"worked_seconds"`     // the working time for which they owed the step, in seconds
 
-	offset calendar.Offset
-}
-
-// ShowProducts returns an officer's work in a month such as "2026-12", or in the current month
-// for "". An empty district is resolved by [engine.Engine.ResolveOfficer].
-func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, officer, month string) (v Products, err error) {
-	now, err := eng.Now(ctx)
-	if err != nil {
-		return v, err
-	}
-	if month == "" {
-		month = calendar.Vietnam.Local(now).Format("2006-01")
-	}
-	first, ok := calendar.ParseDate(month + "-01")
-	if !ok {
-		return v, i18n.NewError("tháng «%s» không đọc được; viết như 2026-12", "cannot read month «%s»; write it like 2026-12", month)
-	}
-	if err := eng.ResolveOfficer(ctx, &district, &officer); err != nil {
-		return v, err
-	}
-	logs, err := eng.Logs(ctx, district)
-	if err != nil {
-		return v, err
-	}
-	v = Products{Officer: officer, Month: month, Kinds: []ProductCount{}, Products: []Product{}}
-	for _, name := range logs {
-		d, err := eng.District(ctx, name)
-		if err != nil {
-			return v, err
-		}
-		year, m, _ := first.Civil()
-		from, to := d.Calendar.Midnight(first), d.Calendar.Midnight(calendar.DateOf(year, m+1, 1))
-		all, err := eng.Products(ctx, name, officer, from, to)
-		if err != nil {
-			return v, err
-		}
-		v.OfficerName = cmp.Or(v.OfficerName, d.Names.Officers[officer].Name)
-		for i := range all {
-			v.add(&all[i], &d, lang)
-		}
-	}
-	slices.SortStableFunc(v.Products, func(a, b Product) int { return a.Done.Compare(b.Done) })
-	slices.SortStableFunc(v.Kinds, func(a, b ProductCount) int { return cmp.Compare(a.Title, b.Title) })
-	v.AsOf, err = fetchAsOf(ctx, eng, district)
-	return v, err
-}
-
-func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
-	x := Product{
-		Case: p.Case, Number: p.Number, District: p.District, Procedure: p.Procedure,
-		Title: p.Title.In(lang), Duty: orNull(p.Duty.In(lang)), Did: p.Move.In(lang),
-		Entry: p.Entry, For: orNull(p.For), ForName: d.Names.Officers[p.For].Name, Issued: nonNil(p.Issued),
-		Received: p.Received, Due: timeOrNull(p.Due), Done: p.Done,
-		Late: p.Late, LateBefore: p.LateBefore, Worked: p.Worked.Seconds(), offset: d.Calendar.Offset(),
-	}
-	if p.For == engine.Applicant {
-		x.ForName = keywords[p.For].In(lang)
-	}
-	v.Products = append(v.Products, x)
-	i := slices.IndexFunc(v.Kinds, func(k ProductCount) bool { return k.Procedure == x.Procedure && k.Did == x.Did })
-	if i < 0 {
-		i = len(v.Kinds)
-		v.Kinds = append(v.Kinds, ProductCount{Procedure: x.Procedure, Title: x.Title, Did: x.Did})
-	}
-	v.Kinds[i].count(&x)
-	v.count(&x)
+	Offset calendar.Offset `json:"-"` // of local time
 }
 
 // Text returns the totals, then each piece of work with its dates.
@@ -172,7 +90,7 @@ func (v Products) Text(lang i18n.Lang) string {
 	for _, x := range v.Products {
 		due, progress := "-", ""
 		if x.Due != nil {
-			due = formatDue(*x.Due, x.offset)
+			due = FormatDue(*x.Due, x.Offset)
 		}
 		switch {
 		case x.LateBefore:
@@ -183,7 +101,7 @@ func (v Products) Text(lang i18n.Lang) string {
 		if x.For != nil {
 			progress = strings.TrimPrefix(progress+", "+p.Say("làm thay ", "for ")+cmp.Or(x.ForName, *x.For), ", ")
 		}
-		rows = append(rows, []string{x.Number, x.Did, formatTime(x.Received, x.offset), due, formatTime(x.Done, x.offset), progress})
+		rows = append(rows, []string{x.Number, x.Did, FormatTime(x.Received, x.Offset), due, FormatTime(x.Done, x.Offset), progress})
 	}
 	p.Line("")
 	p.Table("", len(rows[0]), rows...)

@@ -2,88 +2,38 @@ package view
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
-	"fmt"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // RegisterHistory lists the changes to the register of a district.
 type RegisterHistory struct {
-	District string           `json:"district"`
-	Title    string           `json:"title"`
-	Changes  []RegisterChange `json:"changes"`
+	District string           `json:"district"` // the id of the district
+	Title    string           `json:"title"`    // its name, in the reader's language
+	Changes  []RegisterChange `json:"changes"`  // every record of its register, the oldest first
 
-	offset calendar.Offset
-	people *engine.Names
+	Offset calendar.Offset `json:"-"` // of local time
 }
 
-// RegisterChange is one record of a register. Before and After are the values for its kind and
-// key, or null; for a calendar or an indicator framework they hold only the version. Message
-// describes the change in a sentence.
+// RegisterChange is one record of a register.
 type RegisterChange struct {
-	Position int64           `json:"position"`
-	At       time.Time       `json:"at"`
-	By       string          `json:"by"`
-	ByName   string          `json:"by_name,omitempty"` // omitted unless By is an officer whose name is known
-	Kind     string          `json:"kind"`
-	Key      string          `json:"key"`
-	Before   json.RawMessage `json:"before"`
-	After    json.RawMessage `json:"after"`
-	Message  string          `json:"message"`
-}
-
-// ShowRegisterHistory returns the history of a district's register.
-func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name string) (RegisterHistory, error) {
-	v := RegisterHistory{District: name, Changes: []RegisterChange{}}
-	changes, err := eng.RegisterChanges(ctx, name)
-	if err != nil {
-		return v, err
-	}
-	d, err := eng.District(ctx, name)
-	if err != nil {
-		return v, err
-	}
-	v.Title, v.offset, v.people = d.Names.District.In(lang), d.Calendar.Offset(), d.Names
-	describer, err := newChangeDescriber(ctx, eng, &d, changes, lang)
-	if err != nil {
-		return v, err
-	}
-	versions := map[string]string{} // the calendar and the framework in force, by kind
-	for i := range changes {
-		ch := &changes[i]
-		x := RegisterChange{
-			Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name,
-			Kind: ch.Kind, Key: ch.Key, Before: rawJSON(ch.Before), After: rawJSON(ch.Body),
-		}
-		if ch.Kind == register.CalendarKind || ch.Kind == register.FrameworkKind {
-			after, _ := json.Marshal(ch.Key) // cannot fail for a string
-			x.Before, x.After = rawJSON(versions[ch.Kind]), after
-			versions[ch.Kind] = string(after)
-		}
-		if x.Message, err = describer.describe(ch); err != nil {
-			return v, err
-		}
-		v.Changes = append(v.Changes, x)
-	}
-	return v, nil
-}
-
-// rawJSON returns body as JSON, or null if it is empty.
-func rawJSON(body string) json.RawMessage {
-	if body == "" {
-		return nil
-	}
-	return json.RawMessage(body)
+	Position int64     `json:"position"`          // its position in the register, from 1 without gaps
+	At       time.Time `json:"at"`                // when it was recorded
+	By       string    `json:"by"`                // the id of the officer who made the change, or "command line"
+	ByName   string    `json:"by_name,omitempty"` // that officer's name; omitted if unknown
+	Kind     string    `json:"kind"`              // what kind of thing changed
+	Key      string    `json:"key"`               // which one, such as the id of a unit or the version of a calendar
+	// Before is the earlier value, or null if there was none. Its shape depends on Kind; of a
+	// calendar or a set of indicators only the version is given.
+	Before json.RawMessage `json:"before"`
+	// After is the new value, in the same shape, or null if the thing was removed.
+	After json.RawMessage `json:"after"`
+	// Message describes the change in a sentence.
+	Message string `json:"message"`
 }
 
 // Text lists the changes, grouped by time and author.
@@ -92,317 +42,13 @@ func (h RegisterHistory) Text(lang i18n.Lang) string {
 	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "register change", "register changes"))
 	for i, ch := range h.Changes {
 		if i == 0 || !ch.At.Equal(h.Changes[i-1].At) || ch.By != h.Changes[i-1].By {
-			by := h.people.Officer(ch.By)
+			by := cmp.Or(ch.ByName, ch.By)
 			if ch.By == register.CommandLine {
 				by = p.Say("dòng lệnh", "command line")
 			}
-			p.Line("%s  %s", formatTime(ch.At, h.offset), by)
+			p.Line("%s  %s", FormatTime(ch.At, h.Offset), by)
 		}
 		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}
 	return p.String()
-}
-
-// changeDescriber describes register changes as "subject: new value; before: old value". It
-// must be given the changes in order.
-type changeDescriber struct {
-	Printer
-	units             map[string]string // each unit's first title, updated as changes are described
-	roles, procedures map[string]string // current titles
-	limits            map[string]string // titles by "procedure/limit"
-	people            *engine.Names
-}
-
-func newChangeDescriber(ctx context.Context, eng *engine.Engine, d *engine.District, changes []register.Change, lang i18n.Lang) (r *changeDescriber, err error) {
-	r = &changeDescriber{
-		Printer: Printer{Lang: lang}, roles: roleTitles(d, lang), procedures: map[string]string{}, limits: map[string]string{}, people: d.Names,
-	}
-	var districts, bound []string
-	for _, ch := range changes {
-		switch organisation.Kind(ch.Kind) {
-		case organisation.ContinuesFact, organisation.ContinuedByFact:
-			districts = append(districts, ch.Key)
-		case organisation.BindingFact:
-			var units []string
-			if err := json.Unmarshal([]byte(cmp.Or(ch.Body, "null")), &units); err != nil {
-				return nil, err
-			}
-			bound = append(bound, units...)
-		}
-	}
-	if r.units, err = externalTitles(ctx, eng, lang, districts, bound); err != nil {
-		return nil, err
-	}
-	for _, run := range d.Runs {
-		r.procedures[run.Procedure] = run.Title.In(lang)
-		labels, err := eng.Labels(ctx, run.Identity)
-		if err != nil {
-			return nil, err
-		}
-		for _, titles := range []map[string]i18n.Text{labels.States, labels.Clocks} {
-			for name, title := range titles {
-				r.limits[run.Procedure+"/"+name] = title.In(lang)
-			}
-		}
-	}
-	for _, ch := range changes {
-		if ch.Kind != string(organisation.UnitFact) || ch.Body == "" || r.units[ch.Key] != "" {
-			continue
-		}
-		u, err := organisation.ParseBody[organisation.Unit](ch.Body)
-		if err != nil {
-			return nil, err
-		}
-		r.units[ch.Key] = u.Title.In(lang)
-	}
-	return r, nil
-}
-
-func (r *changeDescriber) describe(ch *register.Change) (string, error) {
-	switch ch.Kind {
-	case register.CalendarKind:
-		return describeAs(ch, r.calendar)
-	case register.FrameworkKind:
-		return describeAs(ch, r.indicators)
-	}
-	switch organisation.Kind(ch.Kind) {
-	case organisation.UnitFact:
-		return describeAs(ch, r.unit)
-	case organisation.CodeFact:
-		return describeAs(ch, func(_ string, old, now *string) string {
-			return r.nowAndBefore(r.Say("mã cơ quan", "office code"), deref(old), deref(now))
-		})
-	case organisation.LeaveFact:
-		return describeAs(ch, r.leave)
-	case organisation.BindingFact:
-		return describeAs(ch, func(key string, old, now *[]string) string {
-			return r.nowAndBefore(r.role(key), r.titleList(old, r.units), r.titleList(now, r.units))
-		})
-	case organisation.ProcedureFact:
-		return describeAs(ch, func(key string, old, now *int) string {
-			return r.nowAndBefore(r.Say("thủ tục ", "procedure ")+titleOf(r.procedures, key), r.version(old), r.version(now))
-		})
-	case organisation.TighteningFact:
-		return describeAs(ch, r.tightening)
-	case organisation.ContinuesFact:
-		return r.Say("tiếp nối ", "continues ") + titleOf(r.units, ch.Key), nil
-	case organisation.ContinuedByFact:
-		return r.Say("nay thuộc ", "part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": bỏ", ": removed")), nil
-	}
-	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
-}
-
-// describeAs decodes the old and new values of a record as T, nil where absent, and describes
-// them.
-func describeAs[T any](ch *register.Change, describe func(key string, old, now *T) string) (string, error) {
-	var both [2]*T
-	for i, body := range [...]string{ch.Before, ch.Body} {
-		if body == "" {
-			continue
-		}
-		both[i] = new(T)
-		if err := json.Unmarshal([]byte(body), both[i]); err != nil {
-			return "", fmt.Errorf("record %d: %w", ch.Position, err)
-		}
-	}
-	return describe(ch.Key, both[0], both[1]), nil
-}
-
-// nowAndBefore describes a change of value. An empty string means no value.
-func (r *changeDescriber) nowAndBefore(what, old, now string) string {
-	was := r.Say("; trước đó: ", "; before: ")
-	switch {
-	case old == "":
-		return what + ": " + now + was + r.Say("chưa có", "none")
-	case now == "":
-		return what + r.Say(": bỏ", ": removed") + was + old
-	}
-	return what + ": " + now + was + old
-}
-
-// titleList lists the titles of names, or returns "" for nil.
-func (r *changeDescriber) titleList(names *[]string, titles map[string]string) string {
-	if names == nil {
-		return ""
-	}
-	return cmp.Or(joinTitles(titles, *names), r.Say("không có", "none"))
-}
-
-// role describes the key of a binding: "role" or "procedure/role".
-func (r *changeDescriber) role(key string) string {
-	procedure, role, ok := strings.Cut(key, "/")
-	if !ok {
-		return r.Say("vai trò ", "role ") + titleOf(r.roles, key)
-	}
-	return r.Say("vai trò ", "role ") + titleOf(r.roles, role) + r.Say(" của ", " of ") + titleOf(r.procedures, procedure)
-}
-
-func (r *changeDescriber) version(n *int) string {
-	if n == nil {
-		return ""
-	}
-	return r.Say("phiên bản ", "version ") + fmt.Sprint(*n)
-}
-
-func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
-	limits := func(items *[]organisation.TightenedLimit) string {
-		if items == nil {
-			return r.Say("theo thủ tục", "as in the procedure")
-		}
-		return describeLimits(*items, r.Lang)
-	}
-	procedure, name, _ := strings.Cut(key, "/")
-	return r.nowAndBefore(r.Say("thời hạn «", "limit «")+cmp.Or(r.limits[key], name)+
-		r.Say("» của ", "» of ")+titleOf(r.procedures, procedure), limits(old), limits(now))
-}
-
-func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
-	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + formatSpans(l.Hours) }
-	substitute := func(l *organisation.Leave) string {
-		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " substitutes"))
-	}
-	what := r.Say("nghỉ phép của ", "leave of ")
-	switch {
-	case old == nil:
-		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) +
-			r.Say("", " added") + substitute(now) + r.Say("; trước đó: chưa có", "; before: none")
-	case now == nil:
-		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("", ": removed")
-	}
-	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
-}
-
-// dateRange formats an inclusive range of dates.
-func (r *changeDescriber) dateRange(from, to calendar.Date) string {
-	y, m, d := from.Civil()
-	y2, m2, d2 := to.Civil()
-	vi, en := fmt.Sprintf("%d/%d/%d", d2, m2, y2), fmt.Sprintf("%d %s %d", d2, m2, y2)
-	switch {
-	case from == to:
-		return r.Say("ngày "+vi, "on "+en)
-	case y != y2:
-		return r.Say(fmt.Sprintf("từ %d/%d/%d đến ", d, m, y)+vi, fmt.Sprintf("from %d %s %d to ", d, m, y)+en)
-	case m != m2:
-		return r.Say(fmt.Sprintf("từ %d/%d đến ", d, m)+vi, fmt.Sprintf("from %d %s to ", d, m)+en)
-	}
-	return r.Say(fmt.Sprintf("từ %d đến ", d)+vi, fmt.Sprintf("from %d to ", d)+en)
-}
-
-// unit describes each change to a unit.
-func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
-	if now == nil {
-		return r.Say("đơn vị ", "unit ") + titleOf(r.units, id) + r.Say(": thôi hoạt động", " dissolved")
-	}
-	title := now.Title.In(r.Lang)
-	if old == nil {
-		r.units[id] = title
-		var parts []string
-		if now.Head != "" {
-			parts = append(parts, r.Say("trưởng ", "head ")+r.people.Officer(now.Head))
-		}
-		if len(now.Succeeds) > 0 {
-			parts = append(parts, r.Say("kế thừa ", "succeeds ")+r.titleList(&now.Succeeds, r.units))
-		}
-		for _, o := range now.Officers {
-			parts = append(parts, r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
-		}
-		return r.Say("thêm đơn vị ", "unit ") + title + r.Say("", " added") +
-			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; trước đó: chưa có", "; before: none")
-	}
-	var parts []string
-	differs := func(vi, en, was, is string) {
-		if was != is {
-			parts = append(parts, r.nowAndBefore(r.Say(vi, en), was, is))
-		}
-	}
-	differs("tên", "title", old.Title.In(r.Lang), title)
-	differs("trực thuộc", "part of", textIf(old.Parent != "", titleOf(r.units, old.Parent)),
-		textIf(now.Parent != "", titleOf(r.units, now.Parent)))
-	differs("cấp", "level", old.Level, now.Level)
-	differs("khối", "division", old.Division, now.Division)
-	differs("trưởng", "head", r.people.Officer(old.Head), r.people.Officer(now.Head))
-	differs("kế thừa", "succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
-	parts = append(parts, r.officers(old.Officers, now.Officers)...)
-	what := titleOf(r.units, id)
-	r.units[id] = title
-	if len(parts) == 0 { // only the other language or an ordering changed
-		return what + r.Say(": sửa cách ghi", ": wording changed")
-	}
-	return what + ": " + strings.Join(parts, "; ")
-}
-
-// officers describes who joined, who left and whose roles changed.
-func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []string) {
-	find := func(list []organisation.Officer, id string) *organisation.Officer {
-		if i := slices.IndexFunc(list, func(o organisation.Officer) bool { return o.ID == id }); i >= 0 {
-			return &list[i]
-		}
-		return nil
-	}
-	for _, o := range now {
-		switch was := find(old, o.ID); {
-		case was == nil:
-			parts = append(parts, r.Say("thêm ", "")+r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("", " added"))
-		case !slices.Equal(was.Roles, o.Roles):
-			parts = append(parts, r.nowAndBefore(r.Say("vai trò của ", "roles of ")+r.people.Officer(o.ID),
-				r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))
-		}
-	}
-	for _, o := range old {
-		if find(now, o.ID) == nil {
-			parts = append(parts, r.people.Officer(o.ID)+r.Say(" thôi ở đơn vị; trước đó: ", " left; before: ")+r.titleList(&o.Roles, r.roles))
-		}
-	}
-	return parts
-}
-
-func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string {
-	edition := func(d *indicator.Data) string {
-		if d == nil {
-			return ""
-		}
-		return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition
-	}
-	return r.nowAndBefore(r.Say("bộ chỉ số", "indicators"), edition(old), edition(now))
-}
-
-// calendar describes changes of edition, hours and closures.
-func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
-	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition }
-	what := r.Say("lịch làm việc", "calendar")
-	if old == nil {
-		return r.nowAndBefore(what, "", edition(now))
-	}
-	var parts []string
-	if edition(old) != edition(now) {
-		parts = append(parts, edition(now)+r.Say("; trước đó: ", "; before: ")+edition(old))
-	}
-	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
-		parts = append(parts, r.nowAndBefore(r.Say("giờ làm việc", "hours"), was, is))
-	}
-	for _, c := range closuresNotIn(now.Closures, old.Closures) {
-		parts = append(parts, r.Say("đóng cửa ", "closed ")+r.closure(&c))
-	}
-	for _, c := range closuresNotIn(old.Closures, now.Closures) {
-		parts = append(parts, r.Say("không còn đóng cửa ", "no longer closed ")+r.closure(&c))
-	}
-	if len(parts) == 0 {
-		parts = append(parts, r.Say("sửa dữ liệu, cùng ngày nghỉ", "corrected, with the same closures"))
-	}
-	return what + ": " + strings.Join(parts, "; ")
-}
-
-func (r *changeDescriber) closure(c *calendar.Closure) string {
-	return r.dateRange(c.Date, c.Date) + formatSpans(c.Hours) + textIf(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")")
-}
-
-func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
-	return joinMapped(sessions, "; ", func(s calendar.Sessions) string { return s.Days.String() + formatSpans(s.Hours) + seasonNote(s) })
-}
-
-// closuresNotIn returns the closures that others lacks.
-func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
-	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
-		return slices.ContainsFunc(others, func(o calendar.Closure) bool { return o.Date == c.Date && sameClosure(o, c) })
-	})
 }

@@ -15,17 +15,18 @@ import (
 // Report analyses the logs of one or more districts over a period. Its texts are in the
 // requested language, and its seconds are working time.
 type Report struct {
-	Districts []DistrictReport `json:"districts"`
-	Ranking   []DistrictRank   `json:"ranking"` // of the districts
-	AsOf      AsOf             `json:"as_of"`
+	Districts []DistrictReport `json:"districts"` // the report of each district
+	Ranking   []DistrictRank   `json:"ranking"`   // the districts by the weight of their findings per case, the highest first
+	AsOf      AsOf             `json:"as_of"`     // the instant and the log positions that the document reflects
 
-	query ReportQuery
+	// Query says how much the text shows.
+	Query ReportQuery `json:"-"`
 }
 
 // ReportQuery selects the content and the form of a report.
 type ReportQuery struct {
-	// District, Unit and Procedure restrict the report. Empty means all.
-	District, Unit, Procedure string
+	// Unit and Procedure restrict the report. Each is an id or a title; empty means all.
+	Unit, Procedure string
 	// From and To bound the period. Each is an instant or a whole date, local to the district.
 	// Empty means from the beginning and until now.
 	From, To string
@@ -34,12 +35,9 @@ type ReportQuery struct {
 	// Network reports how cases circulate between units. Designed includes the round trips
 	// that a procedure prescribes.
 	Network, Designed bool
-	// Reader returns the person as whom a case is read, which decides whether answers are
-	// shown. Nil means the operator of the store.
-	Reader func(district, id string) (string, error)
 	// Indicators, if set, replaces the district's own framework.
 	Indicators *finding.Framework
-	// MinCases is the number of cases that a unit needs to be ranked, at least 1. Top is the
+	// MinCases is the number of cases that a unit needs to be ranked; 0 counts as 1. Top is the
 	// number of lines that the text shows of each list.
 	MinCases, Top int
 	// All makes the text show every finding, even those that still await an answer.
@@ -49,185 +47,187 @@ type ReportQuery struct {
 	Progress func(district string) func(entries int)
 }
 
-// Score sums up the findings of a unit or district. Rank is null below --min-cases.
+// Score sums up the findings of a unit or district.
 type Score struct {
-	Cases    int `json:"cases"`
-	Findings int `json:"findings"`
-	Weight   int `json:"weight"` // the sum of the findings' indicator weights
-	Praise   int `json:"praise"`
-	// Per100 is the weight per hundred cases. Rank 1 has the highest.
-	Per100 float64 `json:"weight_per_100_cases"`
-	Rank   *int    `json:"rank"`
+	Cases    int     `json:"cases"`                // the number of cases that it had in the period
+	Findings int     `json:"findings"`             // the number of findings for which it answers, without praise
+	Weight   int     `json:"weight"`               // the sum of the weights of those findings' indicators
+	Praise   int     `json:"praise"`               // the number of findings that praise it
+	Per100   float64 `json:"weight_per_100_cases"` // Weight per hundred cases, to one decimal
+	Rank     *int    `json:"rank"`                 // its place by Per100, from 1 for the highest; null if it had too few cases
 }
 
 // DistrictRank is a district's row in the ranking.
 type DistrictRank struct {
-	District string           `json:"district"`
-	Title    string           `json:"title"`
-	First    finding.Outcomes `json:"by_first_due"`
-	Late     int              `json:"late"` // open cases that are late, summed over DistrictReport.Backlogs
+	District string           `json:"district"`     // the id of the district
+	Title    string           `json:"title"`        // its name, in the reader's language
+	First    finding.Outcomes `json:"by_first_due"` // the cases that people filed, judged by their first due
+	Late     int              `json:"late"`         // the number of open cases that are late, summed over its backlogs
 	Score
 }
 
 // DistrictReport is the report of one district.
 type DistrictReport struct {
-	District   string     `json:"district"`
-	Title      string     `json:"title"`
-	From       *time.Time `json:"from"` // null: from the beginning
-	To         time.Time  `json:"to"`
-	Indicators *string    `json:"indicators"` // null: the district has no framework
-	Calendar   string     `json:"calendar"`
+	District   string     `json:"district"`   // the id of the district
+	Title      string     `json:"title"`      // its name, in the reader's language
+	From       *time.Time `json:"from"`       // the start of the period; null if it is from the beginning
+	To         time.Time  `json:"to"`         // the end of the period
+	Indicators *string    `json:"indicators"` // the version of the set of indicators used; null if the district has none
+	Calendar   string     `json:"calendar"`   // the version of the calendar in force
 
-	Backlogs []Backlog         `json:"backlogs"` // those with the most late cases first
-	Vacant   []Vacancy         `json:"vacant"`   // current vacancies; empty for a past period
-	Findings []CaseFinding     `json:"findings"`
-	Offices  []OfficeFinding   `json:"offices"`
-	Cycles   []DependencyCycle `json:"cycles"` // defects of the catalogue, not of the district
-	Units    []UnitReport      `json:"units"`
+	Backlogs []Backlog         `json:"backlogs"` // the open cases by unit and step, those with the most late cases first
+	Vacant   []Vacancy         `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
+	Findings []CaseFinding     `json:"findings"` // the findings about single cases
+	Offices  []OfficeFinding   `json:"offices"`  // the findings about the habits of officers, units or the district
+	Cycles   []DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
+	Units    []UnitReport      `json:"units"`    // the units by the weight of their findings per case, the highest first
 
-	Cases      CaseFlow         `json:"cases"`       // filed by people
-	Children   CaseFlow         `json:"child_cases"` // opened by other cases
-	Procedures []ProcedureCount `json:"procedures"`
-	Readings   []Reading        `json:"readings"`
-	Watched    []SystemCount    `json:"watched"` // dossiers of official systems, counted only here
+	Cases      CaseFlow         `json:"cases"`       // what became of the cases that people filed
+	Children   CaseFlow         `json:"child_cases"` // what became of the cases that other cases opened
+	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
+	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
+	Watched    []SystemCount    `json:"watched"`     // the dossiers of official systems, which are counted only here
 
+	// Manifestations are the kinds of conduct that the set of indicators names, each with its number
+	// of findings.
 	Manifestations []Manifestation `json:"manifestations"`
-	Owner          string          `json:"owner,omitempty"`    // the name of the owner of Accounts
-	Accounts       []TimeAccount   `json:"accounts,omitempty"` // --not-mine
-	Network        *Network        `json:"network,omitempty"`  // --network
+	// Owner is the name of the unit or officer whose Accounts were asked for. Otherwise it is
+	// omitted.
+	Owner string `json:"owner,omitempty"`
+	// Accounts splits the time of each case that Owner held into theirs and that of others.
+	Accounts []TimeAccount `json:"accounts,omitempty"`
+	// Network shows how cases circulate. It is omitted unless it was asked for.
+	Network *Network `json:"network,omitempty"`
 
-	Offset calendar.Offset `json:"offset"` // of local time
-
-	score Score
+	Offset calendar.Offset `json:"offset"` // the offset of the district's local time from UTC, such as "+07:00"
 }
 
 // CaseRef identifies a case in a report.
 type CaseRef struct {
-	Case           string `json:"case"`
-	CaseNumber     string `json:"case_number"`
-	Procedure      string `json:"procedure"`
-	ProcedureTitle string `json:"procedure_title"`
+	Case           string `json:"case"`            // the id of the case
+	CaseNumber     string `json:"case_number"`     // its public case number
+	Procedure      string `json:"procedure"`       // the name of its procedure
+	ProcedureTitle string `json:"procedure_title"` // the title of that procedure
 }
 
-// CaseFinding is a finding with its case. Ready reports that it was answered, or that its
-// parties have had three working days to answer.
+// CaseFinding is a finding with its case.
 type CaseFinding struct {
 	CaseRef
+	// Ready reports whether it may be shown above the unit: it is praise, it was answered, or its
+	// parties have had three working days to answer.
 	Ready bool `json:"ready"`
 	Finding
 }
 
-// Backlog counts the open cases that wait for a unit in one state. Late counts those whose
-// visit or case is late. Since is when the oldest arrived.
+// Backlog counts the open cases that wait for a unit in one state.
 type Backlog struct {
-	Unit           string    `json:"unit"`
-	UnitTitle      string    `json:"unit_title"`
-	Procedure      string    `json:"procedure"`
-	ProcedureTitle string    `json:"procedure_title"`
-	State          string    `json:"state"`
-	StateTitle     string    `json:"state_title"`
-	Cases          int       `json:"cases"`
-	Late           int       `json:"late"`
-	Since          time.Time `json:"since"`
+	Unit           string    `json:"unit"`            // the id of the unit that holds the cases
+	UnitTitle      string    `json:"unit_title"`      // the name of that unit
+	Procedure      string    `json:"procedure"`       // the name of their procedure
+	ProcedureTitle string    `json:"procedure_title"` // the title of that procedure
+	State          string    `json:"state"`           // the name of the state that they are in
+	StateTitle     string    `json:"state_title"`     // the title of that state
+	Cases          int       `json:"cases"`           // the number of such cases
+	Late           int       `json:"late"`            // how many of them are late, in this step or as a whole
+	Since          time.Time `json:"since"`           // when the oldest of them arrived
 }
 
 // Vacancy is a role that nobody in a unit has, although cases wait for it. The delay is
 // nobody's fault.
 type Vacancy struct {
-	Unit      string `json:"unit"`
-	UnitTitle string `json:"unit_title"`
-	Role      string `json:"role"`
-	RoleTitle string `json:"role_title"`
-	Cases     int    `json:"cases"`
+	Unit      string `json:"unit"`       // the id of the unit
+	UnitTitle string `json:"unit_title"` // the name of that unit
+	Role      string `json:"role"`       // the name of the role that nobody has
+	RoleTitle string `json:"role_title"` // the title of that role
+	Cases     int    `json:"cases"`      // the number of open cases that wait for it
 }
 
 // OfficeFinding is a finding about the habits of an office rather than about one case.
 type OfficeFinding struct {
-	Indicator  string             `json:"indicator"`
-	Title      string             `json:"title"`
-	Severity   finding.Severity   `json:"severity"`
-	Message    string             `json:"message"`
-	Unit       string             `json:"unit,omitempty"`
-	Officer    string             `json:"officer,omitempty"`
-	From       time.Time          `json:"from"`
-	To         time.Time          `json:"to"`
-	Count      int                `json:"count"`
-	Entries    []finding.Citation `json:"entries"`
-	Parameters map[string]string  `json:"parameters"`
+	Indicator  string             `json:"indicator"`         // the id of the indicator that found it
+	Title      string             `json:"title"`             // the name of that indicator, in the reader's language
+	Severity   finding.Severity   `json:"severity"`          // how serious it is, or that it is praise
+	Message    string             `json:"message"`           // what was found, in a sentence
+	Unit       string             `json:"unit,omitempty"`    // the id of the unit concerned; omitted for the whole district
+	Officer    string             `json:"officer,omitempty"` // the id of the officer concerned, if it is about one
+	From       time.Time          `json:"from"`              // the start of the period concerned
+	To         time.Time          `json:"to"`                // the end of the period concerned
+	Count      int                `json:"count"`             // the number of cases concerned
+	Entries    []finding.Citation `json:"entries"`           // the entries that prove it: examples to look at, not to blame
+	Parameters map[string]string  `json:"parameters"`        // the thresholds of the indicator, by name
 }
 
 // UnitReport holds the workload and the score of a unit.
 type UnitReport struct {
-	// District is the district that the unit belonged to, which differs before a merger.
+	// District is the id of the district that the unit belonged to, which differs before a merger.
 	District string `json:"district"`
-	Unit     string `json:"unit"`
-	Title    string `json:"title"`
+	Unit     string `json:"unit"`  // the id of the unit
+	Title    string `json:"title"` // its name, in the reader's language
 	Score
-	Early  int     `json:"early"` // Early to Open count visits
-	InTime int     `json:"in_time"`
-	Late   int     `json:"late"`
-	Open   int     `json:"open"`
-	Worked float64 `json:"working_seconds"`
+	Early  int     `json:"early"`           // the number of steps that it ended ahead of their due
+	InTime int     `json:"in_time"`         // the number of steps that it ended in time, but not early
+	Late   int     `json:"late"`            // the number of steps whose limit ran out while it held the case
+	Open   int     `json:"open"`            // the number of steps that it still holds
+	Worked float64 `json:"working_seconds"` // the working time in which it owed work, in seconds, summed over its cases
 }
 
 // ProcedureCount counts the cases of a procedure.
 type ProcedureCount struct {
-	Procedure string   `json:"procedure"`
-	Title     string   `json:"title"`
-	Cases     CaseFlow `json:"cases"`
-	Children  CaseFlow `json:"child_cases"`
+	Procedure string   `json:"procedure"`   // the name of the procedure
+	Title     string   `json:"title"`       // the title of that procedure
+	Cases     CaseFlow `json:"cases"`       // what became of its cases that people filed
+	Children  CaseFlow `json:"child_cases"` // what became of its cases that other cases opened
 }
 
 // CaseFlow counts the cases of a period, and their outcomes against each kind of due date.
 type CaseFlow struct {
-	Received int              `json:"received"` // Carried plus New
-	Carried  int              `json:"carried"`
-	New      int              `json:"new"`
-	First    finding.Outcomes `json:"by_first_due"`
-	Due      finding.Outcomes `json:"by_due"`
-	Promised finding.Outcomes `json:"by_promised_date"`
+	Received int              `json:"received"`         // the number of cases that there were to settle: Carried plus New
+	Carried  int              `json:"carried"`          // how many were open when the period began
+	New      int              `json:"new"`              // how many were opened in the period
+	First    finding.Outcomes `json:"by_first_due"`     // those cases judged by their first due
+	Due      finding.Outcomes `json:"by_due"`           // the same cases judged by the due in force
+	Promised finding.Outcomes `json:"by_promised_date"` // the same, but judged by the date promised in an apology if there is one
 }
 
 // Reading is a measuring indicator with its values.
 type Reading struct {
-	Indicator   string         `json:"indicator"`
-	Reading     string         `json:"reading"`
-	Title       string         `json:"title"`
-	Description string         `json:"description"`
-	Values      []ReadingValue `json:"values"`
+	Indicator   string         `json:"indicator"`   // the id of the indicator
+	Reading     string         `json:"reading"`     // which calculation it uses
+	Title       string         `json:"title"`       // the name of the indicator, in the reader's language
+	Description string         `json:"description"` // what is counted, in a sentence
+	Values      []ReadingValue `json:"values"`      // its figures, always the same ones in the same order
 }
 
-// ReadingValue is one number of a reading. Value is null if there is no data.
+// ReadingValue is one number of a reading.
 type ReadingValue struct {
-	Name       string            `json:"name"`
-	Title      string            `json:"title"`
-	Unit       finding.ValueUnit `json:"unit"`
-	Value      *float64          `json:"value"`
-	Part       int64             `json:"part"`
-	Whole      int64             `json:"whole,omitempty"`
-	Among      string            `json:"among,omitempty"`
-	Measurable bool              `json:"measurable"`
+	Name       string            `json:"name"`            // identifies the figure within its reading, for programs
+	Title      string            `json:"title"`           // its label, in the reader's language
+	Unit       finding.ValueUnit `json:"unit"`            // what Value is measured in
+	Value      *float64          `json:"value"`           // the figure, to one decimal; null if there is no data
+	Part       int64             `json:"part"`            // the count, or the numerator of a ratio
+	Whole      int64             `json:"whole,omitempty"` // the denominator of a ratio; omitted if it is 0 or there is none
+	Among      string            `json:"among,omitempty"` // what Whole counts, in words
+	Measurable bool              `json:"measurable"`      // whether journals can show the figure at all
 }
 
-// Manifestation counts the findings for one kind of conduct. Found is null if no indicator
-// measures it.
+// Manifestation counts the findings for one kind of conduct.
 type Manifestation struct {
-	ID         string           `json:"id"`
-	Title      string           `json:"title"`
-	Measured   finding.Measured `json:"measured"`
-	Official   bool             `json:"official"`
-	Indicators []string         `json:"indicators"`
-	Found      *int             `json:"found"`
+	ID         string           `json:"id"`         // identifies it within the set of indicators
+	Title      string           `json:"title"`      // the conduct, in the reader's language
+	Measured   finding.Measured `json:"measured"`   // how far journals can show it
+	Official   bool             `json:"official"`   // whether Title is an authority's own wording
+	Indicators []string         `json:"indicators"` // the ids of the indicators that measure it
+	Found      *int             `json:"found"`      // the number of their findings; null if no indicator measures it
 }
 
 // TimeAccount splits the working time of a case from the viewpoint of one unit or officer.
 type TimeAccount struct {
 	CaseRef
-	Worked  float64 `json:"worked_seconds"`
-	Watched float64 `json:"watched_seconds"` // they held the case while it waited
-	Others  float64 `json:"others_seconds"`
-	Open    bool    `json:"open"`
-	Overdue bool    `json:"overdue"`
+	Worked  float64 `json:"worked_seconds"`  // working seconds in which they held the case and owed work
+	Watched float64 `json:"watched_seconds"` // working seconds in which they held it while it waited or was suspended
+	Others  float64 `json:"others_seconds"`  // working seconds in which somebody else held it
+	Open    bool    `json:"open"`            // whether the case is still open
+	Overdue bool    `json:"overdue"`         // whether one of its clocks ran out, whoever held it then
 }
 
 // Severities lists the severities other than praise, the most serious first.
@@ -279,12 +279,12 @@ func (r Report) WriteCSV(out io.Writer) error {
 				if v.Value != nil {
 					value = number(*v.Value)
 				}
-				row("reading", d.District, r.query.Unit, "", r.query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title,
+				row("reading", d.District, r.Query.Unit, "", r.Query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title,
 					"", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
 			}
 		}
 		for _, x := range d.Accounts {
-			row("account", d.District, r.query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To),
+			row("account", d.District, r.Query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To),
 				number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
 		}
 	}

@@ -39,7 +39,7 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 		{ReportQuery{All: true}, ""},
 	} {
 		c.query.Top = 3
-		text := Report{Districts: []DistrictReport{d}, query: c.query}.Text(i18n.EN)
+		text := Report{Districts: []DistrictReport{d}, Query: c.query}.Text(i18n.EN)
 		var missing []string
 		for _, name := range []string{"fresh", "note", "praise", "serious", "south", "tuesday", "warning0", "warning4"} {
 			if !strings.Contains(text, "\n  "+name+"\n") {

@@ -17,12 +17,18 @@ import (
 type reportPrinter struct {
 	Printer
 	ReportQuery
+	isAbridged bool // something was left out
 }
 
 // Text starts with on-time rates, backlogs, findings and praise, followed by the underlying
 // figures.
-func (r Report) Text(lang i18n.Lang) string {
-	p := reportPrinter{Printer{Lang: lang}, r.query}
+func (r Report) Text(lang i18n.Lang) string { return r.print(lang).String() }
+
+// IsAbridged reports whether the text leaves out lines that Query.Top or Query.All would show.
+func (r Report) IsAbridged() bool { return r.print(i18n.EN).isAbridged }
+
+func (r *Report) print(lang i18n.Lang) *reportPrinter {
+	p := &reportPrinter{Printer: Printer{Lang: lang}, ReportQuery: r.Query}
 	p.WriteString(r.AsOf.Text(lang))
 	if len(r.Districts) == 0 {
 		p.Line("%s", p.Say("Chưa có địa phương nào.", "There are no districts."))
@@ -31,7 +37,7 @@ func (r Report) Text(lang i18n.Lang) string {
 	for i := range r.Districts {
 		p.district(&r.Districts[i])
 	}
-	return p.String()
+	return p
 }
 
 // heading starts a section.
@@ -99,7 +105,7 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 	}}
 	for _, x := range firstN(late, p.Top) {
 		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
-			FormatCount(x.Late), FormatCount(x.Cases), formatTime(x.Since, d.Offset))
+			FormatCount(x.Late), FormatCount(x.Cases), FormatTime(x.Since, d.Offset))
 	}
 	p.Table("  ", 3, rows...)
 	p.more(len(late) - p.Top)
@@ -107,9 +113,9 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 
 func (p *reportPrinter) period(d *DistrictReport) string {
 	if d.From == nil {
-		return p.Say("đến ", "until ") + formatTime(d.To, d.Offset)
+		return p.Say("đến ", "until ") + FormatTime(d.To, d.Offset)
 	}
-	return p.Say("từ ", "from ") + formatTime(*d.From, d.Offset) + p.Say(" đến ", " to ") + formatTime(d.To, d.Offset)
+	return p.Say("từ ", "from ") + FormatTime(*d.From, d.Offset) + p.Say(" đến ", " to ") + FormatTime(d.To, d.Offset)
 }
 
 var severityTexts = map[finding.Severity]i18n.Text{
@@ -155,7 +161,7 @@ func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 		if !f.Ready && p.Unit == "" {
 			return true
 		}
-		key := day{f.Parties[0].Unit, formatTime(f.Since, d.Offset)[:len("02/01/2006")]}
+		key := day{f.Parties[0].Unit, FormatTime(f.Since, d.Offset)[:len("02/01/2006")]}
 		shown[key]++
 		return shown[key] > maxFindingsPerDay
 	})
@@ -190,8 +196,8 @@ func (p *reportPrinter) findings(d *DistrictReport) {
 	all := groupByIndicator(list, false)
 	switch {
 	case d.Indicators == nil:
-		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
-			"This district has no indicators; load its file again, or use --indicators standard.")
+		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương.",
+			"This district has no indicators; load its file again.")
 	case len(all)+hidden == 0:
 		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There are no signs to check.")
 	default:
@@ -199,8 +205,9 @@ func (p *reportPrinter) findings(d *DistrictReport) {
 	}
 	p.groups(all, d.Offset)
 	if hidden > 0 {
-		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem",
-			"%d more await the unit's answer or exceed the limit of %d a day per unit; --all shows them"), hidden, maxFindingsPerDay)
+		p.isAbridged = true
+		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị",
+			"%d more await the unit's answer or exceed the limit of %d a day per unit"), hidden, maxFindingsPerDay)
 	}
 }
 
@@ -232,7 +239,8 @@ func (p *reportPrinter) groups(all []findingGroup, at calendar.Offset) {
 // more notes that n lines of a list were left out.
 func (p *reportPrinter) more(n int) {
 	if n > 0 {
-		p.Line("    "+p.Say("… còn %d; --top N để xem thêm", "… %d more; --top N shows more"), n)
+		p.isAbridged = true
+		p.Line("    "+p.Say("… còn %d", "… %d more"), n)
 	}
 }
 

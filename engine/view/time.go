@@ -106,30 +106,31 @@ func LongDate(d calendar.Date) i18n.Text {
 	return i18n.Textf("%s %s/%d", "%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
 }
 
-// formatTime formats t in local time, to the minute.
-func formatTime(t time.Time, at calendar.Offset) string {
+// FormatTime formats t in local time, to the minute.
+func FormatTime(t time.Time, at calendar.Offset) string {
 	return at.Local(t).Format("02/01/2006 15:04")
 }
 
 // formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
 func formatAsOf(t time.Time) string {
-	return formatDue(t.Add(calendar.Tick).Truncate(time.Minute), calendar.Vietnam)
+	return FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), calendar.Vietnam)
 }
 
-// formatSpans formats opening hours, each with a leading space.
-func formatSpans(hours []calendar.Span) string {
+// FormatSpans formats opening hours, each with a leading space.
+func FormatSpans(hours []calendar.Span) string {
 	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })
 }
 
-// formatDue is formatTime for due instants: midnight reads as 24:00 of the day before.
-func formatDue(t time.Time, at calendar.Offset) string {
+// FormatDue is FormatTime for due instants: midnight reads as 24:00 of the day before.
+func FormatDue(t time.Time, at calendar.Offset) string {
 	if before := at.Local(t.Add(-time.Nanosecond)); before.Day() != at.Local(t).Day() {
 		return before.Format("02/01/2006") + " 24:00"
 	}
-	return formatTime(t, at)
+	return FormatTime(t, at)
 }
 
-func formatDate(d calendar.Date) string {
+// FormatDate formats a date as day/month/year.
+func FormatDate(d calendar.Date) string {
 	year, month, day := d.Civil()
 	return fmt.Sprintf("%02d/%02d/%d", day, month, year)
 }
@@ -147,12 +148,12 @@ func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
 // ParseAsOf parses an instant, or a date as the last instant of that day. An empty string
 // gives the zero time.
 func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
-	return parseBound(s, at, 24*time.Hour-calendar.Tick)
+	return ParseBound(s, at, 24*time.Hour-calendar.Tick)
 }
 
-// parseBound parses an instant, or a date as its midnight plus after. An empty string gives
+// ParseBound parses an instant, or a date as its midnight plus after. An empty string gives
 // the zero time.
-func parseBound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
+func ParseBound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
@@ -169,5 +170,5 @@ func formatOptionalDate(d *calendar.Date) string {
 	if d == nil {
 		return ""
 	}
-	return formatDate(*d)
+	return FormatDate(*d)
 }

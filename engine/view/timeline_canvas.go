@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -100,19 +101,34 @@ var advances = [...]int{
 // count as square.
 func textWidth(text string, size px) px {
 	sum := 0
-	for _, r := range norm.NFD.String(text) {
-		switch {
-		case r >= ' ' && r <= '~':
-			sum += advances[r-' ']
-		case r == 'đ' || r == 'Đ':
-			sum += 680
-		case r == '\u031b': // the horn of ơ and ư
-			sum += 40
-		case !unicode.Is(unicode.Mn, r):
-			sum += 1000
+	for i, r := range text {
+		var parts []byte // a letter and its marks
+		if r >= utf8.RuneSelf {
+			parts = norm.NFD.PropertiesString(text[i:]).Decomposition()
+		}
+		if parts == nil {
+			sum += advance(r)
+		}
+		for _, part := range string(parts) {
+			sum += advance(part)
 		}
 	}
 	return px((sum*int(size) + 999) / 1000)
+}
+
+// advance returns the width of a decomposed character, in thousandths of the font's size.
+func advance(r rune) int {
+	switch {
+	case r >= ' ' && r <= '~':
+		return advances[r-' ']
+	case r == 'đ' || r == 'Đ':
+		return 680
+	case r == '\u031b': // the horn of ơ and ư
+		return 40
+	case r >= '\u0300' && r <= '\u036f', unicode.Is(unicode.Mn, r): // the first are the usual marks, and quick to tell
+		return 0
+	}
+	return 1000
 }
 
 // twoLines breaks text at a space into two lines, truncating the second.

@@ -1,17 +1,15 @@
-// Package view presents the engine's data: one document and one text for each noun (case,
-// entry, finding, district, report, procedure, calendar, morning digest). The command line, the
-// API and the console show these. The package makes no decisions and writes nothing.
+// Package view holds the documents that the engine returns, and their text: one shape for each
+// noun (case, entry, finding, district, report, procedure, calendar, morning digest). The
+// command line, the API and the pages all show these. The package reads nothing, decides
+// nothing and knows no rights; a document holds only what its caller may read.
 //
-// A document is a plain struct, and its JSON is what `--json` prints. JSON names are stable,
-// instants are RFC 3339 in UTC, and an absent value is null. The Text method renders the
-// document for people and makes no further query.
+// A document is a plain struct, and its JSON is what `--json` prints and the API sends. JSON
+// names are stable, instants are RFC 3339 in UTC, and an absent value is null. Fields without
+// a JSON name serve screens that draw. The Text method renders a document for people.
 //
-// NewX builds the document X from values that the caller has. ShowX queries the engine for it.
+// NewX builds the document X from values that need no store, such as a procedure's file.
 //
-// Functions that take a person include only the personal values that this officer may read.
-// An empty person is the operator of the store, who may read everything.
-//
-//	doc, err := view.ShowCase(ctx, eng, i18n.EN, "ward", id, "")
+//	doc, err := client.Case(ctx, "0001")
 //	json.NewEncoder(w).Encode(doc) // for programs
 //	fmt.Print(doc.Text(i18n.EN))   // for people
 package view
@@ -21,7 +19,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -49,14 +46,6 @@ func orNull[T comparable](v T) *T {
 		return nil
 	}
 	return &v
-}
-
-// timeOrNull returns a pointer to t, or nil if t is zero.
-func timeOrNull(t time.Time) *time.Time {
-	if t.IsZero() {
-		return nil
-	}
-	return &t
 }
 
 // nonNil returns s, or an empty slice for nil, so that it encodes as a JSON array.
@@ -92,24 +81,19 @@ func joinMapped[T any](s []T, sep string, f func(T) string) string {
 // firstN returns at most the first n elements.
 func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
 
-// textsIn returns each text in lang.
-func textsIn(texts []i18n.Text, lang i18n.Lang) []string {
-	return mapSlice(texts, func(t i18n.Text) string { return t.In(lang) })
-}
-
 // inParentheses returns " (a; b)" for the items a and b, and "" for none.
 func inParentheses(items []string, sep string) string {
 	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
 }
 
-// uncapitalise puts the first letter in lower case, for use inside a sentence.
-func uncapitalise(s string) string {
+// Uncapitalise puts the first letter in lower case, for use inside a sentence.
+func Uncapitalise(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
 	return strings.ToLower(s[:n]) + s[n:]
 }
 
-// capitalise puts the first letter in upper case.
-func capitalise(s string) string {
+// Capitalise puts the first letter in upper case.
+func Capitalise(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:n]) + s[n:]
 }

@@ -5,7 +5,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -34,19 +33,5 @@ func TestTruncate(t *testing.T) {
 		if got := truncate(in, 10); got != want {
 			t.Errorf("truncate(%q) = %q, want %q", in, got, want)
 		}
-	}
-}
-
-// A return that the loop policy refused moved nothing.
-func TestARefusedReturnIsNoHandover(t *testing.T) {
-	var w route
-	there, back := casefile.Handover{From: "a", To: "b"}, casefile.Handover{From: "b", To: "a", ReturnNumber: 1, Reverses: 2}
-	for _, e := range []casefile.Entry{
-		{Kind: casefile.Opened}, {Kind: casefile.Moved, Handover: there}, {Kind: casefile.RefusedByPolicy, Handover: back}, {Kind: casefile.Moved, Handover: back},
-	} {
-		w.add(&e)
-	}
-	if w.handovers != 2 || w.returns != 1 {
-		t.Errorf("%d handovers, %d returns, want 2 and 1", w.handovers, w.returns)
 	}
 }

@@ -1,12 +1,9 @@
 package view
 
 import (
-	"context"
 	"fmt"
 	"strings"
-	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
@@ -14,41 +11,31 @@ import (
 
 // Watched marks a case as a dossier of an official system, which alone can move it.
 type Watched struct {
-	System string        `json:"system"` // the system of record
+	System string        `json:"system"` // the name of the system of record
 	Code   string        `json:"code"`   // the dossier's code in that system
-	Listed calendar.Date `json:"listed"` // date of the latest list that includes it
+	Listed calendar.Date `json:"listed"` // the date of the latest list that includes it
 
-	// Applicant and Phone are set only if the user chose to store them.
+	// Applicant is the applicant's name. It is omitted unless it was stored and the caller may read
+	// it.
 	Applicant string `json:"applicant,omitempty"`
-	Phone     string `json:"phone,omitempty"`
+	// Phone is the applicant's phone number. It is omitted unless it was stored and the caller may
+	// read it.
+	Phone string `json:"phone,omitempty"`
 }
 
-func newWatched(c *engine.Case) *Watched {
-	if c.Watched == nil {
-		return nil
-	}
-	last := c.Watched.Seen[len(c.Watched.Seen)-1]
-	return &Watched{c.Watched.System, c.ID, last.Day, last.Applicant, last.Phone}
-}
+// The outcomes of watched dossiers. Lists show no more than that.
+const (
+	OutcomeEnded    = "ended"    // its status says that it has ended
+	OutcomeUnlisted = "unlisted" // it was open, and the latest list does not name it
+)
 
 // ListRow is a watched dossier as one day's list shows it.
 type ListRow struct {
-	Day     calendar.Date `json:"day"`
-	Unit    string        `json:"unit"`
-	Officer string        `json:"officer"`
-	Status  string        `json:"status"`
-	Due     watch.Moment  `json:"due"`
-}
-
-// addWatched adds the list rows and findings of a watched dossier.
-func (v *CaseDetail) addWatched(c *engine.Case, lang i18n.Lang) {
-	for _, s := range c.Watched.Seen {
-		v.Lists = append(v.Lists, ListRow{s.Day, s.Unit, s.Officer, s.Status, s.Due})
-	}
-	for _, s := range c.Watched.Signs {
-		f := engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}
-		v.Findings = append(v.Findings, newFinding(&f, lang, nil))
-	}
+	Day     calendar.Date `json:"day"`     // the date of the list
+	Unit    string        `json:"unit"`    // the holding unit, in the list's words; may be empty
+	Officer string        `json:"officer"` // the officer, in the list's words; may be empty
+	Status  string        `json:"status"`  // the status, in the list's words; may be empty
+	Due     watch.Moment  `json:"due"`     // the due that the list gives; empty if it gives none
 }
 
 // writeWatched describes a watched dossier, which has list rows instead of a journal.
@@ -72,69 +59,29 @@ func (v *CaseDetail) writeWatched(p *Printer) {
 	for _, s := range v.Lists {
 		due := ""
 		if !s.Due.IsZero() {
-			due = p.Say("hạn ", "due ") + formatDate(s.Due.Date) +
+			due = p.Say("hạn ", "due ") + FormatDate(s.Due.Date) +
 				textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
 		}
-		rows = append(rows, []string{formatDate(s.Day), s.Status, holderLabel(s.Unit, s.Officer), due})
+		rows = append(rows, []string{FormatDate(s.Day), s.Status, holderLabel(s.Unit, s.Officer), due})
 	}
 	p.Table("  ", 4, rows...)
 }
 
 // SystemCount counts the watched dossiers of a system of record.
 type SystemCount struct {
-	System  string        `json:"system"`
-	Listed  calendar.Date `json:"listed"` // date of the latest list
-	Cases   int           `json:"cases"`
-	Open    int           `json:"open"`
-	Overdue int           `json:"overdue"`
-	Waiting int           `json:"waiting"` // for the applicant
+	System  string        `json:"system"`  // the name of the system of record
+	Listed  calendar.Date `json:"listed"`  // the date of its latest list
+	Cases   int           `json:"cases"`   // the number of dossiers that its lists have named
+	Open    int           `json:"open"`    // how many of them are in the latest list and have not ended
+	Overdue int           `json:"overdue"` // how many of Open are past their due
+	Waiting int           `json:"waiting"` // how many of Open wait for the applicant
 }
 
 // WatchedDistrict counts the watched dossiers of a district.
 type WatchedDistrict struct {
-	District string        `json:"district"`
-	Title    string        `json:"title"`
-	Systems  []SystemCount `json:"systems"`
-}
-
-// ShowWatchedDistrict returns the counts of a district's watched dossiers.
-func ShowWatchedDistrict(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string) (WatchedDistrict, error) {
-	names, err := eng.Names(ctx, district)
-	if err != nil {
-		return WatchedDistrict{}, err
-	}
-	systems, err := countSystems(ctx, eng, district, time.Time{}, func(*engine.Case) bool { return true })
-	return WatchedDistrict{district, names.District.In(lang), systems}, err
-}
-
-// countSystems counts the watched dossiers that match, by system, as of an instant.
-func countSystems(ctx context.Context, eng *engine.Engine, district string, at time.Time, match func(*engine.Case) bool) ([]SystemCount, error) {
-	all, err := eng.WatchedCases(ctx, district, at)
-	found := map[string]SystemCount{}
-	for i := range all {
-		c := &all[i]
-		if !match(c) {
-			continue
-		}
-		n := found[c.Watched.System]
-		n.System, n.Listed = c.Watched.System, max(n.Listed, newWatched(c).Listed)
-		n.Cases++
-		if c.Outcome == "" {
-			n.Open++
-		}
-		if c.Overdue {
-			n.Overdue++
-		}
-		if c.WaitsFor != "" {
-			n.Waiting++
-		}
-		found[n.System] = n
-	}
-	systems := []SystemCount{}
-	for _, n := range sortedByKey(found) {
-		systems = append(systems, n)
-	}
-	return systems, err
+	District string        `json:"district"` // the id of the district
+	Title    string        `json:"title"`    // its name, in the reader's language
+	Systems  []SystemCount `json:"systems"`  // the counts of each official system, sorted by name
 }
 
 // Text returns one row per system.
@@ -151,7 +98,7 @@ func (p *Printer) writeSystems(systems []SystemCount) {
 		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "with applicant"),
 	}}
 	for _, s := range systems {
-		rows.Row(s.System, formatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
+		rows.Row(s.System, FormatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
 	}
 	p.Table("  ", 2, rows...)
 }

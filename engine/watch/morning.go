@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 )
 
 // Morning is everything that the lists show as of an instant. Its JSON is the output of

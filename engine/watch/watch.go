@@ -23,11 +23,15 @@ import (
 
 // List is the content of one file on one day.
 type List struct {
-	Day  calendar.Date `json:"day"`
-	File string        `json:"file"` // with slashes; among several of one day, the last in sort order counts
-	// Place is the office named in the title, such as "UBND XÃ ĐỒNG GIÓ", or "".
-	Place    string    `json:"place,omitempty"`
-	Dossiers []Dossier `json:"dossiers"` // each code once, in any order
+	// Day is the date on which the list was exported.
+	Day calendar.Date `json:"day"`
+	// File is the name of the file, with slashes. Among several of one day, the last in sort order
+	// counts.
+	File string `json:"file"`
+	// Place is the office named in the list's title, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
+	Place string `json:"place,omitempty"`
+	// Dossiers are the rows of the list: each code once, in any order.
+	Dossiers []Dossier `json:"dossiers"`
 }
 
 // Source returns the office that issued most of the codes, "H99" for
@@ -57,25 +61,25 @@ func issuingOffice(code string) string {
 	return body
 }
 
-// Dossier is one row of a list, in the list's own words. Fields that the list has no
-// column for are zero.
+// Dossier is one row of a list, in the list's own words. Fields that the list has no column for
+// are empty.
 type Dossier struct {
-	Code      string    `json:"code"`           // "H99.31-261217-0012"
-	Unit      string    `json:"unit,omitempty"` // the holding unit
-	Officer   string    `json:"officer,omitempty"`
-	Status    string    `json:"status,omitempty"`
-	Condition Condition `json:"-"` // see ConditionOf
-	Due       Moment    `json:"due,omitzero"`
-	Received  Moment    `json:"received,omitzero"`
-	Filed     Moment    `json:"filed,omitzero"`
-	Ended     Moment    `json:"ended,omitzero"`
-	Procedure string    `json:"procedure,omitempty"`
-	Field     string    `json:"field,omitempty"` // the field of work that the procedure belongs to
+	Code      string    `json:"code"`                // the dossier's code in its system, such as "H99.31-261217-0012"
+	Unit      string    `json:"unit,omitempty"`      // the name of the unit that holds it
+	Officer   string    `json:"officer,omitempty"`   // the name of the officer who holds it
+	Status    string    `json:"status,omitempty"`    // its status, from which is read whether it is open, waits or has ended
+	Condition Condition `json:"-"`                   // see ConditionOf
+	Due       Moment    `json:"due,omitzero"`        // when its result is due
+	Received  Moment    `json:"received,omitzero"`   // when the office accepted it
+	Filed     Moment    `json:"filed,omitzero"`      // when the applicant submitted it
+	Ended     Moment    `json:"ended,omitzero"`      // when it was settled
+	Procedure string    `json:"procedure,omitempty"` // the title of its procedure
+	Field     string    `json:"field,omitempty"`     // the field of work that the procedure belongs to
 
-	// Applicant and Phone identify a citizen. They are empty unless the user asked to keep
-	// them.
+	// Applicant is the name of the citizen. It is empty unless the user asked to keep it.
 	Applicant string `json:"applicant,omitempty"`
-	Phone     string `json:"phone,omitempty"`
+	// Phone is the citizen's phone number. It is empty unless the user asked to keep it.
+	Phone string `json:"phone,omitempty"`
 }
 
 // UnmarshalJSON decodes a dossier and derives its Condition.

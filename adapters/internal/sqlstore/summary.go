@@ -167,7 +167,7 @@ func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, b
 	for _, name := range districts {
 		names[DistrictID(name)] = name
 	}
-	list, err := json.Marshal(slices.Collect(maps.Keys(names)))
+	list, err := json.Marshal(slices.AppendSeq([]int64{}, maps.Keys(names))) // never null, which is no array
 	if err != nil {
 		return nil, err
 	}

@@ -94,7 +94,7 @@ func (c *City) openCase(at site, actor string, f application, script func(*proce
 	f, script = c.withReceiptDate(at, actor, f, script)
 	o := engine.Opening{
 		Procedure: at.Name, Applicant: f.applicant, Follows: f.follows,
-		Command: engine.Command{District: at.district.name, Actor: actor, At: c.now},
+		Command: engine.Command{Actor: actor, At: c.now},
 	}
 	for range maxAttempts {
 		c.fillCommand(&o.Command, at, at.Open, at.target(at.Open, ""))
@@ -104,13 +104,13 @@ func (c *City) openCase(at site, actor string, f application, script func(*proce
 				o.Values[n.Name] = c.contact(n.Name)
 			}
 		}
-		answer, refusal, err := c.sendWithRepairs(&o.Command, at, at.Open, func() (engine.Answer, error) { return c.Engine.OpenCase(c.ctx, o) })
+		result, refusal, err := c.sendWithRepairs(&o.Command, at, at.Open, func() (engine.Result, error) { return at.client.OpenCase(c.ctx, o) })
 		if err != nil {
 			c.err = err
 			return
 		}
 		if refusal == nil {
-			c.spawn(&process{site: at, id: answer.Case, online: actor == engine.Applicant, applicant: f.applicant}, script)
+			c.spawn(&process{site: at, id: result.Case, online: actor == engine.Applicant, applicant: f.applicant}, script)
 			return
 		}
 	}

@@ -124,7 +124,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		}
 	}
 	for i, f := range files {
-		if _, err := c.Engine.Load(ctx, f.Name, f.Text, nil); err != nil {
+		if _, err := c.Engine.Operator().LoadDistrict(ctx, engine.File{Name: f.Name, Text: f.Text}, engine.LoadOptions{}); err != nil {
 			return nil, err
 		}
 		if len(parsed[i].Procedures) == 0 {
@@ -229,19 +229,19 @@ func (c *City) sweep() error {
 }
 
 // sender sends one command to the engine.
-type sender func() (engine.Answer, error)
+type sender func() (engine.Result, error)
 
 // send sends a command and counts the answer. A refusal is a result, not an error.
-func (c *City) send(call sender) (engine.Answer, *casefile.Refusal, error) {
-	answer, err := call()
+func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
+	result, err := call()
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		c.stats.Refused[refused.Refusal.Code]++
-		return answer, refused.Refusal, nil
+		return result, refused.Refusal, nil
 	}
 	if err == nil {
 		c.stats.Accepted++
 	}
-	return answer, nil, err
+	return result, nil, err
 }
 
 // parameter returns a parameter of an indicator, or "" if there is none.

@@ -33,11 +33,12 @@ func simulate(t *testing.T, seed uint64, weeks int, files []city.File, load func
 		t.Errorf("the simulation ends at %v, not at %v (%v)", now, town.End(), err)
 	}
 	var b strings.Builder
-	for c, err := range eng.List(ctx, engine.Query{}) {
-		if err != nil {
-			t.Fatal(err)
-		}
-		for e, err := range eng.Journal(ctx, c.District, c.ID, 0) {
+	all, err := eng.Operator().Cases(ctx, engine.Query{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range all.Cases {
+		for e, err := range eng.Operator().Within(c.District).Journal(ctx, c.ID, 0) {
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -60,12 +60,13 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 		if p.district != d || p.latest.Outcome != "" {
 			continue
 		}
-		v, err := c.Engine.Case(c.ctx, d.name, p.id)
+		v, err := p.read()
 		if err != nil {
-			continue // a child case that is not open yet
+			c.err = err
+			return nil
 		}
 		for _, k := range v.Clocks {
-			if k.On && k.Overdue {
+			if k.Active && k.Expired {
 				list = append(list, overdueTimer{p, k.Name, k.Due})
 			}
 		}

@@ -15,12 +15,12 @@ const maxAttempts = 4
 // command starts a command of an officer, or of their substitute.
 func (p *process) command(event, officer string) engine.Command {
 	actor, onBehalfOf := p.actorFor(officer, p.city.now)
-	return engine.Command{District: p.district.name, Case: p.id, Event: event, Actor: actor, For: onBehalfOf, At: p.city.now}
+	return engine.Command{Event: event, Actor: actor, For: onBehalfOf, At: p.city.now}
 }
 
 // do sends a command and reports whether it was accepted.
 func (p *process) do(cmd engine.Command) bool {
-	_, refusal, err := p.city.send(func() (engine.Answer, error) { return p.city.Engine.Do(p.city.ctx, cmd) })
+	_, refusal, err := p.city.send(func() (engine.Result, error) { return p.client.Do(p.city.ctx, p.id, cmd) })
 	p.must(err)
 	if refusal == nil {
 		p.touchedAt = p.city.now
@@ -29,17 +29,10 @@ func (p *process) do(cmd engine.Command) bool {
 	return refusal == nil
 }
 
-// allowed returns what an actor may do now.
-func (p *process) allowed(actor, onBehalfOf string) []casefile.Option {
-	options, err := p.city.Engine.Allowed(p.city.ctx, p.district.name, p.id, actor, onBehalfOf)
-	p.must(err)
-	return options
-}
-
 // move makes a move and reports whether it was accepted. The inputs are random; edits may change them.
 func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
 	c := p.city
-	cmd := engine.Command{District: p.district.name, Case: p.id, Event: o.Event, Actor: actor, For: onBehalfOf, At: c.now}
+	cmd := engine.Command{Event: o.Event, Actor: actor, For: onBehalfOf, At: c.now}
 	to := p.target(o.Move, p.latest.State)
 	c.fillCommand(&cmd, p.site, o.Move, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
@@ -50,31 +43,31 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	}
 	before := p.latest
 	latePass := p.latePassLabel()
-	answer, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Answer, error) { return c.Engine.Do(c.ctx, cmd) })
+	result, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Result, error) { return p.client.Do(c.ctx, p.id, cmd) })
 	p.must(err)
 	if refusal != nil {
 		return false
 	}
 	p.failures, p.touchedAt, p.movesMade[o.Event] = 0, c.now, true
-	if o.Move.Branches[max(answer.Entry.Branch, 1)-1].SendsBack {
-		p.noteReturn(&answer.Entry)
+	if o.Move.Branches[max(result.Entry.Branch, 1)-1].SendsBack {
+		p.noteReturn(&result.Entry)
 	}
-	if slices.Contains(answer.Entry.Issued, procedure.SupplementRequest) {
+	if slices.Contains(result.Entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
 	}
-	p.apologised = p.apologised || slices.Contains(answer.Entry.Issued, procedure.Apology)
-	if answer.Entry.To != "" {
+	p.apologised = p.apologised || slices.Contains(result.Entry.Issued, procedure.Apology)
+	if result.Entry.To != "" {
 		p.lastAssignee[p.visitKey()] = p.assignee
 	}
-	if len(answer.Entry.ChildRequests) > 0 || answer.Entry.Outcome != "" {
+	if len(result.Entry.ChildRequests) > 0 || result.Entry.Outcome != "" {
 		p.must(c.sweep())
 	}
-	if h := &answer.Entry.Holder; latePass.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
+	if h := &result.Entry.Holder; latePass.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
 		p.label(latePass)
 	}
-	p.hasWorked = p.hasWorked || answer.Entry.Kind == casefile.Stayed
+	p.hasWorked = p.hasWorked || result.Entry.Kind == casefile.Stayed
 	p.observe()
-	p.labelStoppedClock(&before, &answer.Entry)
+	p.labelStoppedClock(&before, &result.Entry)
 	return true
 }
 
@@ -134,15 +127,15 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 }
 
 // sendWithRepairs sends a command, and sends it again for as long as the refusal says how to repair it.
-func (c *City) sendWithRepairs(cmd *engine.Command, at site, mv *procedure.Move, send sender) (engine.Answer, *casefile.Refusal, error) {
-	answer, refusal, err := c.send(send)
+func (c *City) sendWithRepairs(cmd *engine.Command, at site, mv *procedure.Move, send sender) (engine.Result, *casefile.Refusal, error) {
+	result, refusal, err := c.send(send)
 	for range maxAttempts {
 		if refusal == nil || err != nil || !c.repair(cmd, at, mv, refusal) {
 			break
 		}
-		answer, refusal, err = c.send(send)
+		result, refusal, err = c.send(send)
 	}
-	return answer, refusal, err
+	return result, refusal, err
 }
 
 // repair changes a command as its refusal suggests, and reports whether it could.

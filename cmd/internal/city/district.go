@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -27,25 +28,22 @@ type district struct {
 	oldCal      *calendar.Calendar // the calendar before it
 	file        *organisation.File
 	cal         *calendar.Calendar
+	client      *engine.Client // the operator, within the district
+	timeline    *organisation.Timeline
 	units       []organisation.Unit
-	bound       map[string]map[string][]string // units by procedure and role
-	vacancies   map[string][]calendar.Pause    // by unit
+	vacancies   map[string][]calendar.Pause // by unit
 }
 
-// refresh reads the calendar, units and role bindings from the engine.
+// refresh reads the calendar and the organisation from the engine.
 func (d *district) refresh(ctx context.Context) error {
-	shown, err := d.city.Engine.District(ctx, d.name)
+	rosters, err := d.city.Engine.Officers(ctx, d.name)
 	if err != nil {
 		return err
 	}
-	d.cal, d.units, d.bound = shown.Calendar, shown.Units, map[string]map[string][]string{}
-	for _, r := range shown.Runs {
-		d.bound[r.Procedure] = map[string][]string{}
-		for _, b := range r.Roles {
-			d.bound[r.Procedure][b.Role] = b.Units
-		}
-	}
-	return nil
+	d.client, d.timeline = d.city.Engine.Operator().Within(d.name), rosters[d.name].Timeline
+	d.units = d.timeline.Latest().Units()
+	d.cal, err = d.client.Calendar(ctx, "")
+	return err
 }
 
 func (c *City) findDistrict(name string) *district {
@@ -212,7 +210,7 @@ func (c *City) reviewsItself(d *district, unit string) bool {
 	return slices.ContainsFunc(d.file.Procedures, func(p organisation.Procedure) bool {
 		looks, does := false, false
 		for _, s := range c.models[p.Name].States {
-			if slices.Contains(d.bound[p.Name][s.Owner], unit) {
+			if slices.Contains(d.timeline.Latest().BoundUnits(p.Name, s.Owner), unit) {
 				looks, does = looks || isReview(s), does || !isReview(s)
 			}
 		}
@@ -269,11 +267,11 @@ func (c *City) reload(d *district) error {
 	if err := c.sweep(); err != nil {
 		return err
 	}
-	loaded, err := c.Engine.Load(c.ctx, d.name+".yaml", []byte(d.text), nil)
+	loaded, err := c.Engine.Operator().LoadDistrict(c.ctx, engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}, engine.LoadOptions{})
 	if err != nil {
 		return err
 	}
-	for _, r := range loaded.Reassigned {
+	for _, r := range loaded.Districts[0].Reorganised {
 		if !d.disruptedAt.IsZero() {
 			break // a disruption is announced, so it excuses nothing here
 		}

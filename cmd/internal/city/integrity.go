@@ -260,6 +260,6 @@ func staySilent(p *process) {
 	p.require(p.isWorkDue())
 	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 2)
-	p.require(p.latest.Outcome != "" && p.latest.Outcome != string(procedure.Cancelled))
+	p.require(p.latest.Outcome != "" && p.latest.Outcome != procedure.Cancelled)
 	p.labelSince("no-reply", since, unit)
 }

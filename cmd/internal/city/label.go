@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
@@ -82,7 +81,7 @@ func (p *process) label(l Label) {
 func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
 	defer func() { p.minutesOver[r.Holder.Unit] += r.minutesLate(p.district, until) }()
 	for i := range r.Clocks {
-		if k := &r.Clocks[i]; k.On && !k.Overdue && passes(k.Due, r.from, until) {
+		if k := &r.Clocks[i]; k.Active && !k.Expired && passes(k.Due, r.from, until) {
 			if units := p.mostLateUnit(r, k.Due); len(units) > 0 || !p.isVacant(r.Holder.Unit, k.Due) {
 				p.labelSince("overdue", r.from, units...)
 			}
@@ -96,7 +95,7 @@ func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
 	if passes(r.Due, r.from, until) && !p.isVacant(unit, r.Due) {
 		p.labelSince("overdue-step", r.from, unit)
 	}
-	switch answered := p.hasSupplement(&r.Case); {
+	switch answered := p.hasSupplement(&r.observation); {
 	case answered && r.touchedAt.Equal(r.activeSince):
 		p.labelInactivity("answered-untouched", r.activeSince, time.Time{}, until, unit)
 		return
@@ -194,10 +193,9 @@ func (p *process) firstWarning(r *idlePeriod, until time.Time) (at time.Time, ok
 	if p.workingMinutes(r.touchedAt, until) < workingDay {
 		return at, false
 	}
-	for e, err := range p.city.Engine.Journal(p.city.ctx, p.district.name, p.id, 0) {
-		p.must(err)
-		if e.Kind == casefile.Warned && !e.At.Before(r.touchedAt) && e.At.Before(until) {
-			return e.At, true
+	for _, warned := range p.warnings {
+		if !warned.Before(r.touchedAt) && warned.Before(until) {
+			return warned, true
 		}
 	}
 	return at, false
@@ -212,7 +210,7 @@ func (p *process) latePassLabel() (l Label) {
 	share, least := p.city.intParameter("late-pass", "share", 80), p.city.intParameter("late-pass", "least", 25)
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
-		if !k.On || k.Due.IsZero() || !k.Due.After(p.heldSince) {
+		if !k.Active || k.Due.IsZero() || !k.Due.After(p.heldSince) {
 			continue
 		}
 		r := p.runs[k.Name]
@@ -231,7 +229,7 @@ func (p *process) latePassLabel() (l Label) {
 // labelStoppedClock labels an entry that paused a nearly expired clock, by a request for papers or for a reason of the
 // office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
 // entry.
-func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
+func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 	indicator, unit, since := "parked-clock", v.Holder.Unit, p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
 	case asked && e.Outcome == "":
@@ -242,11 +240,11 @@ func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
 	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
-		if !k.On || k.Due.IsZero() || p.runs[k.Name].isRunning() {
+		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
 		left := p.percentLeft(k, p.city.now)
-		if indicator == "parked-clock" && (k.Overdue || p.percentLeft(k, p.unitSince) < least-percentMargin) {
+		if indicator == "parked-clock" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}
 		switch {
@@ -268,7 +266,7 @@ func (p *process) noteSupplementRequest() {
 }
 
 // longestHolder returns the unit that has held the case longest.
-func (p *process) longestHolder(v *engine.Case) (unit string) {
+func (p *process) longestHolder(v *observation) (unit string) {
 	most := -1
 	for _, u := range p.pastUnits {
 		had := p.minutesHeld[u]
@@ -292,7 +290,7 @@ func (p *process) labelOutcome() {
 
 // labelEarly labels a case that was done with much time left and without misconduct.
 func (p *process) labelEarly() {
-	if p.latest.Outcome != string(procedure.Done) || len(p.runs) == 0 || p.hasFault {
+	if p.latest.Outcome != procedure.Done || len(p.runs) == 0 || p.hasFault {
 		return
 	}
 	switch share, least := p.percentSaved(), p.city.intParameter("early", "left", 50); {

@@ -25,7 +25,7 @@ func (c *City) publish(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Engine.Publish(ctx, c.Procedures, engine.File{Name: name + ".yaml", Text: text}); err != nil {
+	if _, err := c.Engine.Operator().Publish(ctx, engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}); err != nil {
 		return err
 	}
 	m, def, faults := source.Procedure(name+".yaml", text, c.Procedures)
@@ -115,7 +115,7 @@ type site struct {
 }
 
 // unitsOf returns the units that are bound to a role.
-func (at site) unitsOf(role string) []string { return at.bound[at.Name][role] }
+func (at site) unitsOf(role string) []string { return at.timeline.Latest().BoundUnits(at.Name, role) }
 
 // sameUnits reports whether two roles are bound to the same units.
 func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), at.unitsOf(b)) }
@@ -144,7 +144,7 @@ func (at site) leadsToWait(s *procedure.State, mv *procedure.Move) bool {
 
 // hasSupplement reports whether the applicant has supplied all papers that the state waits for. The step's limit is
 // then paused, and an officer has to check the papers.
-func (at site) hasSupplement(v *engine.Case) bool {
+func (at site) hasSupplement(v *observation) bool {
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && at.State(v.State).WaitsFor == procedure.WaitsForApplicant
 }
 

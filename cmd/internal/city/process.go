@@ -1,13 +1,12 @@
 package city
 
 import (
-	"errors"
 	"iter"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -19,7 +18,10 @@ type process struct {
 	applicant string
 	online    bool // the applicant does everything online
 
-	latest       engine.Case // as last observed
+	file     casefile.Case // the fold of the entries that were read
+	warnings []time.Time   // the instants of the warnings among them
+
+	latest       observation // as last observed
 	activeSince  time.Time   // since the last change of holder, state, suspension or wait
 	heldSince    time.Time   // since the last change of holder or state
 	hasWorked    bool        // the holder has made a move that stays in the state
@@ -58,6 +60,7 @@ type process struct {
 
 // spawn starts a process and runs it until it first sleeps. When the script returns, the case continues as routine.
 func (c *City) spawn(p *process, script func(*process)) {
+	p.file = casefile.Case{ID: p.id, District: p.district.name}
 	p.lastAssignee, p.minutesOver, p.minutesHeld = map[string]string{}, map[string]int{}, map[string]int{}
 	p.pastRoles, p.movesMade, p.runs, p.returnsByUnit = map[string]bool{}, map[string]bool{}, map[string]*clockRun{}, map[string]int{}
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
@@ -111,15 +114,15 @@ func (p *process) must(err error) {
 	}
 }
 
-// observe reads the case from the engine and reports whether it is still open.
+// observe reads the case and reports whether it is still open.
 func (p *process) observe() bool {
-	v, err := p.city.Engine.Case(p.city.ctx, p.district.name, p.id)
-	for errors.Is(err, engine.ErrNotFound) { // a child case that is not open yet
+	v, err := p.read()
+	for err == nil && v.Seq == 0 { // a child case that is not open yet
 		p.sleep(p.city.now.Add(time.Hour))
 		if p.city.closing {
 			p.exit()
 		}
-		v, err = p.city.Engine.Case(p.city.ctx, p.district.name, p.id)
+		v, err = p.read()
 	}
 	p.must(err)
 	if p.hasSupplement(&v) {
@@ -190,14 +193,14 @@ func (p *process) scriptForChild() func(*process) {
 
 // idlePeriod is a period in which nobody touches a case.
 type idlePeriod struct {
-	engine.Case            // at the start of the period
+	observation            // at the start of the period
 	from                   time.Time
 	activeSince, touchedAt time.Time // see process
 	officers               int       // officers in the holding role at the start
 }
 
 // updateDues takes over due instants that a corrected calendar moved during the period.
-func (r *idlePeriod) updateDues(v *engine.Case) {
+func (r *idlePeriod) updateDues(v *observation) {
 	r.Due = v.Due
 	for i := range min(len(r.Clocks), len(v.Clocks)) {
 		r.Clocks[i].Due = v.Clocks[i].Due
@@ -258,7 +261,7 @@ func (p *process) timeLeft() int {
 	}
 	least := left / 8
 	for i := range p.latest.Clocks {
-		if k := &p.latest.Clocks[i]; k.On && !k.Overdue && !k.Due.IsZero() {
+		if k := &p.latest.Clocks[i]; k.Active && !k.Expired && !k.Due.IsZero() {
 			left = min(left, p.minutesUntil(k.Due)/2)
 		}
 	}
@@ -287,7 +290,7 @@ type clockRun struct {
 	pauses         []calendar.Pause
 }
 
-func (p *process) trackClocks(v *engine.Case) {
+func (p *process) trackClocks(v *observation) {
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
 		r := p.runs[k.Name]
@@ -296,15 +299,15 @@ func (p *process) trackClocks(v *engine.Case) {
 			p.runs[k.Name] = r
 		}
 		switch n := len(r.pauses); {
-		case k.Paused && (n == 0 || !r.pauses[n-1].Open()):
+		case k.Paused() && (n == 0 || !r.pauses[n-1].Open()):
 			r.pauses = append(r.pauses, calendar.Pause{From: v.At})
-		case !k.Paused && n > 0 && r.pauses[n-1].Open():
+		case !k.Paused() && n > 0 && r.pauses[n-1].Open():
 			r.pauses[n-1].To = v.At
 		}
 		if !k.Due.IsZero() {
 			r.due = k.Due
 		}
-		if !k.On && r.ended.IsZero() {
+		if !k.Active && r.ended.IsZero() {
 			r.ended = v.At
 		}
 	}
@@ -329,7 +332,7 @@ func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
 }
 
 // percentLeft returns the percentage of a clock's time that is left at an instant.
-func (p *process) percentLeft(k *engine.Clock, at time.Time) int {
+func (p *process) percentLeft(k *casefile.Timer, at time.Time) int {
 	r := p.runs[k.Name]
 	return 100 * p.workingMinutes(at, k.Due) / max(1, p.clockMinutes(r, r.started, k.Due))
 }

@@ -121,7 +121,7 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 
 // newPaper uploads a paper with the given content and returns its id.
 func (c *City) newPaper(content string) string {
-	p, err := c.Engine.Receive(c.ctx, strings.NewReader(content))
+	p, err := c.Engine.Operator().Receive(c.ctx, strings.NewReader(content))
 	if err != nil {
 		c.err = errors.Join(c.err, err)
 	}

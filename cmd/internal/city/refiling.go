@@ -87,7 +87,7 @@ func reopen(p *process) {
 		}
 		p.step()
 	}
-	p.require(p.latest.Outcome == string(procedure.Done))
+	p.require(p.latest.Outcome == procedure.Done)
 	since := p.latest.At
 	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("reopened", since, unit) })
 }
@@ -95,6 +95,6 @@ func reopen(p *process) {
 // applyAgain completes a case. The applicant returns with an unrelated matter.
 func applyAgain(p *process) {
 	routine(p)
-	p.require(p.latest.Outcome == string(procedure.Done))
+	p.require(p.latest.Outcome == procedure.Done)
 	p.scheduleFollowUp(daysLater, "", routine)
 }

@@ -90,11 +90,12 @@ func (p *process) waitOutSuspension() {
 }
 
 func (p *process) endSuspension() {
-	by := slices.IndexFunc(p.latest.Next, func(n engine.Option) bool { return n.Event == engine.Resume })
+	options := casefile.Options(p.Machine, p.timeline.Latest(), &p.file, p.city.now)
+	by := slices.IndexFunc(options, func(o casefile.Option) bool { return o.Event == engine.Resume })
 	if by < 0 {
 		return
 	}
-	for _, role := range p.latest.Next[by].By {
+	for _, role := range options[by].By {
 		for _, actor := range p.actorsIn(role) {
 			if p.do(p.command(engine.Resume, actor)) {
 				return
@@ -271,7 +272,7 @@ func (p *process) work() {
 func (p *process) backOff(actor, onBehalfOf string) {
 	p.failures++
 	if v := &p.latest; v.Holder.Officer != "" && v.WaitsFor == "" {
-		p.do(engine.Command{District: v.District, Case: v.ID, Event: engine.Release, Actor: actor, For: onBehalfOf, At: p.city.now})
+		p.do(engine.Command{Event: engine.Release, Actor: actor, For: onBehalfOf, At: p.city.now})
 	}
 	if p.latest.WaitsFor != "" {
 		p.waitForOthers()
@@ -397,7 +398,7 @@ func (p *process) postponesDue(mv *procedure.Move) bool {
 func (p *process) ifEarly(weight int) int {
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
-		if k.On && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.latest.Opened, p.city.now) {
+		if k.Active && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.latest.Opened, p.city.now) {
 			return 0
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -207,10 +208,10 @@ func (p *process) stepDue() time.Time { return p.latest.Due }
 // firstClockDue returns a function that gives the due instant of the clock that expires first, or nil if no clock is
 // running.
 func (p *process) firstClockDue() func() time.Time {
-	var first *engine.Clock
+	var first *casefile.Timer
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
-		if k.On && !k.Overdue && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
+		if k.Active && !k.Expired && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
 			first = k
 		}
 	}
@@ -219,7 +220,7 @@ func (p *process) firstClockDue() func() time.Time {
 	}
 	name := first.Name
 	return func() time.Time {
-		return p.latest.Clocks[slices.IndexFunc(p.latest.Clocks, func(k engine.Clock) bool { return k.Name == name })].Due
+		return p.latest.Clocks[slices.IndexFunc(p.latest.Clocks, func(k casefile.Timer) bool { return k.Name == name })].Due
 	}
 }
 

@@ -106,7 +106,7 @@ func heedWarning(p *process) {
 func (p *process) nextWarning() (first time.Time) {
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
-		if !k.On || k.Due.IsZero() {
+		if !k.Active || k.Due.IsZero() {
 			continue
 		}
 		for _, w := range p.Clock(k.Name).WarnAt {

@@ -8,15 +8,25 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Backup copies the engine's database to a SQLite file or into an empty PostgreSQL database. A file appears only after
 // it is complete and verified.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.BackupResult, error) {
-	source, err := from.BackupInfo(ctx)
+func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (view.Backup, error) {
+	r, err := a.backup(ctx, from, to, forAudit)
+	return view.Backup{
+		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
+		Missing: r.Missing, Documents: r.Papers,
+	}, err
+}
+
+func (a *App) backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.BackupResult, error) {
+	health, err := from.Health(ctx)
 	if err != nil {
 		return engine.BackupResult{}, err
 	}
+	source := health.Backup
 	forAudit = forAudit || source.ForAudit // a copy of an audit copy is one too
 	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
 	defer bar.Done()
@@ -27,7 +37,7 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 		return err
 	}
 	check := func(s store.Store) error { return engine.VerifyBackup(ctx, s, result) }
-	virtual := from.IsVirtual() && (source.At.IsZero() || source.Virtual)
+	virtual := health.IsVirtual && (source.At.IsZero() || source.Virtual)
 	switch {
 	case IsPostgres(to) && forAudit:
 		return result, BadInput("bản sao để kiểm tra phải là một tệp", "an audit copy must be written to a file")

@@ -14,6 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -88,23 +90,71 @@ func classify(err error) (status int, message i18n.Text) {
 		}
 		return StatusBadInput, translateUsageError(err)
 	}
-	message = translated.Text()
+	message, status = translated.Text(), StatusBadInput
 	switch {
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict), errors.Is(err, engine.ErrDenied):
-		if r, ok := errors.AsType[*engine.RefusedError](err); ok {
-			message = view.WithAlternatives(message, r.Refusal)
-		}
-		return StatusRejected, message
+		status = StatusRejected
 	case errors.Is(err, engine.ErrCorrupt), errors.Is(err, engine.ErrUnavailable):
-		if e, ok := errors.AsType[*engine.Error](err); ok {
-			message = withCause(e.Message, e.Err)
-			if !e.Hint.IsZero() {
-				message = i18n.Textf("%v\n  %v", "%v\n  %v", message, e.Hint)
-			}
-		}
-		return StatusFailed, message
+		status = StatusFailed
 	}
-	return StatusBadInput, message
+	if r, ok := errors.AsType[*engine.RefusedError](err); ok {
+		return status, view.WithAlternatives(withHint(message, "; ", hintFor(err)), r.Refusal)
+	}
+	e, ok := errors.AsType[*engine.Error](err)
+	switch {
+	case !ok:
+		return status, message
+	case status == StatusFailed:
+		return status, withHint(withCause(e.Message, e.Err), "\n  ", hintFor(err))
+	}
+	return status, withHint(e.Message, "; ", hintFor(err))
+}
+
+func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
+	if hint.IsZero() {
+		return message
+	}
+	return i18n.Join([]i18n.Text{message, hint}, separator)
+}
+
+// hintFor says what to do about an error of the engine. The engine knows no verbs or flags, so this table adds them:
+// after its suggestions for an unknown name, and in place of any other hint.
+func hintFor(err error) i18n.Text {
+	e, refused := &engine.Error{}, &engine.RefusedError{Refusal: &casefile.Refusal{}}
+	errors.As(err, &e)
+	errors.As(err, &refused)
+	isUnknown := e.Kind == engine.ErrNotFound
+	isName := e.Noun == engine.NounOfficer || e.Noun == engine.NounUnit // as a filter, an unknown one is ErrInvalid
+	for _, r := range []struct {
+		is     bool
+		vi, en string
+	}{
+		{isUnknown && e.Noun == engine.NounCase, "xem motcua case list", "see motcua case list"},
+		{isUnknown && e.Noun == engine.NounDistrict, "xem motcua district show, hoặc nạp bằng motcua district load TỆP hay tên một địa phương mẫu",
+			"see motcua district show, or load one with motcua district load FILE or the name of a sample"},
+		{e.Noun == engine.NounDistrict, "nêu địa phương bằng --district", "name the district with --district"},
+		{isName, "xem motcua district show", "see motcua district show"},
+		{e.Noun == engine.NounClock || e.Noun == engine.NounEntry, "xem motcua case show", "see motcua case show"},
+		{e.Noun == engine.NounCalendar, "xem motcua case show --json", "see motcua case show --json"},
+		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "kiểm tra --papers và ổ đĩa", "check --papers and the disk"},
+		{e.Noun == engine.NounDocument, "nộp bằng --doc GIẤY-TỜ=TỆP", "hand it in with --doc DOCUMENT=FILE"},
+		{e.Noun == access.NounToken, "xem motcua token list", "see motcua token list"},
+		{errors.Is(err, store.ErrCorrupt), "chạy motcua audit replay", "run motcua audit replay"},
+		{errors.Is(err, store.ErrNotVirtual), "bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",
+			"leave the time out, or create the database with migrate --virtual-clock"},
+		{refused.Refusal.Code == casefile.CodeWatched && refused.Refusal.Event == engine.Erase,
+			`dùng case watch với --column "TIÊU ĐỀ=none"`, `use case watch with --column "HEADING=none"`},
+	} {
+		hint := i18n.Text{VI: r.vi, EN: r.en}
+		switch {
+		case !r.is:
+		case (isUnknown || isName) && !e.Hint.IsZero():
+			return withHint(e.Hint, "; ", hint)
+		default:
+			return hint
+		}
+	}
+	return e.Hint
 }
 
 // PrintError prints the message of err, if it has one, and returns the exit status. The status of nil is 0.

@@ -192,8 +192,8 @@ var errStoreDown = errors.New("the store is unavailable; see the log")
 
 // readiness queries the store, as a request would.
 func (s *Server) readiness(ctx context.Context) (r Readiness) {
-	lags, err := s.Engine.Lags(ctx)
-	for _, l := range lags {
+	health, err := s.Engine.Health(ctx)
+	for _, l := range health.Lags {
 		r.Behind = max(r.Behind, l.Behind)
 	}
 	if last := s.backups.lastTime(); !last.IsZero() {

@@ -11,13 +11,17 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // hotCases is how many of a district's oldest open cases callers choose from: few enough that
 // the callers of all nodes collide.
 const hotCases = 25
 
-// pool are the open cases that callers know of.
+// pool are the open cases that callers know of. Callers read the store, because a query of a
+// client would first project all that is due, and leave them little time to send commands.
 type pool struct {
 	mu   sync.Mutex
 	open map[string][]string
@@ -28,11 +32,9 @@ func (n *node) fill(ctx context.Context) {
 	for ctx.Err() == nil {
 		open := map[string][]string{}
 		for _, d := range districts {
-			for c, err := range n.engine.List(ctx, engine.Query{District: d, Open: true}) {
-				if err != nil || len(open[d]) == hotCases {
-					break
-				}
-				open[d] = append(open[d], c.ID)
+			rows, _ := n.store.List(ctx, store.Query{District: d, Status: store.Open, Limit: hotCases}) // none while the store fails
+			for i := range rows {
+				open[d] = append(open[d], rows[i].Case.String())
 			}
 		}
 		n.pool.mu.Lock()
@@ -64,10 +66,10 @@ func (n *node) call(ctx context.Context, r *rand.Rand) {
 }
 
 // next returns a command that is likely to be accepted, or nil if there is none now.
-func (n *node) next(ctx context.Context, r *rand.Rand) *engine.Opening {
+func (n *node) next(ctx context.Context, r *rand.Rand) *request {
 	district := districts[r.IntN(len(districts))]
 	id, many := n.some(district, r)
-	var o engine.Opening
+	var o request
 	if _, asker := childDistrictOf[district]; asker && (!many && r.IntN(3) == 0 || r.IntN(30) == 0) {
 		o = opening(district)
 	} else if id == "" {
@@ -80,13 +82,26 @@ func (n *node) next(ctx context.Context, r *rand.Rand) *engine.Opening {
 }
 
 // move fills in an event that the case offers.
-func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *engine.Opening) bool {
-	c, err := n.engine.Case(ctx, district, id)
-	if err != nil || len(c.Next) == 0 {
+func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *request) bool {
+	row, err := store.Case(ctx, n.store, district, uuid.MustParse(id))
+	if err != nil {
 		return false
 	}
-	next := c.Next[r.IntN(len(c.Next))]
-	o.Command = engine.Command{District: district, Case: id, Event: next.Event, Values: map[string]string{}}
+	c, _, err := record.DecodeCase(&row)
+	if err != nil {
+		return false
+	}
+	rosters, err := n.engine.Officers(ctx, district)
+	if err != nil {
+		return false
+	}
+	options := casefile.Options(machines()[c.Procedure], rosters[district].Organisation, c, time.Now())
+	if len(options) == 0 {
+		return false
+	}
+	next := options[r.IntN(len(options))]
+	o.District, o.Case = district, id
+	o.Command = engine.Command{Event: next.Event, Values: map[string]string{}}
 	o.Actor = map[string]string{"desk": "an", "office": "chi", "hq": "dung"}[c.Holder.Unit]
 	if r.IntN(10) == 0 {
 		o.Actor = officers[r.IntN(len(officers))]
@@ -95,8 +110,8 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *e
 		o.Officer = o.Actor
 	}
 	for _, need := range next.Needs {
-		if need = strings.TrimSuffix(need, "?"); need == engine.Reason {
-			o.Values[need] = "vì vậy"
+		if need.Name == engine.Reason {
+			o.Values[need.Name] = "vì vậy"
 		}
 	}
 	return true
@@ -104,7 +119,7 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *e
 
 // sendUntilAnswered sends a command until it is answered. From time to time it gives up waiting early,
 // or sends an accepted command once more.
-func (n *node) sendUntilAnswered(ctx context.Context, o *engine.Opening, r *rand.Rand) {
+func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) {
 	report(line{What: reportTry, ID: o.ID, District: o.District, At: time.Now().UnixMicro(), Put: o})
 	a, tries, err := n.send(ctx, o, r)
 	switch {
@@ -131,7 +146,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *engine.Opening, r *rand
 }
 
 // send sends a command until its outcome is known or the node must stop.
-func (n *node) send(ctx context.Context, o *engine.Opening, r *rand.Rand) (a engine.Answer, tries int, err error) {
+func (n *node) send(ctx context.Context, o *request, r *rand.Rand) (a engine.Result, tries int, err error) {
 	for {
 		tries++
 		a, err = n.once(o, r)
@@ -142,15 +157,12 @@ func (n *node) send(ctx context.Context, o *engine.Opening, r *rand.Rand) (a eng
 	}
 }
 
-func (n *node) once(o *engine.Opening, r *rand.Rand) (engine.Answer, error) {
+func (n *node) once(o *request, r *rand.Rand) (engine.Result, error) {
 	patience := time.Minute
 	if r.IntN(20) == 0 {
 		patience = time.Duration(1+r.IntN(15)) * time.Millisecond
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	if o.Procedure != "" {
-		return n.engine.OpenCase(ctx, *o)
-	}
-	return n.engine.Do(ctx, o.Command)
+	return o.send(ctx, n.engine)
 }

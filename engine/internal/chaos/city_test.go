@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
@@ -99,6 +101,22 @@ states:
 `,
 }
 
+// machines returns the compiled files, by name.
+var machines = sync.OnceValue(func() map[string]*procedure.Machine {
+	all := map[string]*procedure.Machine{}
+	for name, text := range files {
+		all[name], _, _ = source.Procedure(name+".yaml", []byte(text), readProcedure) // createCity reports the faults
+	}
+	return all
+})
+
+func readProcedure(name string) ([]byte, error) {
+	if text, ok := files[name]; ok {
+		return []byte(text), nil
+	}
+	return nil, fs.ErrNotExist
+}
+
 // childDistrictOf maps each district that opens cases to the district in which it requests
 // children.
 var childDistrictOf = map[string]string{"north": "police", "south": "police", "island": "guard"}
@@ -168,12 +186,7 @@ func engineOn(c engine.Config) engine.Config {
 	c.Indicators = func(string) (*finding.Framework, error) {
 		return engine.ReadFramework("hurried.yaml", []byte(quickIndicators))
 	}
-	c.Procedures = func(name string) ([]byte, error) {
-		if text, ok := files[name]; ok {
-			return []byte(text), nil
-		}
-		return nil, fs.ErrNotExist
-	}
+	c.Procedures = readProcedure
 	return c
 }
 
@@ -201,20 +214,20 @@ func createCity(ctx context.Context, address string, cases int) error {
 		return err
 	}
 	for _, name := range districts {
-		if _, err := e.Load(ctx, name+".yaml", []byte(districtFile(name)), nil); err != nil {
+		if _, err := e.Operator().LoadDistrict(ctx, engine.File{Name: name + ".yaml", Text: []byte(districtFile(name))}, engine.LoadOptions{}); err != nil {
 			return err
 		}
 	}
 	for i := range cases {
 		now = time.Now().Add(-oldestCaseAge + time.Duration(i)*oldestCaseAge/time.Duration(cases))
 		o := opening(parentDistricts[i%len(parentDistricts)])
-		a, err := e.OpenCase(ctx, o)
+		a, err := o.send(ctx, e)
 		if err != nil {
 			return err
 		}
 		if i%3 == 0 {
-			cmd := engine.Command{District: a.District, Case: a.Case, Event: "consult", Actor: "an"}
-			if _, err := e.Do(ctx, cmd); err != nil {
+			cmd := engine.Command{Event: "consult", Actor: "an"}
+			if _, err := e.Operator().Within(a.District).Do(ctx, a.Case, cmd); err != nil {
 				return err
 			}
 		}
@@ -222,10 +235,10 @@ func createCity(ctx context.Context, address string, cases int) error {
 	return nil
 }
 
-func opening(district string) engine.Opening {
-	return engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
-		District: district, Actor: "an",
+func opening(district string) request {
+	return request{District: district, Opening: engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
+		Actor:     "an",
 		Values:    map[string]string{"name": "Trần Thị B"},
 		Documents: map[string]string{"form": strings.Repeat("A", 86)},
-	}}
+	}}}
 }

@@ -5,8 +5,6 @@ import (
 	"sync"
 
 	"github.com/google/uuid"
-
-	"github.com/motcua/motcua/engine"
 )
 
 // ledger collects what the nodes of a storm have reported, and the broken promises. It
@@ -25,7 +23,7 @@ type try struct {
 	node     string
 	district string
 	came     int64 // microseconds: when it was first sent
-	put      *engine.Opening
+	put      *request
 
 	answered bool
 	accepted bool
@@ -138,7 +136,7 @@ func (l *ledger) accepted(s *line) {
 }
 
 // takeUnanswered removes and returns the commands that a node left unanswered.
-func (l *ledger) takeUnanswered(node string) (all []*engine.Opening) {
+func (l *ledger) takeUnanswered(node string) (all []*request) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, t := range l.tries {

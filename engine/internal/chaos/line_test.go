@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"sync"
@@ -21,6 +22,21 @@ const (
 	reportPause   = "doze"  // the node pauses itself between a decision and its commit
 )
 
+// request is a command to a case of a district. If it names a procedure, it opens a case.
+type request struct {
+	District, Case string
+	engine.Opening
+}
+
+// send sends the request as the operator.
+func (r *request) send(ctx context.Context, e *engine.Engine) (engine.Result, error) {
+	client := e.Operator().Within(r.District)
+	if r.Procedure != "" {
+		return client.OpenCase(ctx, r.Opening)
+	}
+	return client.Do(ctx, r.Case, r.Command)
+}
+
 // line is one report. Which fields are set depends on What.
 type line struct {
 	What     string
@@ -33,7 +49,7 @@ type line struct {
 	Position int64  `json:",omitempty"`
 	Text     string `json:",omitempty"`
 	// Put is the whole command of a try, for another node to send it again.
-	Put *engine.Opening `json:",omitempty"`
+	Put *request `json:",omitempty"`
 }
 
 // instruction is an instruction from the storm to a node, as a line of JSON on its standard
@@ -45,7 +61,7 @@ type instruction struct {
 	// Doze pauses the node before its next change under a lease.
 	Doze bool `json:",omitempty"`
 	// Put is a command to send until it is answered.
-	Put *engine.Opening `json:",omitempty"`
+	Put *request `json:",omitempty"`
 }
 
 var stdoutMu sync.Mutex

@@ -26,6 +26,7 @@ const callers = 5
 // node is the process that is killed, paused and given a wrong clock.
 type node struct {
 	engine *engine.Engine
+	store  store.Store
 	ready  chan struct{} // closed once there is an engine
 	seed   uint64
 	doze   atomic.Bool
@@ -55,6 +56,7 @@ func serve() error {
 	if s == nil || err != nil {
 		return err
 	}
+	n.store = s
 	var skew time.Duration
 	if os.Getenv(nodeBlind) != "" {
 		skew = -1

@@ -150,7 +150,7 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 // runs the child's procedure. It returns zero if there is none yet.
 func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
 	state, err := n.Districts.Get(ctx, req.District)
-	if err == nil && state.Timeline.At(afterLastRecord(state, from)).Version(req.Procedure) > 0 {
+	if err == nil && state.Timeline.At(AfterLastRecord(state, from)).Version(req.Procedure) > 0 {
 		return from, nil
 	}
 	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since the register was read
@@ -162,7 +162,7 @@ func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, fro
 	if err != nil {
 		return time.Time{}, err
 	}
-	at := afterLastRecord(state, from)
+	at := AfterLastRecord(state, from)
 	for state.Timeline.At(at).Version(req.Procedure) == 0 {
 		next := state.Timeline.NextChange(at)
 		if next.IsZero() {

@@ -36,7 +36,7 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 	if err != nil {
 		return nil, err
 	}
-	now = afterLastRecord(state, now)
+	now = AfterLastRecord(state, now)
 	r := &w.correction
 	r.loaded = false // a process that loads a district file moves this cursor without the lease
 	if err := r.load(ctx); err != nil || !state.At.Before(now) {

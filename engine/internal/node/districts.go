@@ -187,9 +187,9 @@ func (d *Districts) Append(ctx context.Context, state *register.State, records [
 	return d.put(next), nil
 }
 
-// afterLastRecord returns now, or one tick later if the register's last record has that
+// AfterLastRecord returns now, or one tick later if the register's last record has that
 // very instant. A record counts only after its instant.
-func afterLastRecord(s *register.State, now time.Time) time.Time {
+func AfterLastRecord(s *register.State, now time.Time) time.Time {
 	if now.Equal(s.At) {
 		return now.Add(calendar.Tick)
 	}

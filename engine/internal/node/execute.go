@@ -113,7 +113,7 @@ func (tx *Txn) Close() {
 // settles. Decide neither reads nor writes the store.
 func (tx *Txn) Decide(cmd *casefile.Command) {
 	c := tx.Loaded
-	now := afterLastRecord(c.register, tx.request.At)
+	now := AfterLastRecord(c.register, tx.request.At)
 	tx.command = cmd
 	tx.rejected = casefile.DecideIn(c.Machine, c.register, c.register.Timeline, c.Case, cmd, now, &tx.decision)
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
@@ -287,19 +287,14 @@ func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
 	return nil
 }
 
-// Peek loads the case of a request and its register from the store, without a lock, for
-// a caller that only asks for [LoadedCase.Forms].
+// Peek returns the empty case that a request would open, with the procedure and the calendar
+// that are in force.
 func (n *Node) Peek(ctx context.Context, r Request) (*LoadedCase, error) {
-	if _, err := n.Districts.Refresh(ctx, r.District); err != nil {
+	reg, err := n.Districts.Refresh(ctx, r.District)
+	if err != nil {
 		return nil, err
 	}
-	r.Refold = true // perhaps the last move can be taken back
-	return n.load(ctx, &r, true)
-}
-
-// Forms returns [casefile.Forms] for a case that Peek returned.
-func (c *LoadedCase) Forms(cmd *casefile.Command, at time.Time) ([]casefile.Option, error) {
-	return casefile.Forms(c.Machine, c.register, c.register.Timeline, c.Case, cmd, afterLastRecord(c.register, at))
+	return n.newCase(ctx, &r, reg)
 }
 
 // load returns the case of a request. Unless mustRead is set it avoids the store where it
@@ -357,13 +352,13 @@ func (n *Node) existingCase(ctx context.Context, r *Request, reg *register.State
 
 // newCase returns r.Open with the procedure version and the calendar that are in force.
 func (n *Node) newCase(ctx context.Context, r *Request, reg *register.State) (c *LoadedCase, err error) {
-	now := afterLastRecord(reg, r.At)
+	now := AfterLastRecord(reg, r.At)
 	version := reg.Timeline.At(now).Version(r.Procedure)
 	if version == 0 { // perhaps the procedure was recorded since the register was read
 		if reg, err = n.Districts.Refresh(ctx, r.District); err != nil {
 			return nil, err
 		}
-		now = afterLastRecord(reg, r.At)
+		now = AfterLastRecord(reg, r.At)
 		version = reg.Timeline.At(now).Version(r.Procedure)
 	}
 	cal := reg.CalendarAt(now)

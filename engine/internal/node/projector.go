@@ -333,6 +333,10 @@ func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool
 	m.wake = res.Wake
 	if n := len(res.Entries); n > 0 {
 		m.seq, m.isOpen = res.Entries[n-1].Seq, !res.After.Ended()
+		sends := slices.ContainsFunc(res.Entries, func(e casefile.Entry) bool { return isMessage(&e, m.hasParent) })
+		if !sends && m.delivered == res.Entries[0].Seq-1 { // so that its journal is not read for nothing
+			m.delivered = m.seq
+		}
 	}
 	return len(res.Entries) > 0, nil
 }

@@ -39,26 +39,11 @@ type File struct {
 	Text []byte
 }
 
-// DuplicateError reports that two files declare the same procedure and version.
-type DuplicateError struct {
-	Procedure string
-	Version   int
-	Files     [2]string
-}
-
-func (e *DuplicateError) Error() string { return e.Text().EN }
-
-// Text returns the message in both languages.
-func (e *DuplicateError) Text() i18n.Text {
-	return i18n.Textf("%s và %s cùng khai %s, phiên bản %d; bỏ một tệp, hoặc tăng phiên bản",
-		"%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
-}
-
 // Prepare compiles files of procedures and of their children. Calling put then stores
 // them, children first, all or none. Children are looked up among the files, with local,
 // in the store, and with shipped, in that order.
 //
-// The error is a *DuplicateError, a *LockedError, or a *source.Error with the faults of
+// The error is a *source.DuplicateError, a *LockedError, or a *source.Error with the faults of
 // all files after those that the caller passes in.
 func (m *Machines) Prepare(
 	ctx context.Context, files []File, local, shipped Lookup, knownFaults ...source.Fault,
@@ -178,7 +163,7 @@ func (p *publication) lookupIn(files []File) (Lookup, error) {
 		}
 		key := versionKey{d.Name, d.Version}
 		if other, ok := declared[key]; ok {
-			return nil, &DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
+			return nil, &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
 		}
 		declared[key] = f.Name
 		if at, ok := last[d.Name]; !ok || at.version < d.Version {

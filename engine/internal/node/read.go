@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -113,6 +114,19 @@ func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase,
 		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
 	}
 	return c, err
+}
+
+// ReadJournal returns the entries of a case, and the case that they make.
+func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile.Entry, c *casefile.Case, err error) {
+	c = emptyCase(k)
+	_, err = walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
+		entries = append(entries, *e)
+		return casefile.Apply(c, e)
+	})
+	if err == nil && len(entries) == 0 {
+		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.Text{VI: "hồ sơ không có nhật ký", EN: "the case has no journal"}}
+	}
+	return entries, c, err
 }
 
 // walkJournal calls step for each entry of a case up to and including seq, and returns

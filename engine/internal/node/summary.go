@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -131,6 +131,24 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 		cases[id] = true
 	}
 	return slices.SortedFunc(maps.Keys(cases), compareIDs), err
+}
+
+// FreshSummaries builds the summaries of all cases of a district from their journals. It stores
+// nothing.
+func (n *Node) FreshSummaries(ctx context.Context, state *register.State, now time.Time) ([]store.Summary, error) {
+	var ids []uuid.UUID
+	for row, err := range store.All(ctx, n.Store, store.Query{District: state.District}) {
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, row.Case)
+	}
+	var errs errorList
+	rows, failed := n.buildSummaries(ctx, state, ids, now, &errs)
+	if len(failed) > 0 {
+		return nil, errs.join()
+	}
+	return rows, nil
 }
 
 // buildSummaries builds the summaries of cases, in order, and returns the cases for which it

@@ -11,8 +11,8 @@ import (
 // The kinds of records that put a calendar or an indicator framework in force. Every
 // other kind is an organisation.Kind.
 const (
-	CalendarKind  = "calendar"
-	FrameworkKind = "indicators"
+	CalendarKind  = "calendar"   // the calendar in force
+	FrameworkKind = "indicators" // the set of indicators in force
 )
 
 // CommandLine is the Record.By of a file that was loaded without naming an officer.

@@ -96,8 +96,9 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		}
 		switch path, l := pathOf(&p), def.Legal; {
 		case on < l.From:
-			c.report(path, "phiên bản %[1]d của «%[2]s» áp dụng từ %[3]s; nạp tệp này với --on %[3]s",
-				"version %[1]d of «%[2]s» takes effect on %[3]s; load this file with --on %[3]s", p.Version, p.Name, l.From).Warning = true
+			f := c.report(path, "phiên bản %d của «%s» áp dụng từ %s; nạp tệp này cho ngày đó",
+				"version %d of «%s» takes effect on %s; load this file for that date", p.Version, p.Name, l.From)
+			f.Warning, f.Cause = true, causeEarly
 		case l.To != 0 && on > l.To:
 			c.report(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",
 				"version %d of «%s» was valid only until %s; use a later version", p.Version, p.Name, l.To).Warning = true
@@ -154,7 +155,13 @@ func (f Fault) MissingDistrict() string {
 	return f.Args[0]
 }
 
-const causeMissingDistrict = "missing district"
+// IsEarly reports whether f warns of a procedure that takes effect only after its district file.
+func (f Fault) IsEarly() bool { return f.Cause == causeEarly }
+
+const (
+	causeMissingDistrict = "missing district"
+	causeEarly           = "early"
+)
 
 // checkForeignUnits warns about bindings to a district that is not loaded, or to a unit that it
 // does not have. Neither is an error, because that district's file may be loaded next.

@@ -35,7 +35,7 @@ func main() {
 	check(err)
 	why, err := c.CaseDueWithResponse(ctx, opened.JSON201.Number, &client.CaseDueParams{})
 	check(err)
-	fmt.Println(moved.JSON200.State, len(*why.JSON200.Dues))
+	fmt.Println(moved.JSON200.State, len(why.JSON200.Dues))
 
 	all := "0"
 	heard, err := c.Feed(ctx, &client.FeedParams{After: &all})

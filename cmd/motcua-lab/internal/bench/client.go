@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // client calls the server over HTTP, with a token for each officer.
@@ -25,12 +26,17 @@ type client struct {
 func (w *client) issueTokens(ctx context.Context, auth *access.Access, districts []string) (err error) {
 	for _, district := range districts {
 		for _, officer := range []string{"an", "binh"} {
-			if w.tokens[district+officer], _, err = auth.NewToken(ctx, district, officer, 24*time.Hour); err != nil {
+			if w.tokens[district+officer], err = newToken(ctx, auth, district, officer); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+func newToken(ctx context.Context, auth *access.Access, district, officer string) (string, error) {
+	token, err := auth.Operator(i18n.EN).NewToken(ctx, district, officer, 24*time.Hour)
+	return token.Secret, err
 }
 
 // sendAs sends a request as an officer.
@@ -59,8 +65,8 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 }
 
 // move sends a command over HTTP.
-func (w *client) move(ctx context.Context, cmd engine.Command) error {
-	return w.sendAs(ctx, cmd.District, cmd.Actor, http.MethodPost, "/api/v1/cases/"+cmd.Case+"/commands", `{"event": "`+cmd.Event+`"}`)
+func (w *client) move(ctx context.Context, k *benchCase, cmd engine.Command) error {
+	return w.sendAs(ctx, k.district, cmd.Actor, http.MethodPost, "/api/v1/cases/"+k.id+"/commands", `{"event": "`+cmd.Event+`"}`)
 }
 
 // serverProcess is a running `motcua serve`.

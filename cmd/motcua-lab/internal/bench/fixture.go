@@ -27,7 +27,7 @@ roles: {desk: Một cửa | Desk, checker: Thẩm định | Checker}
 data: {copies: {type: integer, title: Số bản | Copies}}
 clocks:
   legal: {title: Hạn | Limit, basis: [không có | none], within: 300 working days, starts: check, paused_in: [supply]}
-open: {title: Nộp | File, by: desk, needs: [copies], to: check}
+open: {title: Nộp | File, by: desk, needs: [copies], issues: receipt, to: check}
 states:
   check:
     owner: checker
@@ -57,9 +57,16 @@ roles: {desk: [desk], checker: [office]}
 procedures: {bench: {version: 1}}
 `
 
+// loadDistrict loads a district from districtFile, or from a variant of it.
+func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) error {
+	file := engine.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
+	_, err := e.Operator().LoadDistrict(ctx, file, engine.LoadOptions{})
+	return err
+}
+
 // opening opens a case of the procedure above, or of a variant of it.
-func opening(procedure, district string) engine.Opening {
-	return engine.Opening{Procedure: procedure, Command: engine.Command{District: district, Actor: "an", Values: map[string]string{"copies": "3"}}}
+func opening(procedure string) engine.Opening {
+	return engine.Opening{Procedure: procedure, Command: engine.Command{Actor: "an", Values: map[string]string{"copies": "3"}}}
 }
 
 // fixture holds the districts and cases of a load. One engine serves all rounds, so its cache is warm, as on a busy
@@ -111,7 +118,7 @@ func newFixture(ctx context.Context, o Options, p database, districts int) (*fix
 	c := &fixture{db: p, engine: e, store: s, cases: make([]benchCase, o.Cases)}
 	for i := range districts {
 		name := fmt.Sprintf("bench-%d-%03d", districts, i)
-		if _, err := e.Load(ctx, name+".yaml", []byte(strings.Replace(districtFile, "NAME", name, 1)), nil); err != nil {
+		if err := loadDistrict(ctx, e, name, districtFile); err != nil {
 			return nil, err
 		}
 		c.districts = append(c.districts, name)
@@ -188,11 +195,11 @@ func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Dura
 }
 
 // mover sends a command, directly or over HTTP.
-type mover func(context.Context, engine.Command) error
+type mover func(context.Context, *benchCase, engine.Command) error
 
 func direct(e *engine.Engine) mover {
-	return func(ctx context.Context, cmd engine.Command) error {
-		_, err := e.Do(ctx, cmd)
+	return func(ctx context.Context, k *benchCase, cmd engine.Command) error {
+		_, err := e.Operator().Within(k.district).Do(ctx, k.id, cmd)
 		return err
 	}
 }
@@ -210,7 +217,7 @@ func (c *fixture) moveRandomCase(ctx context.Context, do mover) func(int) error 
 }
 
 func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
-	a, err := e.OpenCase(ctx, opening("bench", k.district))
+	a, err := e.Operator().Within(k.district).OpenCase(ctx, opening("bench"))
 	k.id = a.Case
 	return err
 }
@@ -229,5 +236,5 @@ func (k *benchCase) move(ctx context.Context, do mover) error {
 }
 
 func (k *benchCase) do(ctx context.Context, do mover, event, actor string) error {
-	return do(ctx, engine.Command{District: k.district, Case: k.id, Event: event, Actor: actor})
+	return do(ctx, k, engine.Command{Event: event, Actor: actor})
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -147,21 +146,20 @@ func newJournal(ctx context.Context) (*journal, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := e.Load(ctx, "district.yaml", []byte(strings.Replace(districtFile, "NAME", journalDistrict, 1)), nil); err != nil {
+	if err := loadDistrict(ctx, e, journalDistrict, districtFile); err != nil {
 		return nil, err
 	}
-	now := noon
-	a, err := e.OpenCase(ctx, engine.Opening{Procedure: "bench", Command: engine.Command{
-		District: journalDistrict, Actor: "an", Values: map[string]string{"copies": "3"}, At: now,
-	}})
+	ward, now, o := e.Operator().Within(journalDistrict), noon, opening("bench")
+	o.At = now
+	a, err := ward.OpenCase(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	for range journalRoundTrips {
 		for _, c := range []engine.Command{{Event: "ask", Actor: "binh"}, {Event: "give", Actor: "an"}} {
 			now = now.Add(time.Hour)
-			c.District, c.Case, c.At = journalDistrict, a.Case, now
-			if _, err := e.Do(ctx, c); err != nil {
+			c.At = now
+			if _, err := ward.Do(ctx, a.Case, c); err != nil {
 				return nil, err
 			}
 		}

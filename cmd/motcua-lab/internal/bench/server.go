@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // ServerResult is the speed of `motcua serve` on a store that holds a whole city. All 120 districts have summaries;
@@ -82,7 +83,7 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 	if err := w.issueTokens(ctx, auth, c.districts); err != nil {
 		return s, err
 	}
-	if w.tokens["auditor"], _, err = auth.NewToken(ctx, c.districts[0], "chi", 24*time.Hour); err != nil {
+	if w.tokens["auditor"], err = newToken(ctx, auth, c.districts[0], "chi"); err != nil {
 		return s, err
 	}
 	lookup, err := c.lookupPath(ctx)
@@ -151,8 +152,8 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		if i == 0 {
 			audit, units = "audit", units+"  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
 		}
-		text := strings.NewReplacer("NAME", name, "units:\n", units, "roles: {", "roles: {auditor: ["+audit+"], ").Replace(districtFile)
-		if _, err := c.engine.Load(ctx, name+".yaml", []byte(text), nil); err != nil {
+		text := strings.NewReplacer("units:\n", units, "roles: {", "roles: {auditor: ["+audit+"], ").Replace(districtFile)
+		if err := loadDistrict(ctx, c.engine, name, text); err != nil {
 			return 0, err
 		}
 	}
@@ -202,15 +203,11 @@ type query struct {
 // lookupPath returns the path that the code on a case's receipt leads to.
 func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	k := &c.cases[0]
-	there, err := c.engine.Case(ctx, k.district, k.id)
-	if err != nil {
-		return "", err
-	}
-	letters, err := c.engine.ReceiptCode(ctx, k.district, k.id)
-	return "/lookup?" + url.Values{"number": {there.Number}, "letters": {letters}}.Encode(), err
+	receipt, err := c.engine.Operator().Within(k.district).Slip(ctx, engine.SlipQuery{Kind: view.SlipReceipt, Case: k.id})
+	return "/lookup?" + url.Values{"number": {receipt.Case}, "letters": {receipt.Code}}.Encode(), err
 }
 
-// queries returns the queries, which address the districts with real cases. slip is the result of lookupPath.
+// queries returns the queries, which address the districts with real cases. lookup is the result of lookupPath.
 func (c *fixture) queries(w *client, lookup string) []query {
 	anyDistrict := func() string { return c.districts[rand.IntN(len(c.districts))] }
 	get := func(officer, path string) func(context.Context) error {
@@ -222,8 +219,8 @@ func (c *fixture) queries(w *client, lookup string) []query {
 	list := func(q engine.Query) func(context.Context) error {
 		return func(ctx context.Context) error {
 			q := q
-			q.District, q.Limit = anyDistrict(), 50
-			_, err := c.engine.Page(ctx, q)
+			q.Limit = 50
+			_, err := c.engine.Operator().Within(anyDistrict()).Cases(ctx, q)
 			return err
 		}
 	}
@@ -234,7 +231,7 @@ func (c *fixture) queries(w *client, lookup string) []query {
 	return []query{
 		{"overview page", nil, inspect("/city")},
 		{"coverage", func(ctx context.Context) error {
-			_, err := c.engine.Overview(ctx, engine.Grouping{Procedure: true})
+			_, err := c.engine.Operator().Coverage(ctx)
 			return err
 		}, inspect("/api/v1/coverage")},
 		{"list by due", list(engine.Query{Open: true, Order: engine.ByDue}), get("binh", "/api/v1/cases?open=true&order=due&limit=50")},
@@ -243,7 +240,7 @@ func (c *fixture) queries(w *client, lookup string) []query {
 		{"mine", list(engine.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
 		{"case", func(ctx context.Context) error {
 			k := one()
-			_, err := c.engine.Case(ctx, k.district, k.id)
+			_, err := c.engine.Operator().Within(k.district).Case(ctx, k.id)
 			return err
 		}, func(ctx context.Context) error {
 			k := one()

@@ -57,11 +57,11 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 	var districts []string
 	for i := range timerDistricts {
 		name := fmt.Sprintf("timers-%02d", i)
-		text := strings.NewReplacer("NAME", name, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}").Replace(districtFile)
-		if _, err := e.Publish(ctx, nil, engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}); err != nil {
+		text := strings.Replace(districtFile, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}", 1)
+		if _, err := e.Operator().Publish(ctx, engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}); err != nil {
 			return t, err
 		}
-		if _, err := e.Load(ctx, name+".yaml", []byte(text), nil); err != nil {
+		if err := loadDistrict(ctx, e, name, text); err != nil {
 			return t, err
 		}
 		districts = append(districts, name)
@@ -162,7 +162,7 @@ func medianMillis(do func() error) (float64, error) {
 func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts []string, procedure string, n int) error {
 	models := make([]store.Change, len(districts))
 	for i, d := range districts {
-		a, err := e.OpenCase(ctx, opening(procedure, d))
+		a, err := e.Operator().Within(d).OpenCase(ctx, opening(procedure))
 		if err != nil {
 			return err
 		}

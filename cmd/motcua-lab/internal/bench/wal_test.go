@@ -2,7 +2,6 @@ package bench
 
 import (
 	"os"
-	"strings"
 	"testing"
 )
 
@@ -23,7 +22,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, err := e.Load(t.Context(), "d.yaml", []byte(strings.Replace(districtFile, "NAME", "d", 1)), nil); err != nil {
+	if err := loadDistrict(t.Context(), e, "d", districtFile); err != nil {
 		t.Fatal(err)
 	}
 	size := func() int64 {
@@ -36,7 +35,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 	p.wal.reset()
 	before := size()
 	for range 20 {
-		if _, err := e.OpenCase(t.Context(), opening("bench", "d")); err != nil {
+		if _, err := e.Operator().Within("d").OpenCase(t.Context(), opening("bench")); err != nil {
 			t.Fatal(err)
 		}
 	}

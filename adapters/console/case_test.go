@@ -1,0 +1,228 @@
+package console_test
+
+import (
+	"context"
+	"iter"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// countingStore counts how often rows, journals and private values are read.
+type countingStore struct {
+	*memory.Store
+	rows, journals, private atomic.Int64
+}
+
+func (s *countingStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	s.rows.Add(int64(len(keys)))
+	return s.Store.Rows(ctx, keys)
+}
+
+func (s *countingStore) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+	s.journals.Add(1)
+	return s.Store.Journal(ctx, district, id, after)
+}
+
+func (s *countingStore) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
+	s.private.Add(1)
+	return s.Store.Private(ctx, district, id)
+}
+
+// reads returns the three counts since it was last called.
+func (s *countingStore) reads() [3]int64 {
+	return [3]int64{s.rows.Swap(0), s.journals.Swap(0), s.private.Swap(0)}
+}
+
+// cityFile has the city's offices, which run no procedure. Khuê audits the ward, and Linh
+// administers it.
+const cityFile = `language: 1
+district: thanh-pho
+title: Thành phố | City
+calendar: vietnam
+units:
+  thanh-tra: {title: Thanh tra | Inspectorate, head: khue, officers: {khue: {name: Lý Minh Khuê, roles: [auditor]}}}
+  van-phong: {title: Văn phòng | Office, head: vinh, officers: {vinh: [administrator], linh: [administrator]}}
+roles: {auditor: [thanh-tra], administrator: [van-phong]}
+procedures: {}
+`
+
+const cityAuditor, cityAdministrator = "thanh-pho:khue", "thanh-pho:linh"
+
+// newFixtureWithCity is like newFixture, with the offices of cityFile and a watched dossier, H99-1.
+func newFixtureWithCity(t *testing.T) *fixture {
+	t.Helper()
+	p := newFixture(t)
+	p.load(cityFile)
+	p.load(strings.Replace(wardFile, "roles: {desk", `roles: {auditor: ["thanh-pho:thanh-tra"], administrator: ["thanh-pho:van-phong"], desk`, 1))
+	p.check(p.watch("xa-a", "iGate", []watch.List{{Day: calendar.DateOf(2026, 11, 16), File: "a", Dossiers: []watch.Dossier{
+		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh", Phone: "0912 345 678"},
+	}}}))
+	return p
+}
+
+// However the page of a case without relatives is addressed, and whatever it has open, it reads
+// the row, the journal and the private values once each.
+func TestCasePageReadsItsCaseOnce(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "submit")
+	p.move(number, "chi", "send_back")
+	p.move(number, "an", "claim")
+	p.check(p.Settle(t.Context()))
+	for address, words := range map[string]string{
+		"/cases/" + number:                                "Người nộp: Trần Thị Nở.",
+		"/cases/" + p.id(number):                          "<q>Thiếu bản vẽ</q>",
+		"/cases/" + number + "?do=ask":                    `name="value.reason"`,
+		"/cases/" + number + "?done=" + number + "&seq=4": "Đã ghi “Nhận xử lý”",
+	} {
+		p.store.reads()
+		p.expect(p.get("an", address), http.StatusOK, words)
+		if got := p.store.reads(); got != [3]int64{1, 1, 1} {
+			t.Errorf("%s reads the row, the journal and the private values %v times", address, got)
+		}
+	}
+}
+
+// Everybody who sees a case sees its plain values. Only those who may read it see personal ones.
+func TestCasePageShowsItsValues(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer(
+		"data:\n", "data:\n  fee: {type: money, title: Lệ phí | Fee}\n", "needs: [floors]", "needs: [floors, fee]").Replace(permit))
+	number := p.fileCase("Trần Thị Nở")
+	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: "measure", Actor: "an", Values: map[string]string{"floors": "3", "fee": "1250000"}})
+	p.check(err)
+	plain := []string{"<dt>Số tầng</dt><dd>3</dd>", "<dt>Lệ phí</dt><dd>1.250.000 đồng</dd>"}
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, append(plain, "<dt>Chủ hộ</dt><dd>Trần Thị Nở</dd>")...)
+	other := p.get("chi", "/cases/"+number)
+	if p.expect(other, http.StatusOK, plain...); strings.Contains(other.text, "Chủ hộ") || strings.Contains(other.text, "Trần Thị Nở") {
+		t.Error("an officer whose unit never had the case reads a personal value")
+	}
+}
+
+// Once a head has erased a personal value, the journal names its field and links no file.
+func TestErasedValueLeavesThePage(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "lacks": {"owner"}, "value.reason": {"Theo yêu cầu"}})
+	if p.expect(page, http.StatusOK, "<small>Chủ hộ</small>"); strings.Contains(page.text, "Trần Thị Nở") {
+		t.Error("the erased value is still shown")
+	}
+}
+
+// The city's auditor sees a ward's cases, however they are addressed, with their reasons and
+// personal values, and can do nothing to them.
+func TestCityAuditorReadsAWardsCases(t *testing.T) {
+	p := newFixtureWithCity(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "ask")
+	for _, ref := range []string{number, p.id(number)} {
+		page := p.get(cityAuditor, "/cases/"+ref)
+		p.expect(page, http.StatusOK, "<q>Thiếu bản vẽ</q>", "Người nộp: Trần Thị Nở.")
+		if strings.Contains(page.text, `id="do"`) {
+			t.Error("an auditor is offered a move")
+		}
+	}
+	p.expect(p.get(cityAuditor, "/cases/H99-1"), http.StatusOK, "Cấp bản sao", "Người nộp: Đỗ Minh.", "0912 345 678")
+	p.expect(p.get(cityAuditor, "/audit?now"), http.StatusOK, "<b>2 mục</b>")
+	for _, form := range []url.Values{{"do": {"claim"}}, {"do": {"note"}, "draft": {"1"}}} {
+		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
+	}
+	p.expect(p.get(cityAdministrator, "/cases/"+number), http.StatusNotFound)
+}
+
+// A command that the case cannot have is refused on the case's own page.
+func TestImpossibleCommandsAreRefused(t *testing.T) {
+	p := newFixtureWithCity(t)
+	p.expect(p.post("binh", "/cases/H99-1", url.Values{"do": {"claim"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate", "Cấp bản sao")
+	p.expect(p.post("binh", "/many", url.Values{"do": {"claim"}, "case": {"H99-1 0"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate")
+	number := p.fileCase("Trần Thị Nở")
+	for _, event := range []string{"fly", ""} {
+		got := p.post("an", "/cases/"+number, url.Values{"do": {event}})
+		if p.expect(got, http.StatusConflict, `class="notice fault"`, "<b>Một cửa</b> phải"); strings.Contains(got.text, "Xác nhận") {
+			t.Errorf("the move %q has a form", event)
+		}
+	}
+}
+
+// Whoever has no work list still lands on a page that leads on.
+func TestEverybodyHasAFirstPage(t *testing.T) {
+	p := newFixtureWithCity(t)
+	p.expect(p.get(cityAdministrator, "/"), http.StatusOK, "Vị trí công tác này không xử lý hồ sơ", `<a class="act" href="/procedures">`)
+	for _, who := range []string{cityAuditor, "thanh-pho:vinh"} { // each heads a unit
+		p.expect(p.get(who, "/"), http.StatusOK, "Không có hồ sơ nào phải xử lý")
+	}
+	p.expect(p.get("nobody", "/"), http.StatusForbidden, "Không có quyền")
+}
+
+// The desk has no button that the engine would refuse.
+func TestDeskOffersOnlyPossibleMoves(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permit, "Ask for papers (once),", "Ask for papers (once), at_most: 1,", 1))
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "claim")
+	const button = ">Yêu cầu bổ sung</a>"
+	p.expect(p.get("an", "/"), http.StatusOK, button)
+	p.move(number, "an", "ask")
+	p.move(number, "an", "bring")
+	p.move(number, "an", "claim")
+	desk := p.get("an", "/")
+	if p.expect(desk, http.StatusOK, ">Trình ký</button>"); strings.Contains(desk.text, button) {
+		t.Error("the desk offers a move that is used up")
+	}
+}
+
+// The replay is for all who see the case, its audit and chain for those who may audit. It reaches
+// the entries that have fallen due but are not written yet.
+func TestReplayIsAuditedForAuditorsOnly(t *testing.T) {
+	p := newFixtureWithCity(t)
+	number := p.fileCase("Trần Thị Nở")
+	address := "/cases/" + number + "?entry="
+	p.expect(p.get(cityAuditor, address+"1"), http.StatusOK, "Đã kiểm tra lại <b>1 mục</b>", "Chuỗi nhật ký")
+	page := p.get("binh", address+"1")
+	if p.expect(page, http.StatusOK, "Xem lại hồ sơ", "Mục 1/1"); strings.Contains(page.text, "Đã kiểm tra lại") || strings.Contains(page.text, "Chuỗi nhật ký") {
+		t.Error("an officer who may not audit is shown the audit")
+	}
+	p.check(p.store.Advance(t.Context(), monday.AddDate(0, 0, 3))) // only the clock: nothing is settled
+	p.expect(p.get("binh", address+"99"), http.StatusOK, "quá hạn của bước")
+}
+
+// BenchmarkCase is the page of an open case that was sent back four times.
+func BenchmarkCase(b *testing.B) {
+	p := newFixture(b)
+	number := p.fileCase("Trần Thị Nở")
+	for range 4 {
+		p.move(number, "an", "submit")
+		p.move(number, "chi", "send_back")
+	}
+	p.move(number, "an", "claim")
+	p.check(p.Settle(b.Context()))
+	p.benchmark(b, "an", "/cases/"+number)
+}
+
+// BenchmarkSampleCase is the page of a new case in a ward that runs all shipped procedures.
+func BenchmarkSampleCase(b *testing.B) {
+	p := newSampleWard(b)
+	id := p.fileAs("em", "birth-registration", "Trần Thị Nở")
+	p.check(p.Settle(b.Context()))
+	p.benchmark(b, "em", "/cases/"+id)
+}
+
+// benchmark requests a page again and again.
+func (act *fixture) benchmark(b *testing.B, officer, address string) {
+	act.expect(act.get(officer, address), http.StatusOK)
+	r := httptest.NewRequestWithContext(context.WithValue(b.Context(), userKey{}, officer), http.MethodGet, address, nil)
+	b.ReportAllocs()
+	for b.Loop() {
+		act.ServeHTTP(&httptest.ResponseRecorder{}, r)
+	}
+}

@@ -1,0 +1,148 @@
+package httpapi_test
+
+import (
+	"bytes"
+	"log/slog"
+	"maps"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The document of a case offers each reader the moves that its options do, and a command
+// is accepted exactly if they call it possible.
+func TestNextMovesAreTheCallersOptions(t *testing.T) {
+	w := newFixture(t)
+	for _, reader := range []struct {
+		who       string
+		maySubmit bool
+	}{{"xa-a/an", true}, {"xa-a/binh", false}, {"xa-a/chi", false}, {"xa-a/dung", false}} { // holder, colleague, signer, auditor
+		at := "/api/v1/cases/" + w.open(t).Number
+		w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "claim"}`).expect(http.StatusOK)
+		var c view.CaseDetail
+		var asked view.Options
+		w.send(t, reader.who, http.MethodGet, at, "").expect(http.StatusOK, &c)
+		w.send(t, reader.who, http.MethodPost, at+"/options", `{}`).expect(http.StatusOK, &asked)
+		if !reflect.DeepEqual(c.Next, asked.Options) {
+			t.Errorf("%s: next is\n%+v\nbut the options are\n%+v", reader.who, c.Next, asked.Options)
+		}
+		i := slices.IndexFunc(c.Next, func(o view.Option) bool { return o.Event == "submit" })
+		if i < 0 || c.Next[i].Possible != reader.maySubmit {
+			t.Fatalf("%s may submit: %t, but next is %+v", reader.who, reader.maySubmit, c.Next)
+		}
+		if reader.who == "xa-a/dung" && slices.ContainsFunc(c.Next, func(o view.Option) bool { return o.Possible }) {
+			t.Errorf("an auditor is offered a move: %+v", c.Next)
+		}
+		if a := w.send(t, reader.who, http.MethodPost, at+"/commands", `{"event": "submit"}`); (a.Code == http.StatusOK) != reader.maySubmit {
+			t.Errorf("%s may submit: %t, but gets %d %s", reader.who, reader.maySubmit, a.Code, a.Body)
+		}
+	}
+}
+
+// If the limit of the whole case ends before that of the step, it is the one that every
+// document calls due, as the text does.
+func TestDueIsTheDateThatTheTextCallsDue(t *testing.T) {
+	w := newFixture(t)
+	urgent := strings.NewReplacer("version: 1", "version: 2",
+		"states:", "clocks:\n  total: {title: Giải quyết | Processing, basis: [Luật Hộ tịch 2014], within: 3 working days, starts: [examine]}\nstates:").Replace(extract)
+	_, err := w.Operator().Publish(t.Context(), engine.File{Name: "extract.yaml", Text: []byte(urgent)})
+	check(t, err)
+	w.load(t, strings.Replace(ward("xa-a", "An"), "version: 1", "version: 2", 1))
+
+	at := "/api/v1/cases/" + w.open(t).Number
+	check(t, w.Advance(t.Context(), monday.AddDate(0, 0, 3))) // the last day, and the signer's step takes one more
+	for _, officer := range []string{"an", "chi"} {
+		w.tokens["xa-a/"+officer] = w.newToken(t, "xa-a", officer, time.Hour).Secret
+	}
+	var answer, detail, dues view.Case
+	var listed, mine view.Cases
+	w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "submit"}`).expect(http.StatusOK, &answer)
+	w.send(t, "xa-a/an", http.MethodGet, at, "").expect(http.StatusOK, &detail)
+	w.send(t, "xa-a/an", http.MethodGet, at+"/due", "").expect(http.StatusOK, &dues)
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases", "").expect(http.StatusOK, &listed)
+	w.send(t, "xa-a/chi", http.MethodGet, "/api/v1/mine", "").expect(http.StatusOK, &mine)
+	day := func(due *time.Time) string {
+		if due == nil {
+			return "none"
+		}
+		return due.Format(time.DateOnly)
+	}
+	for name, c := range map[string]view.Case{"answer": answer, "case": detail, "due": dues, "list": listed.Cases[0].Case, "mine": mine.Cases[0].Case} {
+		if day(c.Due) != "2026-11-19" || day(c.StepDue) != "2026-11-20" {
+			t.Errorf("%s: due %s, step_due %s", name, day(c.Due), day(c.StepDue))
+		}
+	}
+	text := w.send(t, "xa-a/an", http.MethodGet, at, "", "Accept: text/plain").expect(http.StatusOK).Body.String()
+	_, line, _ := strings.Cut(text, "Due:")
+	if line, _, _ = strings.Cut(line, "\n"); !strings.Contains(line, "19/11/2026") {
+		t.Errorf("the text calls another date due:\n%s", text)
+	}
+}
+
+// Whoever may read a case gets all its values. The rest of the district gets those that are
+// not personal.
+func TestValuesAreThoseThatTheCallerMayRead(t *testing.T) {
+	w := newFixture(t)
+	at := "/api/v1/cases/" + w.open(t).Number
+	for who, mayRead := range map[string]bool{"xa-a/an": true, "xa-a/binh": true, "xa-a/dung": true, "xa-a/chi": false} {
+		want, status := map[string]string{"copies": "2"}, http.StatusForbidden
+		if mayRead {
+			want["requester"], status = "Đỗ Minh", http.StatusOK
+		}
+		var c view.CaseDetail
+		if w.send(t, who, http.MethodGet, at, "").expect(http.StatusOK, &c); !maps.Equal(c.Values, want) {
+			t.Errorf("%s gets the values %v", who, c.Values)
+		}
+		for _, a := range []response{
+			w.send(t, who, http.MethodGet, at, ""),
+			w.send(t, who, http.MethodGet, at+"?entry=1", "").expect(http.StatusOK),
+			w.send(t, who, http.MethodGet, at+"/values", "").expect(status),
+		} {
+			if strings.Contains(a.Body.String(), "Minh") != mayRead {
+				t.Errorf("%s may read: %t, and gets %s", who, mayRead, a.Body)
+			}
+		}
+	}
+}
+
+// The log says which case a request was about, and whether personal data went out.
+func TestTheLogTellsWhoReadWhat(t *testing.T) {
+	w := newFixture(t)
+	var log bytes.Buffer
+	var err error
+	w.Handler, err = httpapi.New(w.Engine, httpapi.Config{Access: w.people, Log: slog.New(slog.NewTextHandler(&log, nil))})
+	check(t, err)
+	var sent view.ReceivedPaper
+	var c view.Answer
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "%PDF-1.7 a scan").expect(http.StatusCreated, &sent)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
+		`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.Document+`"}}`).expect(http.StatusCreated, &c)
+	at, named := "/cases/"+c.Number, " case="+c.ID
+	for _, r := range []struct{ who, method, path, body, ends string }{
+		{"xa-a/an", http.MethodGet, at, "", named + " personal=true"},
+		{"xa-a/an", http.MethodGet, at + "/documents/declaration", "", named + " personal=true"},
+		{"xa-a/an", http.MethodGet, "/find?text=do+minh", "", " personal=true"},
+		{"xa-a/an", http.MethodGet, "/cases", "", ""},
+		{"xa-a/an", http.MethodGet, at + "/due", "", named},
+		{"xa-a/an", http.MethodGet, at + "/audit", "", named},
+		{"xa-a/an", http.MethodPost, at + "/options", `{}`, named},
+		{"xa-a/chi", http.MethodGet, at, "", named},
+		{"xa-a/chi", http.MethodGet, at + "/values", "", named},
+		{"xa-a/chi", http.MethodGet, "/find?text=0001", "", ""},
+		{"xa-a/chi", http.MethodPost, at + "/commands", `{"event": "submit"}`, named},
+		{"xa-b/an", http.MethodGet, at, "", ""},
+		{"xa-a/an", http.MethodPost, at + "/commands", `{"event": "submit"}`, named},
+	} {
+		log.Reset()
+		if w.send(t, r.who, r.method, "/api/v1"+r.path, r.body); !strings.HasSuffix(log.String(), " channel=token"+r.ends+"\n") {
+			t.Errorf("%s %s by %s is logged as %s", r.method, r.path, r.who, &log)
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package httpapi
+
+import (
+	"net/http"
+	"reflect"
+
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+)
+
+// The content of descriptions.json.
+type (
+	Description         = description
+	PropertyDescription = propertyDescription
+)
+
+// JSONFields returns the fields that a struct has in JSON, by their key.
+var JSONFields = jsonFields
+
+// SchemaTypes returns the Go type behind each schema of an object, by the schema's name.
+func SchemaTypes() (map[string]reflect.Type, error) {
+	s := &server{mux: http.NewServeMux()}
+	s.api = humago.NewWithPrefix(s.mux, apiPrefix, s.humaConfig())
+	for i := range operations {
+		operations[i].mount(s, operations[i].describe(s))
+	}
+	err := s.serveOpenAPI()
+	types, registry := map[string]reflect.Type{}, s.api.OpenAPI().Components.Schemas
+	for name := range registry.Map() {
+		if t := registry.TypeFromRef(schemaPrefix + name); t != nil {
+			types[name] = t
+		}
+	}
+	return types, err
+}
+
+// ValidationCodes returns the codes of faults in a request, with repetitions.
+func ValidationCodes() (codes []string) {
+	for _, m := range validationMessages {
+		codes = append(codes, m.code)
+	}
+	return codes
+}

@@ -1,0 +1,54 @@
+package httpapi
+
+// operationDescriptions says of each operation, by its id, what its summary leaves out.
+var operationDescriptions = map[string]string{
+	"district-list": "Each district comes in full, with its units, officers and procedures.",
+	"district-show": "The response is a list that has this one district. With `at`, it shows the organisation as it was then.",
+	"district-history": "Lists every record of the district's register, the oldest first, with the value before and after. " +
+		"Records are never changed or removed.",
+	"district-calendar": "This is the calendar by which time limits are counted. To check an old due date, ask for the version that its entry names.",
+	"district-load": "The body is the whole district file, in YAML. Only what differs from the register is recorded, so loading a file again changes nothing. " +
+		"Open cases whose unit or officer is gone get a new holder.",
+	"district-erase": "The officer's id stays in the register and in the journals, which then show it in place of the name.",
+
+	"procedure-list": "Lists every published version, including those that no district uses any more.",
+	"procedure-show": "Shows the rules of one version, with its texts in both languages.",
+	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
+	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
+		"A district uses the version once its own file names it.",
+
+	"case-list": "Returns one page of the district's cases that match all the filters, watched dossiers included. " +
+		"While `next` is not null, pass it as `after` to get the following page.",
+	"case-open": "The case is stored durably before the response is sent. With an `Idempotency-Key`, a request that is sent again opens no second case.",
+	"case-form": "Takes a draft of the opening and changes nothing. The form can depend on the values that the draft already has.",
+	"case-show": "Personal values and reasons are included only if the caller may read them. " +
+		"The `ETag` header of the present case is for `If-Match` in a command.",
+	"case-options": "Takes a draft of a command and changes nothing. A move that is called possible will be accepted once its form is filled in, " +
+		"unless the case changes first.",
+	"case-do": "The entry is stored durably before the response is sent. Use `If-Match` so as not to act on a case that has changed, " +
+		"and `Idempotency-Key` so that the request can be sent again. A refusal is a problem that lists the events that are allowed.",
+	"case-due":    "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
+	"case-values": "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
+	"case-watch":  "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
+
+	"document-send": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
+	"document-get":  "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",
+
+	"mine":     "Takes the same filters and pages as the list of cases. `why` says of each case why it is the officer's.",
+	"find":     "Takes the same filters and pages as the list of cases. The applicant is named where the caller may read the name.",
+	"products": "A piece of work is a case received or a step completed. Each is judged against the due of its step.",
+	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
+		"so a client that comes back with the last one it has handled misses nothing.",
+
+	"token-list":      "Lists the tokens that are still valid, without their secrets. An officer sees their own, an administrator everyone's.",
+	"token-new":       "A program that sends the secret as a bearer token acts as the caller, with the caller's rights.",
+	"token-revoke":    "The response lists the tokens that remain.",
+	"password-change": "Needs the current password, and the second factor if the account has one. Tokens are not revoked.",
+	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
+
+	"report": "Analyses the district's journals over a period. A finding is something to check, not an accusation, and officers are never ranked.",
+	"district-audit": "Decides every entry again from the register and the procedure, and compares the result and its hash with what is stored. " +
+		"A discrepancy also gets status 200: read `ok`.",
+	"case-audit": "Checks one case as the audit of a district does, and adds the hash of each entry.",
+	"coverage":   "Compares all districts. A district's figures are given only if the caller may see its report.",
+}

@@ -1,0 +1,203 @@
+package httpapi_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+)
+
+// descriptions.json says what the comments and constants say, and every field that is backed
+// by constants has an enum.
+func TestDescriptionsFollowTheSource(t *testing.T) {
+	source := readSource(t)
+	all, faults := source.generate(t, source.closedSets())
+	for _, fault := range faults {
+		t.Error(fault)
+	}
+	var text bytes.Buffer
+	out := json.NewEncoder(&text)
+	out.SetEscapeHTML(false)
+	out.SetIndent("", " ")
+	check(t, out.Encode(all))
+	if *update {
+		check(t, os.WriteFile("descriptions.json", text.Bytes(), 0o644))
+		return
+	}
+	stored, err := os.ReadFile("descriptions.json")
+	check(t, err)
+	if !bytes.Equal(stored, text.Bytes()) {
+		t.Error("descriptions.json is stale; write it anew: go test ./adapters/httpapi -run FollowTheSource -update")
+	}
+
+	// A parameter has its enum in a tag, because requests are validated by it.
+	wanted := map[string][]string{}
+	for _, set := range source.closedSets() {
+		for _, use := range set.uses {
+			wanted[use] = sortedText(set.describe().Values)
+		}
+	}
+	for _, o := range readDescription(t).operations() {
+		for _, p := range o.Parameters {
+			if got, want := sortedText(p.Schema.Enum), wanted["?"+p.Name]; !slices.Equal(got, want) {
+				t.Errorf("parameter %s of %s allows %q, but closedSets has %q", p.Name, o.ID, got, want)
+			}
+		}
+	}
+}
+
+func sortedText(values []any) (texts []string) {
+	for _, v := range values {
+		texts = append(texts, fmt.Sprint(v))
+	}
+	slices.Sort(texts)
+	return texts
+}
+
+func TestGeneratorNoticesPlantedChanges(t *testing.T) {
+	source := readSource(t,
+		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
+		"// the id of the case that opened this one, or null", "")
+	all, _ := source.generate(t, source.closedSets())
+	for _, name := range []string{"Outcome", "CaseOutcome"} {
+		if d := all[name]; !slices.Contains(d.Values, "mislaid") || !strings.Contains(d.Description, "`mislaid`: nobody can find it") {
+			t.Errorf("%s lacks the new constant: %+v", name, d)
+		}
+	}
+	if p := all["CaseDetail"].Properties["parent"]; p.Description != "" {
+		t.Errorf("a field without a comment is described as %q", p.Description)
+	}
+	for forgotten, field := range map[string]string{
+		"casefile.Channel":         "view.Entry.Channel",       // has a named type
+		"view.TimerChange.Kind":    "view.TimerChange.Kind",    // is converted in a literal with keys
+		"view.ProcedureField.Type": "view.ProcedureField.Type", // in a literal without keys
+		"view.Case.WaitsFor":       "view.Case.WaitsFor",       // in an assignment
+		"view.Move.Issues":         "view.Move.Issues",         // as a list
+		"calendar.Step.Kind":       "calendar.Step.Kind",       // gets untyped constants
+	} {
+		sets := source.closedSets()
+		for i := range sets {
+			sets[i].uses = slices.DeleteFunc(sets[i].uses, func(use string) bool { return use == forgotten })
+		}
+		if _, faults := source.generate(t, sets); len(faults) != 1 || !strings.HasPrefix(faults[0], field+" takes its values from") {
+			t.Errorf("without %s, the faults are %q", forgotten, faults)
+		}
+	}
+}
+
+// apiDescription is the part of the OpenAPI description that the tests look into.
+type apiDescription struct {
+	Paths      map[string]map[string]*apiOperation
+	Components struct{ Schemas map[string]*apiSchema }
+}
+
+type apiOperation struct {
+	ID                   string `json:"operationId"`
+	Summary, Description string
+	Parameters           []struct {
+		Name, Description string
+		Schema            apiSchema
+	}
+	Responses map[string]struct {
+		Content map[string]struct{ Schema apiSchema }
+	}
+}
+
+type apiSchema struct {
+	Ref         string `json:"$ref"`
+	Type        any
+	Description string
+	Enum        []any
+	Properties  map[string]*apiSchema
+}
+
+func readDescription(t *testing.T) (d apiDescription) {
+	t.Helper()
+	newFixture(t).send(t, "", http.MethodGet, "/api/v1/openapi.json", "").expect(http.StatusOK, &d)
+	return d
+}
+
+func (d apiDescription) operations() (all []*apiOperation) {
+	for _, methods := range d.Paths {
+		all = slices.AppendSeq(all, maps.Values(methods))
+	}
+	return all
+}
+
+var (
+	// quoted matches the places in which a Vietnamese term or a name in JSON may stand.
+	quoted = regexp.MustCompile("`[^`]*`" + `|"[^"]*"|\([^)]*\)`)
+	// goSpeak matches what only a reader of Go or of the command line would understand.
+	goSpeak = regexp.MustCompile(`\b[A-Z][a-z]+[A-Z]\w*|\b[A-Za-z]{2,}\.[A-Z]\w+|\[\w|\bnil\b| --\w`)
+)
+
+// undescribed lists what has no description in English.
+func (d apiDescription) undescribed() (faults []string) {
+	judge := func(place, text string) {
+		switch plain := quoted.ReplaceAllString(text, ""); {
+		case text == "":
+			faults = append(faults, place+" has no description")
+		case strings.ContainsFunc(plain, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) }):
+			faults = append(faults, place+" is not described in English")
+		case goSpeak.MatchString(plain):
+			faults = append(faults, place+" speaks of "+goSpeak.FindString(plain)+", which is not in the API")
+		}
+	}
+	for _, o := range d.operations() {
+		judge("the summary of "+o.ID, o.Summary)
+		judge(o.ID, o.Description)
+		for _, p := range o.Parameters {
+			judge(o.ID+"?"+p.Name, p.Description)
+		}
+	}
+	for name, schema := range d.Components.Schemas {
+		if schema.Description != "" { // the body of a single operation may have none
+			judge(name, schema.Description)
+		}
+		for key, p := range schema.Properties {
+			judge(name+"."+key, p.Description)
+		}
+	}
+	slices.Sort(faults)
+	return faults
+}
+
+func TestEverythingIsDescribedInEnglish(t *testing.T) {
+	d := readDescription(t)
+	if faults := d.undescribed(); len(faults) > 0 {
+		t.Fatalf("give a field a comment and run go test ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s", strings.Join(faults, "\n"))
+	}
+	d.Components.Schemas["Holder"].Properties["back"].Description = ""
+	d.Components.Schemas["Holder"].Properties["unit"].Description = "See UnitTitle."
+	d.Paths["/coverage"]["get"].Parameters[0].Description = ""
+	d.Paths["/mine"]["get"].Description = "Việc của một người"
+	want := []string{
+		"Holder.back has no description", "Holder.unit speaks of UnitTitle, which is not in the API",
+		"coverage?at has no description", "mine is not described in English",
+	}
+	if got := d.undescribed(); !slices.Equal(got, want) {
+		t.Errorf("the planted faults are %q, want %q", got, want)
+	}
+}
+
+// A client need not look for null in any list but the one in which null means something.
+func TestArraysAreNotNullable(t *testing.T) {
+	var nullable []string
+	for name, schema := range readDescription(t).Components.Schemas {
+		for key, p := range schema.Properties {
+			if types, ok := p.Type.([]any); ok && slices.Contains(types, "array") {
+				nullable = append(nullable, name+"."+key)
+			}
+		}
+	}
+	if want := []string{"FormField.choices"}; !slices.Equal(nullable, want) {
+		t.Errorf("the nullable arrays are %q, want %q", nullable, want)
+	}
+}

@@ -1,0 +1,134 @@
+// Package web has what the API and the console share: the one table from an error to its
+// code, HTTP status and title.
+package web
+
+import (
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// The codes of problems, other than the refusal codes of package casefile.
+const (
+	CodeBody            = "body"
+	CodeConflict        = "conflict"
+	CodeCorrupt         = "corrupt"
+	CodeDenied          = "denied"
+	CodeFailed          = "failed"
+	CodeTooManyAttempts = "guessing"
+	CodeHost            = "host"
+	CodeInvalid         = "invalid"
+	CodeTooLarge        = "too_large"
+	CodeMethod          = "method"
+	CodeNotFound        = "not_found"
+	CodeNoRoute         = "no_route"
+	CodeOrigin          = "origin"
+	CodeSlow            = "slow"
+	CodeContentType     = "content_type"
+	CodeSignedOut       = "signed_out"
+	CodeUnavailable     = "unavailable"
+)
+
+// kinds maps every code, refusal codes included, to its HTTP status and title.
+var kinds = map[string]struct {
+	status int
+	title  i18n.Text
+}{
+	CodeBody:            {http.StatusBadRequest, text("Nội dung gửi lên không đọc được", "The request body cannot be read")},
+	CodeConflict:        {http.StatusConflict, text("Vướng một yêu cầu khác", "The request conflicts with another")},
+	CodeCorrupt:         {http.StatusInternalServerError, text("Dữ liệu lưu không đọc được; báo người quản trị", "Stored data cannot be read; contact the administrator")},
+	CodeDenied:          {http.StatusForbidden, text("Không được phép", "Not permitted")},
+	CodeFailed:          {http.StatusInternalServerError, text("Máy chủ gặp lỗi; báo người quản trị", "The server failed; contact the administrator")},
+	CodeTooManyAttempts: {http.StatusTooManyRequests, text("Đã nhập sai quá nhiều lần", "Too many failed attempts")},
+	CodeHost:            {http.StatusMisdirectedRequest, text("Máy chủ này không có tên ấy", "Unknown host name")},
+	CodeInvalid:         {http.StatusUnprocessableEntity, text("Nội dung gửi lên có chỗ sai", "The input is invalid")},
+	CodeTooLarge:        {http.StatusRequestEntityTooLarge, text("Nội dung gửi lên quá lớn", "The request body is too large")},
+	CodeMethod:          {http.StatusMethodNotAllowed, text("Địa chỉ này không nhận phương thức ấy", "Method not allowed at this address")},
+	CodeNotFound:        {http.StatusNotFound, text("Không tìm thấy", "Not found")},
+	CodeNoRoute:         {http.StatusNotFound, text("Không có địa chỉ này; xem /api/v1/docs", "There is no such address; see /api/v1/docs")},
+	CodeOrigin:          {http.StatusForbidden, text("Trang của nơi khác không được gửi yêu cầu này", "Cross-site requests are not allowed")},
+	CodeSlow:            {http.StatusRequestTimeout, text("Gửi quá chậm", "The request was sent too slowly")},
+	CodeContentType:     {http.StatusUnsupportedMediaType, text("Kiểu nội dung này không nhận được", "Unsupported content type")},
+	CodeSignedOut:       {http.StatusUnauthorized, text("Chưa đăng nhập", "Not signed in")},
+	CodeUnavailable:     {http.StatusServiceUnavailable, text("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "Temporarily unavailable; send the same request again")},
+
+	string(casefile.CodeClosed):      {http.StatusConflict, text("Hồ sơ đã kết thúc", "The case has ended")},
+	string(casefile.CodeContinued):   {http.StatusConflict, text("Địa phương đã nhập vào nơi khác", "The district has merged into another")},
+	string(casefile.CodeSuspended):   {http.StatusConflict, text("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
+	string(casefile.CodeStale):       {http.StatusPreconditionFailed, text("Hồ sơ đã thay đổi", "The case has changed")},
+	string(casefile.CodeNoSuchMove):  {http.StatusConflict, text("Không có bước này", "There is no such move")},
+	string(casefile.CodeAutomatic):   {http.StatusConflict, text("Bước này tự diễn ra", "The move is automatic")},
+	string(casefile.CodeFinal):       {http.StatusConflict, text("Không rút lại được nữa", "It can no longer be undone")},
+	string(casefile.CodeNotYours):    {http.StatusForbidden, text("Không phải việc của người này", "This person may not do this")},
+	string(casefile.CodeAway):        {http.StatusConflict, text("Người ấy đang nghỉ", "The officer is away")},
+	string(casefile.CodeSeparation):  {http.StatusForbidden, text("Phải là người khác", "A different person must do this")},
+	string(casefile.CodeAtMost):      {http.StatusConflict, text("Đã làm đủ số lần", "The move has reached its limit")},
+	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, text("Nội dung của bước chưa đúng", "The move's inputs are missing or invalid")},
+	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, text("Ngày đã qua", "The date has passed")},
+	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, text("Không gia hạn được", "The time limit cannot be extended")},
+	string(casefile.CodeGuard):       {http.StatusConflict, text("Điều kiện chưa đúng", "A condition is not met")},
+	string(casefile.CodeGuardError):  {http.StatusConflict, text("Không tính được điều kiện", "A condition cannot be evaluated")},
+	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, text("Cần nêu đơn vị", "A unit must be specified")},
+	string(casefile.CodeLoopPolicy):  {http.StatusConflict, text("Đã trả lại quá số lần", "Sent back too often")},
+	string(casefile.CodeNoFinding):   {http.StatusConflict, text("Không có dấu hiệu này", "There is no such finding")},
+	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
+}
+
+// errorCodes maps the kinds of errors to codes. The first match wins.
+var errorCodes = []struct {
+	kind error
+	code string
+}{
+	{engine.ErrUnauthenticated, CodeSignedOut},
+	{engine.ErrDenied, CodeDenied},
+	{access.ErrTooManyAttempts, CodeTooManyAttempts},
+	{engine.ErrNotFound, CodeNotFound},
+	{engine.ErrConflict, CodeConflict},
+	{engine.ErrInvalid, CodeInvalid},
+	{engine.ErrCorrupt, CodeCorrupt},
+	{engine.ErrUnavailable, CodeUnavailable},
+}
+
+// Classify returns the code and the HTTP status of an error. A refusal has its own code, any
+// other i18n.Error that is of no known kind is CodeInvalid, and the rest is CodeFailed.
+func Classify(err error) (code string, status int) {
+	code = codeOf(err)
+	return code, Status(code)
+}
+
+func codeOf(err error) string {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		return string(refused.Refusal.Code)
+	}
+	for _, k := range errorCodes {
+		if errors.Is(err, k.kind) {
+			return k.code
+		}
+	}
+	if _, ok := errors.AsType[i18n.Error](err); ok {
+		return CodeInvalid // input that could not be parsed
+	}
+	return CodeFailed
+}
+
+// Codes returns every code, those of refusals included, in alphabetical order.
+func Codes() []string { return slices.Sorted(maps.Keys(kinds)) }
+
+// Status returns the HTTP status of a code, or 500 if the code is unknown.
+func Status(code string) int {
+	if kind, ok := kinds[code]; ok {
+		return kind.status
+	}
+	return http.StatusInternalServerError
+}
+
+// Title returns the short name of a code, or the zero Text if the code is unknown.
+func Title(code string) i18n.Text { return kinds[code].title }
+
+func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

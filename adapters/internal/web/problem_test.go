@@ -1,0 +1,69 @@
+package web_test
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestClassify(t *testing.T) {
+	_, unparsed := view.ParseAsOf("soon", calendar.Vietnam)
+	for _, c := range []struct {
+		err    error
+		code   string
+		status int
+	}{
+		{&engine.Error{Kind: engine.ErrUnauthenticated}, "signed_out", http.StatusUnauthorized},
+		{&engine.Error{Kind: engine.ErrDenied}, "denied", http.StatusForbidden},
+		{&engine.Error{Kind: access.ErrTooManyAttempts}, "guessing", http.StatusTooManyRequests},
+		{fmt.Errorf("wrapped: %w", &engine.Error{Kind: engine.ErrNotFound}), "not_found", http.StatusNotFound},
+		{&engine.Error{Kind: engine.ErrConflict}, "conflict", http.StatusConflict},
+		{&engine.Error{Kind: engine.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},
+		{&engine.Error{Kind: engine.ErrCorrupt}, "corrupt", http.StatusInternalServerError},
+		{&engine.Error{Kind: engine.ErrUnavailable}, "unavailable", http.StatusServiceUnavailable},
+		{&engine.RefusedError{Refusal: &casefile.Refusal{Code: casefile.CodeStale}}, "stale", http.StatusPreconditionFailed}, // though it is an ErrConflict
+		{unparsed, "invalid", http.StatusUnprocessableEntity},
+		{errors.New("a bug"), "failed", http.StatusInternalServerError},
+	} {
+		if code, status := web.Classify(c.err); code != c.code || status != c.status {
+			t.Errorf("%s, %d; want %s, %d", code, status, c.code, c.status)
+		}
+	}
+}
+
+// Every refusal code has its own status and title.
+func TestEveryRefusalHasAStatus(t *testing.T) {
+	f, err := parser.ParseFile(token.NewFileSet(), "../../../engine/casefile/refusal.go", nil, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := 0
+	ast.Inspect(f, func(node ast.Node) bool {
+		v, ok := node.(*ast.ValueSpec)
+		if !ok || !strings.HasPrefix(v.Names[0].Name, "Code") {
+			return true
+		}
+		n++
+		code, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
+		if status, title := web.Status(code), web.Title(code); err != nil || status < 400 || status >= 500 || title.IsZero() {
+			t.Errorf("%s: status %d, %q, %v", v.Names[0].Name, status, title, err)
+		}
+		return true
+	})
+	if n == 0 {
+		t.Error("no code was found")
+	}
+}

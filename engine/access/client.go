@@ -1,0 +1,148 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Client manages tokens and invitations as one caller. Like [engine.Client] it checks the
+// caller's right, and returns finished documents. An empty district is the caller's own; for the
+// operator it is all districts.
+type Client struct {
+	access *Access
+	engine *engine.Client
+	who    engine.Identity // zero for the operator
+	lang   i18n.Lang
+}
+
+// As returns a client for an officer, with documents in a language.
+func (a *Access) As(who engine.Identity, lang i18n.Lang) *Client {
+	return &Client{access: a, engine: a.engine.As(who), who: who, lang: lang}
+}
+
+// Operator returns a client that checks no right, for whoever holds the database.
+func (a *Access) Operator(lang i18n.Lang) *Client {
+	return &Client{access: a, engine: a.engine.Operator(), lang: lang}
+}
+
+// idLength is the number of hex digits of the hash that form a token's id.
+const idLength = 12
+
+// NewToken creates a token with which a program acts as an officer, the caller for "". Its secret
+// is in the document, and cannot be retrieved later. The token is valid for life, unless it is
+// revoked or the officer loses their post.
+func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
+	district, officer = cmp.Or(district, c.who.District), cmp.Or(officer, c.who.Officer)
+	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {
+		return view.Token{}, err
+	}
+	if life <= 0 {
+		return view.Token{}, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token's lifetime must be greater than zero")}
+	}
+	secret, g, err := c.access.issue(ctx, tokenKind, grant{district: district, Officer: officer}, life)
+	if err != nil {
+		return view.Token{}, err
+	}
+	roster, err := c.access.roster(ctx, g.district)
+	doc := c.describe(&g, roster)
+	doc.Secret = secret
+	return doc, err
+}
+
+func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
+	return view.Token{
+		ID: g.name[:idLength], District: g.district, DistrictTitle: roster.Title.In(c.lang),
+		Officer: g.Officer, Name: cmp.Or(roster.People[g.Officer].Name, g.Officer), Made: g.Created, Until: g.Expires,
+	}
+}
+
+// Tokens returns the valid tokens of a district's ward that the caller may see, the oldest first.
+func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, error) {
+	doc := view.Tokens{Tokens: []view.Token{}}
+	now, err := c.access.engine.Now(ctx)
+	if err != nil {
+		return doc, err
+	}
+	grants, err := c.tokens(ctx, engine.OpTokenList, district)
+	if err != nil {
+		return doc, err
+	}
+	for i := range grants {
+		g := &grants[i]
+		roster, err := c.access.roster(ctx, g.district)
+		if err != nil {
+			return doc, err
+		}
+		if roster.HasServedSince(g.Officer, g.Created) && now.Before(g.Expires) {
+			doc.Tokens = append(doc.Tokens, c.describe(g, roster))
+		}
+	}
+	slices.SortFunc(doc.Tokens, func(x, y view.Token) int { return cmp.Or(x.Made.Compare(y.Made), cmp.Compare(x.ID, y.ID)) })
+	return doc, nil
+}
+
+// tokens returns the tokens of a ward on which the caller may perform op, expired ones included.
+func (c *Client) tokens(ctx context.Context, op engine.Operation, district string) (allowed []grant, err error) {
+	district = cmp.Or(district, c.who.District)
+	client := c.engine.Within(district)
+	if err := client.Can(ctx, op, ""); err != nil {
+		return nil, err
+	}
+	all, err := c.access.listGrants(ctx, tokenKind, district)
+	for _, g := range all {
+		if err := client.Can(ctx, op, g.Officer); err == nil {
+			allowed = append(allowed, g)
+		} else if !errors.Is(err, engine.ErrDenied) {
+			return nil, err
+		}
+	}
+	return allowed, err
+}
+
+// RevokeToken ends a token at once on every node. A token that the caller may not revoke is
+// ErrNotFound.
+func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
+	grants, err := c.tokens(ctx, engine.OpTokenRevoke, district)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
+	if i < 0 {
+		return &engine.Error{Kind: engine.ErrNotFound, Message: text("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
+	}
+	return c.access.notes.PutNotes(ctx, grants[i].district, []store.Note{{Kind: tokenKind, Name: grants[i].name}})
+}
+
+// NounToken is the Noun of the error for an unknown token.
+const NounToken engine.Noun = "token"
+
+// Invite returns a link, at the address server, with which an officer can set a password once,
+// within three days. It cancels their earlier invitations; their old password stays valid until
+// they use it.
+func (c *Client) Invite(ctx context.Context, district, officer, server string) (view.Invitation, error) {
+	district = cmp.Or(district, c.who.District)
+	if err := c.engine.Within(district).Can(ctx, engine.OpPasswordReset, officer); err != nil {
+		return view.Invitation{}, err
+	}
+	secret, g, err := c.access.issue(ctx, invitationKind, grant{district: district, Officer: officer, By: c.who}, invitationLife)
+	if err == nil {
+		err = c.access.deleteGrants(ctx, invitationKind, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
+	}
+	if err != nil {
+		return view.Invitation{}, err
+	}
+	return view.Invitation{
+		District: district, Officer: officer, Until: g.Expires,
+		Address: strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret),
+	}, nil
+}

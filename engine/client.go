@@ -1,0 +1,333 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Identity says who asks: an officer of a district. The engine believes it, so it must come
+// from a sign-in, such as that of package access. The zero Identity may do nothing.
+type Identity struct {
+	District string
+	// Officer is the id in the district's register.
+	Officer string
+	// Channel is recorded with each command. A program that embeds the engine leaves it empty.
+	Channel Channel `json:"Door"` // the key under which invitations and accounts store it
+}
+
+// Client asks the engine as one caller. Each method looks up what the caller names, checks
+// the right, reads once, leaves out what the caller may not read, and returns a finished
+// document of package view. A Client is immutable, cheap to make and safe for concurrent use.
+//
+// Rights follow the caller's posts at the time of the call; see [Rights]. A caller without
+// the right gets ErrDenied, but a case that they may not see at all is ErrNotFound.
+//
+// A parameter named ref is a case: its id, its number, the code of a watched dossier, or the
+// end of its number, tried in that order. If several cases fit, the error is ErrInvalid and
+// lists them.
+//
+// Whatever fell due but is not written yet is projected in memory, so no answer depends on
+// whether [Engine.Run] has come by. Only a child case that is requested and not opened yet has
+// to be named by its number, which leads to its parent. Asking writes nothing.
+type Client struct {
+	engine     *Engine
+	who        Identity
+	isOperator bool
+	lang       i18n.Lang
+	district   string // "" for all that the caller may see
+	isConfined bool   // cases are looked up in district only
+	at         time.Time
+	atEntry    *entryRef
+}
+
+// entryRef names an entry of a case.
+type entryRef struct {
+	ref string
+	seq int64
+}
+
+// As returns a client for an officer. It asks about the officer's own district, now, in
+// Config.Language.
+func (e *Engine) As(who Identity) *Client {
+	return &Client{engine: e, who: who, lang: e.config.Language, district: who.District}
+}
+
+// Operator returns a client that checks no right and may read everything, for whoever holds
+// the database anyway: a command line, a simulation, a test. It asks about all districts.
+// Only it may name the Actor of a command.
+func (e *Engine) Operator() *Client {
+	return &Client{engine: e, who: Identity{Channel: e.config.OperatorChannel}, isOperator: true, lang: e.config.Language}
+}
+
+// In returns a copy of the client whose documents are in a language.
+func (c *Client) In(l i18n.Lang) *Client {
+	next := *c
+	next.lang = l
+	return &next
+}
+
+// Within returns a copy of the client that asks about the district with that id, and those
+// that it continues. For "" it asks about all districts that the caller may see; a method
+// that needs one district then takes the caller's own, or the only one there is.
+//
+// Without Within, an officer's ref is looked up in their own district first, and then in
+// the others that they may see.
+func (c *Client) Within(district string) *Client {
+	next := *c
+	next.district, next.isConfined = district, district != ""
+	return &next
+}
+
+// At returns a copy of the client that answers as of an instant: who held a case then, with
+// the dues and officers of that time. The zero time and a future instant mean now. A client
+// for another instant changes nothing; its commands are ErrInvalid.
+func (c *Client) At(t time.Time) *Client {
+	next := *c
+	next.at, next.atEntry = calendar.Truncate(t), nil
+	return &next
+}
+
+// AtEntry is [Client.At] for the instant of an entry of a case, counted from 1. It hides all
+// later entries of that case, even those with the same instant. If there is no such entry,
+// the next call returns ErrNotFound.
+func (c *Client) AtEntry(ref string, seq int64) *Client {
+	next := *c
+	next.at, next.atEntry = time.Time{}, &entryRef{ref, seq}
+	return &next
+}
+
+func (c *Client) isRewound() bool { return !c.at.IsZero() || c.atEntry != nil }
+
+// call is one call of a client. It remembers what it has read, so it must not outlive the call.
+type call struct {
+	// Engine answers as of the client's instant. Rights are checked with client.engine,
+	// because they are those of today.
+	*Engine
+	client *Client
+	// now is the instant of the answer. It is not set for a change.
+	now time.Time
+	// namesAreOptional makes documents show ids if the display names cannot be read.
+	namesAreOptional bool
+
+	posts     map[string]post
+	described map[string]*describe.District
+	copyInfo  *store.Copy
+}
+
+// begin starts a call in the present, without projecting anything.
+func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
+	if !c.isOperator && (c.who.District == "" || c.who.Officer == "") {
+		return ctx, nil, newError(ErrUnauthenticated, "chưa biết ai đang hỏi", "the caller is not known").withHint("đăng nhập", "sign in")
+	}
+	return WithRegisterCache(ctx), &call{Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}}, nil
+}
+
+// beginChange starts a call that writes.
+func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error) {
+	if c.isRewound() {
+		return ctx, nil, newError(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another instant can only read")
+	}
+	return c.begin(ctx)
+}
+
+// beginQuery starts a call that reads cases as of the client's instant.
+func (c *Client) beginQuery(ctx context.Context) (context.Context, *call, error) {
+	return c.beginOver(ctx, c.engine.store)
+}
+
+// beginCaseQuery is beginQuery for a call about one case. However often the call needs a
+// row, the store is asked for it once.
+func (c *Client) beginCaseQuery(ctx context.Context) (context.Context, *call, error) {
+	return c.beginOver(ctx, &rowCache{Store: c.engine.store, rows: map[store.Key]store.Row{}})
+}
+
+// beginRegisterQuery starts a call that reads no case, and so has nothing to project.
+func (c *Client) beginRegisterQuery(ctx context.Context) (context.Context, *call, error) {
+	if c.isRewound() {
+		return c.beginQuery(ctx)
+	}
+	return c.begin(ctx)
+}
+
+func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Context, q *call, err error) {
+	if ctx, q, err = c.begin(ctx); err != nil {
+		return ctx, nil, err
+	}
+	if c.atEntry != nil {
+		return ctx, q, q.rewindToEntry(ctx, below, c.atEntry)
+	}
+	if q.now, err = c.engine.Now(ctx); err != nil {
+		return ctx, nil, err
+	}
+	isPast := !c.at.IsZero() && c.at.Before(q.now)
+	if isPast {
+		q.now = c.at
+	}
+	overlay, err := node.NewOverlay(ctx, below, q.now, isPast)
+	if err != nil {
+		return ctx, nil, wrap(err)
+	}
+	q.Engine = c.engine.over(overlay, isPast)
+	q.projector = node.NewProjector(q.node, q.now, isPast)
+	_, err = c.engine.node.Districts.All(ctx, overlay) // so that registers which have not grown are not read
+	return ctx, q, wrap(err)
+}
+
+// rewindToEntry makes a call answer as of an entry.
+func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entryRef) error {
+	k, err := c.findOwnCase(ctx, entry.ref, OpCaseShow)
+	if err != nil {
+		return err
+	}
+	now, err := c.Now(ctx)
+	if err != nil {
+		return err
+	}
+	projected, err := node.NewOverlay(ctx, below, now, false) // the entry may have fallen due, and not be written yet
+	if err != nil {
+		return wrap(err)
+	}
+	present := c.over(projected, false).node
+	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
+		return wrap(err)
+	}
+	then, err := present.Fold(ctx, k, entry.seq)
+	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
+		number := strconv.FormatInt(entry.seq, 10)
+		return newError(ErrNotFound, "hồ sơ không có mục nhật ký "+number, "the case has no entry "+number).about(NounEntry)
+	}
+	if err != nil {
+		return wrap(err)
+	}
+	overlay, err := node.NewOverlay(ctx, projected, then.Case.At, true)
+	if err != nil {
+		return wrap(err)
+	}
+	overlay.EndAt(k, entry.seq)
+	c.Engine, c.now = c.over(overlay, true), then.Case.At
+	clear(c.described)
+	return nil
+}
+
+// over returns a copy of the engine over an overlay of its store.
+func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
+	n := node.Config{
+		Store: overlay, Machines: e.node.Machines, Log: e.config.Log, LocalNow: e.config.Now, Virtual: true, InstantDelivery: true,
+		Lease: e.config.Lease,
+	}
+	if !isPast {
+		n.Districts = e.node.Districts
+	}
+	derived := &Engine{config: e.config, store: overlay, node: node.New(n), virtual: true, caches: e.caches}
+	if isPast {
+		derived.present = e
+	}
+	return derived
+}
+
+// project brings a case up to the instant of a query. Otherwise it does nothing.
+func (e *Engine) project(ctx context.Context, k store.Key) error {
+	if e.projector == nil {
+		return nil
+	}
+	return wrap(e.projector.Case(ctx, k))
+}
+
+// projectDistrict is project for all cases of a district.
+func (e *Engine) projectDistrict(ctx context.Context, district string) error {
+	if e.projector == nil {
+		return nil
+	}
+	return wrap(e.projector.District(ctx, district))
+}
+
+// asOf states what an answer about a district, or about all for "", rests on. It names
+// only the logs that the caller may see.
+func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
+	info, err := c.backupInfo(ctx)
+	if err != nil {
+		return view.AsOf{}, err
+	}
+	doc := view.AsOf{At: c.now, Positions: map[string]int64{}, ForAudit: info.ForAudit}
+	all, err := c.store.Districts(ctx)
+	if err != nil {
+		return doc, wrap(err)
+	}
+	for _, d := range all {
+		if d.Name == district {
+			all = []store.District{d}
+		}
+	}
+	for _, d := range all {
+		reach, err := c.reach(ctx, OpDistrictShow, d.Name)
+		if err != nil {
+			return doc, err
+		}
+		if reach > ReachNothing {
+			doc.Positions[d.Name] = d.Log
+		}
+	}
+	if c.projector != nil {
+		doc.Unsettled = wrap(c.projector.Err())
+	}
+	return doc, nil
+}
+
+// backupInfo describes the store if it is a backup that nobody has written to since.
+func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
+	if c.copyInfo == nil {
+		info, err := copyInfo(ctx, c.config.Store)
+		if err != nil {
+			return info, wrap(err)
+		}
+		c.copyInfo = &info
+	}
+	return *c.copyInfo, nil
+}
+
+// rowCache is a store that reads each case row at most once. It serves one query.
+type rowCache struct {
+	store.Store
+	mu   sync.Mutex
+	rows map[store.Key]store.Row
+}
+
+// Rows implements [store.Cases].
+func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var missing []store.Key
+	for _, k := range keys {
+		if _, ok := s.rows[k]; !ok {
+			missing = append(missing, k)
+		}
+	}
+	if len(missing) > 0 {
+		read, err := s.Store.Rows(ctx, missing)
+		if err != nil {
+			return nil, err
+		}
+		for i := range read {
+			s.rows[missing[i]] = read[i]
+		}
+	}
+	rows := make([]store.Row, len(keys))
+	for i, k := range keys {
+		rows[i] = s.rows[k]
+	}
+	return rows, nil
+}
+
+// WithRegisterCache returns a context for a request that calls clients many times. These
+// calls read each district's register at most once a second, instead of once each.
+func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }

@@ -1,0 +1,898 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
+	"github.com/motcua/motcua/procedures"
+)
+
+// The tests of this file put every question that a Client takes to one ward, in which markers are
+// planted wherever something personal can lie.
+
+// The markers. They are in lower case and without diacritics, so that a folded copy matches too.
+const (
+	markedName      = "zzname"
+	markedApplicant = "zzapplicant"
+	markedPaper     = "zzpaper"
+	markedReason    = "zzreason"
+	markedNote      = "zznote"
+	markedAnswer    = "zzanswer"
+	markedListed    = "zzlisted"
+	markedPhone     = "0977700077"
+)
+
+// shownMarkers are those that a reader with the right is shown. Opening.Applicant is never shown.
+var shownMarkers = []string{markedName, markedPaper, markedReason, markedNote, markedAnswer, markedListed, markedPhone}
+
+func markersIn(text string) []string {
+	text = strings.ToLower(text)
+	return slices.DeleteFunc(append(slices.Clone(shownMarkers), markedApplicant), func(m string) bool { return !strings.Contains(text, m) })
+}
+
+// otherWard has officers with the same ids as those of the staffed ward.
+var otherWard = strings.NewReplacer("district: ward", "district: other", "  auditor: [\"province:inspectors\"]\n", "").Replace(staffedWard)
+
+// probeTime is the present of a probed city. A probed case was opened on monday.
+var probeTime = monday.AddDate(0, 0, 14)
+
+// probed is a city to put questions to.
+type probed struct {
+	*city
+	papers *memory.Papers
+	file   string // of the ward
+	// id and number are those of a case of the ward that has all markers. refs are all the ways to
+	// name it, its child and a dossier, and some that come near.
+	id, number string
+	refs       []string
+}
+
+// newProbed returns the staffed ward, from which Khanh has left, with the police, the province and
+// the other ward. Binh has the given name. Unless withCases is set, there is no case and no list.
+func newProbed(t *testing.T, binh string, withCases bool) *probed {
+	p := &probed{papers: &memory.Papers{}, file: replaced(staffedWard, "binh: [desk]", "binh: {name: "+binh+", roles: [desk]}")}
+	p.reopen(t, memory.New(memory.Config{Virtual: true}), 1)
+	must(t, p.Advance(t.Context(), monday.Add(-time.Hour)))
+	for _, text := range []string{inspectorate, police, otherWard, replaced(p.file, "an: [desk],", "an: [desk], khanh: [desk],")} {
+		p.load(text)
+	}
+	if withCases {
+		p.plant()
+	}
+	must(t, p.Advance(t.Context(), probeTime.Add(-time.Hour)))
+	p.load(p.file)
+	must(t, p.Advance(t.Context(), probeTime))
+	must(t, p.Settle(t.Context()))
+	p.reopen(t, p.store, 2) // so that new ids do not depend on what was planted
+	return p
+}
+
+func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
+	p.city = openCity(t, engine.Config{
+		Store: s, Papers: p.papers, Procedures: file, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
+	})
+}
+
+// plant opens a case and a follower, and stores a list.
+func (p *probed) plant() {
+	t := p.t
+	o := opening("")
+	o.Actor, o.Applicant, o.Values["name"], o.Documents["form"] = "khanh", markedApplicant, markedName, p.receive("%PDF-"+markedPaper).ID
+	opened, err := p.OpenCase(t.Context(), o)
+	must(t, err)
+	p.id, p.number = opened.Case, opened.Number
+	do := func(cmd engine.Command, reason string, days int) {
+		t.Helper()
+		cmd.Values, cmd.At = map[string]string{engine.Reason: reason}, monday.AddDate(0, 0, days)
+		must(t, p.Advance(t.Context(), cmd.At))
+		_, err := p.Do(t.Context(), p.id, cmd)
+		must(t, err)
+	}
+	do(engine.Command{Event: engine.Note, Actor: "an"}, markedNote, 0)
+	do(engine.Command{Event: "consult", Actor: "an"}, "", 0)
+	do(engine.Command{Event: "back", Actor: "chi"}, markedReason, 7)
+	must(t, p.Advance(t.Context(), monday.AddDate(0, 0, 10)))
+	may, err := p.as("ward", "an").Options(t.Context(), p.id, engine.Opening{Command: engine.Command{Event: engine.AnswerFinding}})
+	must(t, err)
+	do(engine.Command{Event: engine.AnswerFinding, Actor: "an", Finding: may.Options[0].Fields[0].Choices[0].Value}, markedAnswer, 10)
+
+	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, p.receive(markedPaper).ID
+	_, err = p.OpenCase(t.Context(), o)
+	must(t, err)
+	_, err = p.Watch(t.Context(), "", listOf(monday.AddDate(0, 0, 10), "a.csv", watch.Dossier{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
+	must(t, err)
+
+	number := p.number
+	p.refs = []string{
+		p.id, strings.ToUpper(p.id), p.id[:8], p.id[len(p.id)-8:], number, strings.ToUpper(number), number[len(number)-4:], number[len(number)-11:],
+		number + ".1", p.row("ward", p.id).Children[0].ID, listedCode, strings.ToLower(listedCode), listedCode[:len(listedCode)-1] + "8",
+	}
+}
+
+const listedCode = "H47.2-260227-0009"
+
+// listOf returns a list of one day with listedCode as its only dossier.
+func listOf(day time.Time, name string, d watch.Dossier) []watch.List {
+	d.Code, d.Status = listedCode, "Đang xử lý"
+	d.Condition = watch.ConditionOf(d.Status, watch.Moment{})
+	return []watch.List{{Day: calendar.DateOf(day.Date()), File: name, Dossiers: []watch.Dossier{d}}}
+}
+
+// written describes all that is stored for some districts, and all published procedures.
+func (p *probed) written(districts ...string) string {
+	ctx := p.t.Context()
+	all, err := p.store.Districts(ctx)
+	must(p.t, err)
+	definitions, err := p.store.ListDefinitions(ctx, 0)
+	must(p.t, err)
+	parts := []any{len(definitions), slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(districts, d.Name) })}
+	for _, district := range districts {
+		notes, err := p.store.Notes(ctx, "", district)
+		must(p.t, err)
+		parts = append(parts, notes)
+	}
+	return fmt.Sprint(parts...)
+}
+
+// everything is written for the whole store, with its clock and the papers that wait for a command.
+func (p *probed) everything() string {
+	now, _, err := p.store.Now(p.t.Context())
+	must(p.t, err)
+	papers, err := p.papers.Unattached(p.t.Context(), time.Now().Add(time.Hour))
+	must(p.t, err)
+	return fmt.Sprint(now, len(papers), p.written("ward", "police", "province", "other"))
+}
+
+// question is one way to call a method of Client.
+type question struct {
+	// name is the method, and after a comma what is special about the call.
+	name  string
+	kinds questionKind
+	ask   func(ctx context.Context, c *engine.Client, ref string) (any, error)
+}
+
+type questionKind int
+
+const (
+	ofCase   questionKind = 1 << iota // it is asked with each ref
+	changing                          // it writes
+	refused                           // it succeeds for nobody who is probed
+)
+
+func (q *question) is(kind questionKind) bool { return q.kinds&kind != 0 }
+
+// questions returns the calls with which a client is probed. Those that write come last.
+func (p *probed) questions() []question {
+	type (
+		ctx    = context.Context
+		client = *engine.Client
+	)
+	cases := func(q engine.Query) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) { return c.Cases(ctx, q) }
+	}
+	search := func(marker string) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) {
+			found, err := c.Cases(ctx, engine.Query{Text: marker})
+			if len(found.Cases) > 0 { // to find a case by a value is to learn the value
+				return marker, err
+			}
+			return found, err
+		}
+	}
+	report := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) { return c.Report(ctx, q) }
+	}
+	resolve := func(noun engine.Noun, in engine.Scope, typed string) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) { return c.Resolve(ctx, noun, in, typed) }
+	}
+	resolveIn := func(noun engine.Noun, typed string) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, ref string) (any, error) {
+			return c.Resolve(ctx, noun, engine.Scope{Case: ref}, typed)
+		}
+	}
+	slip := func(kind view.SlipKind) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, ref string) (any, error) {
+			day := calendar.DateOf(monday.Date())
+			return c.Slip(ctx, engine.SlipQuery{Kind: kind, Case: ref, From: day, Until: day + 30})
+		}
+	}
+	options := func(cmd engine.Command) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, ref string) (any, error) {
+			return c.Options(ctx, ref, engine.Opening{Command: cmd})
+		}
+	}
+	answered := func(ctx ctx, c client, r engine.Result, err error) (any, error) {
+		if err != nil {
+			return r, err
+		}
+		doc, err := c.Answer(ctx, r)
+		return []any{r, doc}, err
+	}
+	do := func(cmd engine.Command) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, ref string) (any, error) {
+			r, err := c.Do(ctx, ref, cmd)
+			return answered(ctx, c, r, err)
+		}
+	}
+	open := func(ctx ctx, c client, follows string) (any, error) {
+		o := opening("")
+		o.Actor, o.At, o.Follows, o.Applicant = "", time.Time{}, follows, markedApplicant
+		if paper, err := c.Receive(ctx, strings.NewReader("form")); err == nil {
+			o.Documents["form"] = paper.ID
+		}
+		r, err := c.OpenCase(ctx, o)
+		return answered(ctx, c, r, err)
+	}
+	load := func(text string, o engine.LoadOptions) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) { return c.LoadDistrict(ctx, districtFile(text), o) }
+	}
+	list := func(day time.Time, name string, d watch.Dossier) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) { return c.Watch(ctx, "", listOf(day, name, d)) }
+	}
+	why := map[string]string{engine.Reason: "so"}
+	draft := engine.File{Name: "draft.yaml", Text: []byte(replaced(files["permit"], "version: 1", "version: 2")), Beside: file}
+	national := engine.File{Name: "copy.yaml", Beside: procedures.Load}
+	national.Text, _ = procedures.Load("certified-copy") // Publish fails without it
+	listDay := monday.AddDate(0, 0, 10)
+	return []question{
+		{"Answer, of a forged result", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			return c.Answer(ctx, engine.Result{District: "ward", Case: ref, Replayed: true, Entry: casefile.Entry{Seq: 2, Kind: casefile.Noted}})
+		}},
+		{"Answer, of a result that names another district", ofCase | refused, func(ctx ctx, c client, ref string) (any, error) {
+			return c.Answer(ctx, engine.Result{District: "other", Case: ref, Entry: casefile.Entry{Seq: 1}})
+		}},
+		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Audit(ctx, "") }},
+		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Audit(ctx, ref) }},
+		{"Calendar", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "") }},
+		{"Calendar, by version", refused, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "none") }},
+		{"Can", 0, func(ctx ctx, c client, _ string) (any, error) { return nil, c.Can(ctx, engine.OpDistrictList, "") }},
+		{"Case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Case(ctx, ref) }},
+		{"Cases", 0, cases(engine.Query{Applicants: true, Details: true})},
+		{"Cases, a page", 0, cases(engine.Query{Limit: 1, Procedure: "permit", State: "check", Unit: "desk"})},
+		{"Cases, of an officer", 0, cases(engine.Query{Officer: "Binh"})},
+		{"Cases, the work of An", 0, cases(engine.Query{Mine: "an", Applicants: true, Details: true})},
+		{"Cases, the work of Hoa", 0, cases(engine.Query{Mine: "hoa", Applicants: true, Details: true})},
+		{"Cases, by name", 0, search(markedName)},
+		{"Cases, by applicant", 0, search(markedApplicant)},
+		{"Cases, by a listed name", 0, search(markedListed)},
+		{"Cases, by a listed telephone", 0, search(markedPhone)},
+		{"Cases, by text", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Cases(ctx, engine.Query{Text: ref}) }},
+		{"Cases, by id", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			return c.Cases(ctx, engine.Query{IDs: []string{ref}, Applicants: true, Details: true})
+		}},
+		{"Cases, after a forged cursor", 0, cases(engine.Query{After: "opened:1:ward:x", Applicants: true})},
+		{"Coverage", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Coverage(ctx) }},
+		{"District", 0, func(ctx ctx, c client, _ string) (any, error) { return c.District(ctx) }},
+		{"DistrictHistory", 0, func(ctx ctx, c client, _ string) (any, error) { return c.DistrictHistory(ctx) }},
+		{"Districts", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Districts(ctx) }},
+		{"Dues", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Dues(ctx, ref, "") }},
+		{"Feed", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Feed(ctx, -1, 100) }},
+		{"Journal", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			var all []casefile.Entry
+			for entry, err := range c.Journal(ctx, ref, -1) {
+				if err != nil {
+					return all, err
+				}
+				all = append(all, entry)
+			}
+			return all, nil
+		}},
+		{"Lint", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Lint(ctx, draft) }},
+		{"Options", ofCase, options(engine.Command{})},
+		{"Options, to erase", ofCase, options(engine.Command{Event: engine.Erase, Field: "name"})},
+		{"Options, to open", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Options(ctx, "", engine.Opening{Procedure: "permit", Applicant: markedApplicant})
+		}},
+		{"Overview", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Overview(ctx) }},
+		{"Paper", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			paper, err := c.Paper(ctx, ref, "form")
+			if err != nil {
+				return paper, err
+			}
+			defer paper.Close()
+			return io.ReadAll(paper)
+		}},
+		{"Procedure", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedure(ctx, "permit", 0) }},
+		{"Procedures", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedures(ctx) }},
+		{"Products", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Products(ctx, "", "2026-03") }},
+		{"Products, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Products(ctx, "chi", "2026-03") }},
+		{"Report", 0, report(view.ReportQuery{Network: true, All: true})},
+		{"Report, of an owner", 0, report(view.ReportQuery{Owner: "an", Unit: "desk"})},
+		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			return c.Resolve(ctx, engine.NounCase, engine.Scope{}, ref)
+		}},
+		{"Resolve, a district", 0, resolve(engine.NounDistrict, engine.Scope{}, "ward")},
+		{"Resolve, the implied district", 0, resolve(engine.NounDistrict, engine.Scope{}, "")},
+		{"Resolve, the district of an officer", 0, resolve(engine.NounDistrict, engine.Scope{Officer: "khanh"}, "")},
+		{"Resolve, the district of a case", ofCase, resolveIn(engine.NounDistrict, "")},
+		{"Resolve, an officer", 0, resolve(engine.NounOfficer, engine.Scope{}, binhOfTheWard)},
+		{"Resolve, an officer of a case", ofCase, resolveIn(engine.NounOfficer, binhOfTheWard)},
+		{"Resolve, a move", ofCase, resolveIn(engine.NounMove, "Pass")},
+		{"Resolve, a finding", ofCase | refused, resolveIn(engine.NounFinding, "none")},
+		{"Slip, the receipt", ofCase, slip(view.SlipReceipt)},
+		{"Slip, the control sheet", ofCase, slip(view.SlipControl)},
+		{"Slip, the register", 0, slip(view.SlipRegister)},
+		{"Trial", 0, func(ctx ctx, c client, _ string) (any, error) {
+			trial, err := c.Trial(ctx, memory.New(memory.Config{Virtual: true}), draft)
+			if err != nil {
+				return nil, err
+			}
+			return trial.Operator().Cases(ctx, engine.Query{Applicants: true})
+		}},
+
+		{"Do, a claim that is overtaken", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, Expect: 1})},
+		{"Do, an unknown erasure", ofCase | changing | refused, do(engine.Command{Event: engine.Erase, Field: "none", Values: why})},
+		{"Do, an extension", ofCase | changing, do(engine.Command{Event: engine.Extend, Field: "legal", Values: why})},
+		{"Do, a note", ofCase | changing, do(engine.Command{ID: "1", Event: engine.Note, Values: why})},
+		{"Do, a claim for An", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, For: "an"})},
+		{"Do, an assignment to Hoa", ofCase | changing | refused, do(engine.Command{Event: engine.Assign, Officer: "hoa"})},
+		{"Do, a forwarding to the archive", ofCase | changing | refused, do(engine.Command{Event: engine.Forward, Unit: "archive", Values: why})},
+		{"OpenCase", changing, func(ctx ctx, c client, _ string) (any, error) { return open(ctx, c, "") }},
+		{"OpenCase, a follower", ofCase | changing, open},
+		{"Receive", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Receive(ctx, strings.NewReader("form")) }},
+		{"Watch, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"Watch, a list of the same day that names Hoa", changing, list(listDay, "0.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"Watch, the last list of that day", changing, list(listDay, "z.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"Watch, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"LoadDistrict", changing, load(p.file, engine.LoadOptions{})},
+		{"LoadDistrict, for a date", changing, load(p.file, engine.LoadOptions{On: april})},
+		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},
+		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, c.ForgetOfficer(ctx, "binh") }},
+		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Publish(ctx, national) }},
+	}
+}
+
+const binhOfTheWard = "Trần Văn Bình"
+
+// copies returns what the methods that return a Client make of one, each under the method's name.
+func (p *probed) copies(c *engine.Client) map[string]*engine.Client {
+	all := map[string]*engine.Client{
+		"In":                 c.In(i18n.VI),
+		"Within, the ward":   c.Within("ward"),
+		"Within, all":        c.Within(""),
+		"Within, nowhere":    c.Within("nowhere"),
+		"At":                 c.At(probeTime.Add(-2 * time.Hour)),
+		"At, in the ward":    c.At(monday.Add(time.Hour)).Within("ward"),
+		"At, before all":     c.At(monday.AddDate(-1, 0, 0)).Within(""),
+		"AtEntry, beyond it": c.AtEntry(p.id, 99),
+	}
+	for _, ref := range []string{p.id, p.number, listedCode} {
+		all["AtEntry, of "+ref] = c.AtEntry(ref, 3)
+	}
+	return all
+}
+
+// reply is the outcome of a question.
+type reply struct {
+	*question
+	what string // the copy of the client, the question and the ref
+	doc  any
+	err  error
+}
+
+// text returns every field of the document and of the error, and the text that a terminal shows.
+func (r *reply) text() string {
+	var b strings.Builder
+	dump(&b, "document", reflect.ValueOf(r.doc))
+	if doc, ok := r.doc.(interface{ Text(i18n.Lang) string }); ok && r.err == nil {
+		b.WriteString(doc.Text(i18n.EN))
+	}
+	dump(&b, "error", reflect.ValueOf(r.err))
+	fmt.Fprintln(&b, r.err)
+	return b.String()
+}
+
+// dump writes one line for each exported field that is set, whatever its JSON tag. It leaves out
+// compiled procedures, which anybody may read.
+func dump(b *strings.Builder, path string, v reflect.Value) {
+	if !v.IsValid() || v.IsZero() {
+		return
+	}
+	switch x := v.Interface().(type) {
+	case *procedure.Machine, view.Procedure:
+		return
+	case time.Time:
+		fmt.Fprintln(b, path, x.UTC())
+		return
+	}
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		dump(b, path, v.Elem())
+	case reflect.Struct:
+		for field, value := range v.Fields() {
+			if field.IsExported() {
+				dump(b, path+"."+field.Name, value)
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		if v.Type().Elem().Kind() == reflect.Uint8 {
+			fmt.Fprintf(b, "%s %s\n", path, v)
+			return
+		}
+		for i := range v.Len() {
+			dump(b, path+"."+strconv.Itoa(i), v.Index(i))
+		}
+	case reflect.Map:
+		keys := v.MapKeys()
+		slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+		for _, key := range keys {
+			fmt.Fprintln(b, path, key)
+			dump(b, fmt.Sprint(path, ".", key), v.MapIndex(key))
+		}
+	default:
+		fmt.Fprintln(b, path, v)
+	}
+}
+
+// probe puts the questions that keep accepts to each client, with each ref.
+func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep func(*question) bool) (replies []reply) {
+	for _, q := range p.questions() {
+		asked := refs
+		if !q.is(ofCase) {
+			asked = []string{""}
+		}
+		for _, name := range slices.Sorted(maps.Keys(clients)) {
+			for _, ref := range asked {
+				if keep(&q) {
+					doc, err := q.ask(p.t.Context(), clients[name], ref)
+					replies = append(replies, reply{&q, name + ": " + q.name + " " + ref, doc, err})
+				}
+			}
+		}
+	}
+	return replies
+}
+
+func always(*question) bool    { return true }
+func reading(q *question) bool { return !q.is(changing) }
+func writing(q *question) bool { return q.is(changing) }
+
+// A new method of Client fails this test until it has a question, or a copy.
+func TestEveryMethodIsProbed(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, true)
+	names := slices.Collect(maps.Keys(p.copies(p.Client)))
+	for _, q := range p.questions() {
+		names = append(names, q.name)
+	}
+	for method := range reflect.TypeFor[*engine.Client]().Methods() {
+		if !slices.ContainsFunc(names, func(name string) bool { return name == method.Name || strings.HasPrefix(name, method.Name+", ") }) {
+			t.Errorf("Client.%s is not probed", method.Name)
+		}
+	}
+}
+
+// The questions are worth asking: those with the right get answers, and see every marker.
+func TestThoseWithTheRightSeeTheMarkers(t *testing.T) {
+	t.Parallel()
+	p := newProbed(t, binhOfTheWard, true)
+	readers := map[string]*engine.Client{"an": p.as("ward", "an"), "em": p.as("ward", "em"), "huong": p.as("province", "huong").Within("ward")}
+	for name, client := range readers {
+		var all strings.Builder
+		for _, r := range p.probe(map[string]*engine.Client{name: client}, []string{p.id, listedCode}, reading) {
+			all.WriteString(r.text())
+		}
+		if seen := markersIn(all.String()); !slices.Equal(seen[:min(len(seen), len(shownMarkers))], shownMarkers) {
+			t.Errorf("%s sees only %q", name, seen)
+		}
+	}
+	for _, ref := range []string{strings.ToUpper(p.id), p.number, strings.ToUpper(p.number), "260302-0001"} {
+		if v, err := readers["an"].Case(t.Context(), ref); err != nil || v.ID != p.id {
+			t.Errorf("%s names case %q: %v", ref, v.ID, err)
+		}
+	}
+	readers["gam"], readers["the operator"] = p.as("ward", "gam"), p.Client
+	errs := map[string][]error{}
+	for _, r := range p.probe(readers, []string{p.id}, func(q *question) bool { return !q.is(refused) }) {
+		errs[r.name] = append(errs[r.name], r.err)
+	}
+	for name, all := range errs {
+		if !slices.Contains(all, nil) {
+			t.Errorf("%s succeeds for nobody: %v", name, all)
+		}
+	}
+}
+
+// sameReplies fails if two cities answer a caller differently, apart from the lines that ignore accepts.
+func sameReplies(t *testing.T, a, b []reply, ignore func(line string) bool) {
+	t.Helper()
+	lines := func(r *reply) []string { return slices.DeleteFunc(strings.Split(r.text(), "\n"), ignore) }
+	for i := range a {
+		if x, y := lines(&a[i]), lines(&b[i]); !slices.Equal(x, y) {
+			t.Fatalf("%s tells the two cities apart:\n%s", a[i].what, cmp.Diff(x, y))
+		}
+	}
+}
+
+func never(string) bool { return false }
+
+func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
+	t.Parallel()
+	full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, "Lê Bình", false)
+	before, refs := full.everything(), []string{full.id, full.number, listedCode}
+	for name, c := range map[string]struct {
+		who     engine.Identity
+		unknown bool
+	}{
+		"the zero identity":    {engine.Identity{}, true},
+		"no district":          {engine.Identity{Officer: "an"}, true},
+		"no officer":           {engine.Identity{District: "ward", Channel: engine.CommandLine}, true},
+		"an unknown district":  {engine.Identity{District: "nowhere", Officer: "an"}, false},
+		"an unknown officer":   {engine.Identity{District: "ward", Officer: "nobody"}, false},
+		"an officer who left":  {engine.Identity{District: "ward", Officer: "khanh"}, false},
+		"the applicant":        {engine.Identity{District: "ward", Officer: engine.Applicant}, false},
+		"a delegate's id here": {engine.Identity{District: "ward", Officer: "huong"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			replies := full.probe(full.copies(full.As(c.who)), refs, always)
+			for _, r := range replies {
+				isPast := r.is(changing) && strings.HasPrefix(r.what, "At") && errors.Is(r.err, engine.ErrInvalid)
+				isKept := errors.Is(r.err, engine.ErrUnauthenticated)
+				if !c.unknown {
+					isKept = errors.Is(r.err, engine.ErrDenied) || errors.Is(r.err, engine.ErrNotFound)
+				}
+				if text := r.text(); !isKept && !isPast || strings.HasPrefix(text, "document") {
+					t.Fatalf("%s:\n%s", r.what, text)
+				}
+			}
+			sameReplies(t, replies, empty.probe(full.copies(empty.As(c.who)), refs, always), never)
+		})
+	}
+	if after := full.everything(); after != before {
+		t.Errorf("they wrote:\n%s\n%s", before, after)
+	}
+}
+
+// Whatever an officer of another ward asks, the answer is the same as if this ward had no cases,
+// no lists and other people.
+func TestAnotherWardLearnsNothing(t *testing.T) {
+	t.Parallel()
+	for _, who := range [][2]string{{"other", "an"}, {"other", "em"}, {"other", "gam"}, {"province", "khoa"}} {
+		t.Run(who[1], func(t *testing.T) {
+			full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, "Lê Bình", false)
+			before := full.written("ward", "police")
+			sameReplies(t,
+				full.probe(full.copies(full.as(who[0], who[1])), full.refs, always),
+				empty.probe(full.copies(empty.as(who[0], who[1])), full.refs, always), never)
+			if after := full.written("ward", "police"); after != before {
+				t.Errorf("the ward was changed:\n%s\n%s", before, after)
+			}
+		})
+	}
+}
+
+// An administrator gets the same answers as if the ward had no cases, but for the length of its log.
+func TestAnAdministratorSeesNoCase(t *testing.T) {
+	t.Parallel()
+	full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, binhOfTheWard, false)
+	sameReplies(t,
+		full.probe(full.copies(full.as("ward", "gam")), full.refs, always),
+		empty.probe(full.copies(empty.as("ward", "gam")), full.refs, always),
+		func(line string) bool {
+			return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of")
+		})
+}
+
+// Hoa sees every case of her ward, but her unit has held none. Nothing that she may write changes that.
+func TestAColleagueSeesNoMarker(t *testing.T) {
+	t.Parallel()
+	p := newProbed(t, binhOfTheWard, true)
+	hoa := p.as("ward", "hoa")
+	if v, err := hoa.Case(t.Context(), p.id); err != nil || len(v.Journal) < 5 {
+		t.Fatalf("she does not see the case: %v", err)
+	}
+	clients, refs := p.copies(hoa), []string{p.id, p.number + ".1", listedCode}
+	replies := p.probe(clients, refs, reading)
+	for _, q := range p.questions() {
+		if q.is(changing) { // she looks after each attempt, because the next may undo it
+			replies = append(replies, p.probe(clients, refs, func(x *question) bool { return x.name == q.name })...)
+			replies = append(replies, p.probe(map[string]*engine.Client{"after " + q.name: hoa}, refs, func(x *question) bool {
+				return reading(x) && strings.HasPrefix(x.name, "Case")
+			})...)
+		}
+	}
+	for _, r := range replies {
+		if seen := markersIn(r.text()); len(seen) > 0 {
+			t.Fatalf("%s shows %q:\n%s", r.what, seen, r.text())
+		}
+	}
+}
+
+// The police hold a child case. They read what it was given, and nothing else of its parent.
+func TestAConsultedOfficeSeesOnlyWhatItWasGiven(t *testing.T) {
+	t.Parallel()
+	p := newProbed(t, binhOfTheWard, true)
+	var all strings.Builder
+	for _, r := range p.probe(p.copies(p.as("police", "dung")), p.refs, always) {
+		all.WriteString(r.text())
+	}
+	if seen := markersIn(all.String()); !slices.Equal(seen, []string{markedName}) {
+		t.Errorf("they see %q", seen)
+	}
+}
+
+func TestAClientForAnotherInstantChangesNothing(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, true)
+	clients := map[string]*engine.Client{}
+	for name, c := range map[string]*engine.Client{"an": p.as("ward", "an"), "gam": p.as("ward", "gam"), "the operator": p.Client} {
+		clients[name+", yesterday"] = c.At(probeTime.AddDate(0, 0, -1))
+		clients[name+", tomorrow"] = c.At(probeTime.AddDate(0, 0, 1))
+		clients[name+", at an entry"] = c.AtEntry(p.id, 1).Within("ward").In(i18n.VI)
+	}
+	before := p.everything()
+	for _, r := range p.probe(clients, []string{p.id}, writing) {
+		if !errors.Is(r.err, engine.ErrInvalid) && r.name != "Receive" { // whose id serves Options
+			t.Errorf("%s: %v", r.what, r.err)
+		}
+	}
+	if after := p.everything(); after != before {
+		t.Errorf("it wrote:\n%s\n%s", before, after)
+	}
+}
+
+// Timers are due and a child is requested, and nobody has swept.
+func TestQueriesWriteNothing(t *testing.T) {
+	t.Parallel()
+	p := newProbed(t, binhOfTheWard, true)
+	p.do(p.id, "consult", "an", probeTime)
+	must(t, p.store.Advance(t.Context(), probeTime.AddDate(0, 1, 0)))
+	p.reopen(t, readOnlyStore{p.store, t}, 3)
+	for _, r := range p.probe(p.copies(p.as("ward", "an")), []string{p.id, listedCode}, reading) {
+		if errors.Is(r.err, engine.ErrUnavailable) || errors.Is(r.err, engine.ErrCorrupt) {
+			t.Errorf("%s: %v", r.what, r.err)
+		}
+	}
+}
+
+func TestOnlyTheOperatorActsUnderAnotherName(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, true)
+	binh, gam, before := p.as("ward", "binh"), p.as("ward", "gam"), p.everything()
+	for _, name := range []string{"an", "ward:an", engine.Applicant, casefile.Parent, register.CommandLine} {
+		o := opening("")
+		o.Actor, o.At = name, time.Time{}
+		_, opened := binh.OpenCase(t.Context(), o)
+		_, moved := binh.Do(t.Context(), p.id, engine.Command{Event: "withdraw", Actor: name})
+		_, asked := binh.Options(t.Context(), p.id, engine.Opening{Command: engine.Command{Actor: name}})
+		_, loaded := gam.LoadDistrict(t.Context(), districtFile(staffedWard), engine.LoadOptions{By: name})
+		for i, err := range []error{opened, moved, asked, loaded} {
+			if !errors.Is(err, engine.ErrDenied) {
+				t.Errorf("as %s, call %d: %v", name, i, err)
+			}
+		}
+	}
+	if after := p.everything(); after != before {
+		t.Errorf("they wrote:\n%s\n%s", before, after)
+	}
+	if r, err := binh.Do(t.Context(), p.id, engine.Command{Event: engine.Claim}); err != nil || r.Entry.Actor != "binh" {
+		t.Errorf("as himself: %+v, %v", r.Entry, err)
+	}
+	_, err := gam.LoadDistrict(t.Context(), districtFile(replaced(p.file, "| Archive", "| Records")), engine.LoadOptions{})
+	history, historyErr := gam.DistrictHistory(t.Context())
+	if must(t, errors.Join(err, historyErr)); history.Changes[len(history.Changes)-1].By != "gam" {
+		t.Errorf("as herself: %+v", history.Changes[len(history.Changes)-1])
+	}
+}
+
+// These names stand for the applicant, a parent case and the operator in journals and registers.
+func TestNoOfficerHasAReservedName(t *testing.T) {
+	c := staffedCity(t)
+	for _, id := range []string{engine.Applicant, casefile.Parent, register.CommandLine} {
+		if _, err := c.tryLoad(replaced(staffedWard, "binh:", strconv.Quote(id)+":"), engine.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%s: %v", id, err)
+		}
+	}
+}
+
+// A procedure is published for all districts, which the administrator of one may not do.
+func TestADistrictFileSmugglesNoProcedure(t *testing.T) {
+	c := staffedCity(t)
+	for version, text := range map[string]string{
+		"1": replaced(files["permit"], "Giấy phép | Permit", "Giấy lạ | Smuggled"),
+		"2": replaced(files["permit"], "version: 1", "version: 2"),
+	} {
+		f := districtFile(replaced(staffedWard, "version: 1", "version: "+version))
+		f.Beside = engine.LookupIn(slices.Values([]engine.File{{Name: "permit.yaml", Text: []byte(text)}}))
+		for _, on := range []calendar.Date{0, april} {
+			_, err := c.as("ward", "gam").LoadDistrict(t.Context(), f, engine.LoadOptions{On: on})
+			if p, lookErr := c.Procedure(t.Context(), "permit", 0); lookErr != nil || string(p.File) != files["permit"] {
+				t.Fatalf("version %s, on %v: it is published: %v, %v", version, on, err, lookErr)
+			}
+		}
+	}
+}
+
+// On a virtual clock a command may carry its instant. That of a stranger must not bring on the
+// date of a planned file.
+func TestAStrangerMovesNoClock(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, true)
+	_, err := p.tryLoad(replaced(p.file, "| Archive", "| Records"), engine.LoadOptions{On: april})
+	must(t, err)
+	before := p.everything()
+	for _, officer := range []string{"nobody", "em"} {
+		o := opening("")
+		o.Actor, o.At = "", monday.AddDate(0, 2, 0)
+		_, opened := p.as("ward", officer).OpenCase(t.Context(), o)
+		_, moved := p.as("ward", officer).Do(t.Context(), p.id, engine.Command{Event: engine.Claim, At: o.At})
+		if after := p.everything(); opened == nil || moved == nil || after != before {
+			t.Fatalf("%s: %v, %v; the store changed: %v", officer, opened, moved, after != before)
+		}
+	}
+}
+
+// A session from before a merger names the old district. It works on the cases of the whole ward.
+func TestAnIdentityOutlivesAMerger(t *testing.T) {
+	c := staffedCity(t)
+	c.load(replaced(staffedWard, "district: ward", "district: merged\ncontinues: [ward]"))
+	opened, err := c.Within("merged").OpenCase(t.Context(), opening(""))
+	must(t, err)
+	for _, ref := range []string{opened.Case, opened.Number} {
+		if _, err := c.as("ward", "an").Do(t.Context(), ref, engine.Command{Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}); err != nil {
+			t.Errorf("%s: %v", ref, err)
+		}
+	}
+}
+
+func TestEachOfficerHasCommandIDsOfTheirOwn(t *testing.T) {
+	c := staffedCity(t)
+	c.load(otherWard)
+	o := opening("1")
+	o.Actor = ""
+	opened := map[string]bool{}
+	for _, who := range [][2]string{{"ward", "an"}, {"ward", "binh"}, {"other", "an"}} {
+		first, err := c.as(who[0], who[1]).OpenCase(t.Context(), o)
+		again, againErr := c.as(who[0], who[1]).OpenCase(t.Context(), o)
+		if must(t, errors.Join(err, againErr)); first.Replayed || opened[first.Case] || !again.Replayed || again.Case != first.Case {
+			t.Errorf("%s: %+v, then %+v", who, first, again)
+		}
+		opened[first.Case] = true
+	}
+
+	// Nor can Binh replay or block a command of An by the id that the journal shows.
+	id := c.open("").Case
+	note := engine.Command{ID: "2", Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}
+	first, err := c.as("ward", "an").Do(t.Context(), id, note)
+	must(t, err)
+	for _, note.ID = range []string{"2", first.Command, "ward/an/2"} {
+		if r, err := c.as("ward", "binh").Do(t.Context(), id, note); err != nil || r.Replayed || r.Entry.Actor != "binh" {
+			t.Errorf("%s: %+v, %v", note.ID, r, err)
+		}
+	}
+}
+
+// readCounter is a store that counts the rows and journals that are read.
+type readCounter struct {
+	store.Store
+	rows, journals, scans int
+}
+
+func (s *readCounter) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	rows, err := s.Store.Rows(ctx, keys)
+	for i := range rows {
+		if rows[i].Seq > 0 {
+			s.rows++
+		}
+	}
+	return rows, err
+}
+
+func (s *readCounter) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+	s.journals++
+	return s.Store.Journal(ctx, district, id, after)
+}
+
+func (s *readCounter) List(ctx context.Context, q store.Query) ([]store.Row, error) {
+	s.scans++
+	return s.Store.List(ctx, q)
+}
+
+func (s *readCounter) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	s.scans++
+	return s.Store.Log(ctx, district, after)
+}
+
+func TestACaseIsReadOnce(t *testing.T) {
+	c := staffedCity(t)
+	opened := c.open("")
+	c.do(opened.Case, "pass", "an", monday.Add(time.Hour))
+	counter := &readCounter{Store: c.store}
+	counted := reopen(t, counter, nil)
+	check := func(when string, entries int) {
+		t.Helper()
+		for who, client := range map[string]*engine.Client{
+			"a holder": counted.as("ward", "chi"), "a colleague": counted.as("ward", "hoa"),
+			"a delegate": counted.as("province", "huong"), "the operator": counted.Operator(),
+		} {
+			for _, ref := range []string{opened.Case, opened.Number, "0001"} {
+				*counter = readCounter{Store: c.store}
+				v, err := client.Case(t.Context(), ref)
+				if err != nil || len(v.Journal) != entries || counter.rows != 1 || counter.journals != 1 || counter.scans != 0 {
+					t.Errorf("%s, %s, by %s: %d entries from %d rows, %d journals and %d scans; %v",
+						when, who, ref, len(v.Journal), counter.rows, counter.journals, counter.scans, err)
+				}
+			}
+		}
+	}
+	check("when nothing is due", 2)
+	must(t, c.store.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	check("when a timer is due", 3)
+	if got := kinds(c.journal("ward", opened.Case)); got != "opened moved" {
+		t.Errorf("the timer was written: %s", got)
+	}
+}
+
+// A child that is requested but not written yet is shown by its parent, so its number must find it.
+func TestAChildThatIsOnlyDueCanBeRead(t *testing.T) {
+	c := virtualCity(t)
+	parent := c.open("").Case
+	c.do(parent, "consult", "an", monday.Add(time.Hour))
+	child := c.caseOf("ward", parent).Children[0]
+	if v, err := c.as("police", "dung").Case(t.Context(), child.Number); err != nil || v.State != "asked" || child.Vacant {
+		t.Errorf("in %q, vacant %v, %v", v.State, child.Vacant, err)
+	}
+	if len(c.rows("police")) > 0 {
+		t.Error("the child was written")
+	}
+}
+
+func TestASpentMoveIsPossibleForNobody(t *testing.T) {
+	c := staffedCity(t)
+	id := c.open("").Case
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "more", Actor: "an", Values: map[string]string{engine.Reason: "busy"}})
+	must(t, err)
+	for name, client := range map[string]*engine.Client{"operator": c.Operator(), "auditor": c.as("ward", "em"), "holder": c.as("ward", "an")} {
+		v, err := client.Case(t.Context(), id)
+		must(t, err)
+		if i := slices.IndexFunc(v.Next, func(o view.Option) bool { return o.Event == "more" }); i < 0 || v.Next[i].Possible {
+			t.Errorf("%s: %+v", name, v.Next)
+		}
+	}
+}
+
+func TestAFaultyProcedureBesideADistrictFileIsReported(t *testing.T) {
+	c := staffedCity(t)
+	faulty := replaced(replaced(files["permit"], "version: 1", "version: 2"), "to: check}", "to: nowhere}")
+	f := districtFile(replaced(staffedWard, "version: 1", "version: 2"))
+	f.Beside = engine.LookupIn(slices.Values([]engine.File{{Name: "permit.yaml", Text: []byte(faulty)}}))
+	if _, err := c.LoadDistrict(t.Context(), f, engine.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnEmptyListOfIDsSelectsNoCase(t *testing.T) {
+	c := staffedCity(t)
+	c.open("")
+	if list, err := c.Cases(t.Context(), engine.Query{IDs: []string{}}); err != nil || len(list.Cases) > 0 {
+		t.Errorf("%d cases, %v", len(list.Cases), err)
+	}
+}
+
+func TestChangingADocumentLeavesTheProcedureAlone(t *testing.T) {
+	c := staffedCity(t)
+	p, err := c.Procedure(t.Context(), "permit", 0)
+	must(t, err)
+	clear(p.Open.By)
+	c.open("")
+}

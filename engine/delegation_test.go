@@ -1,0 +1,141 @@
+package engine_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// The host keeps the offices to which the guest delegates. Ich administers only the host, and
+// Linh both. The guest also names a unit that the host does not have.
+const host = `language: 1
+district: host
+calendar: vietnam
+units:
+  office: {title: Văn phòng | Office, officers: {ich: [administrator], oanh: [auditor]}}
+  control: {title: Kiểm soát | Control, officers: {linh: [administrator]}}
+  inspectors: {title: Thanh tra | Inspectors, officers: {khue: {name: Khuê, login: khue, roles: [auditor]}}}
+roles: {}
+procedures: {}
+`
+
+const guest = `language: 1
+district: guest
+calendar: vietnam
+units:
+  office: {title: Văn phòng | Office, officers: {ich: [administrator]}}
+roles: {auditor: ["host:inspectors", "host:unborn"], administrator: ["host:control"]}
+procedures: {}
+`
+
+// The annex has someone who claims to be Khue.
+const annex = `language: 1
+district: annex
+calendar: vietnam
+units:
+  office: {title: Văn phòng | Office, officers: {khue: {name: Khuê, login: khue, roles: [auditor]}, tam: [administrator]}}
+roles: {}
+procedures: {}
+`
+
+func newDelegation(t *testing.T) *city {
+	c := staffedCity(t)
+	for _, file := range []string{host, guest, annex} {
+		c.load(file)
+	}
+	return c
+}
+
+func (c *city) loadAs(by, file string) error {
+	_, err := c.tryLoad(file, engine.LoadOptions{By: by})
+	return err
+}
+
+// auditsGuest reports whether an officer of the host is an auditor of the guest.
+func (c *city) auditsGuest(officer string) bool {
+	return c.as("host", officer).Within("guest").Can(c.t.Context(), engine.OpAudit, "") == nil
+}
+
+var april = calendar.DateOf(2026, 4, 1)
+
+func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
+	const inspectors = "inspectors: {title: Thanh tra | Inspectors, officers: {khue: {name: Khuê, login: khue, roles: [auditor]}}}"
+	for name, file := range map[string]string{
+		"a new auditor":       replaced(host, "{khue:", "{ich: [auditor], khue:"),
+		"a new administrator": replaced(host, "{linh:", "{ich: [administrator], linh:"),
+		"a dismissal":         replaced(host, "roles: [auditor]", "roles: []"),
+		"another login":       replaced(host, "login: khue", "login: ich"),
+		"a first login":       replaced(host, "linh: [administrator]", "linh: {login: ich, roles: [administrator]}"),
+		"a successor":         replaced(host, inspectors, "heirs: {title: Mới | New, succeeds: [inspectors], officers: {ich: [auditor]}}"),
+		"an old unit as heir": replaced(replaced(host, "  "+inspectors+"\n", ""), "| Office,", "| Office, succeeds: [inspectors],"),
+		"the unborn unit":     replaced(host, "units:\n", "units:\n  unborn: {title: Mới | New, officers: {ich: [auditor]}}\n"),
+		"a merger":            host + "continues: [annex]\n",
+		"a new name":          replaced(host, "district: host", "district: renamed\ncontinues: [host]"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newDelegation(t)
+			for _, by := range []string{"ich", "annex:tam"} {
+				if err := c.loadAs(by, file); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "guest") {
+					t.Errorf("loaded by %s: %v", by, err)
+				}
+				if _, err := c.tryLoad(file, engine.LoadOptions{On: april, By: by}); !errors.Is(err, engine.ErrDenied) {
+					t.Errorf("planned by %s: %v", by, err)
+				}
+			}
+			if _, err := c.as("host", "ich").LoadDistrict(t.Context(), districtFile(file), engine.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
+				t.Errorf("loaded by Ich's own client: %v", err)
+			}
+			if c.auditsGuest("ich") || c.auditsGuest("oanh") || !c.auditsGuest("khue") {
+				t.Error("the guest has other auditors")
+			}
+			must(t, c.loadAs("linh", file))
+		})
+	}
+}
+
+func TestAWardKeepsItsOwnAffairs(t *testing.T) {
+	c := newDelegation(t)
+	for _, file := range []string{
+		replaced(host, "oanh: [auditor]", "oanh: {login: oanh, roles: [auditor, administrator]}"),
+		replaced(host, "Inspectors", "Inspectorate"),
+		replaced(host, "name: Khuê", "name: Lý Minh Khuê"),
+	} {
+		must(t, c.loadAs("ich", file))
+	}
+}
+
+// The file changes no delegate when Ich plans it, but would bring back Khue on its date.
+func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
+	for by, returns := range map[string]bool{"ich": false, "linh": true} {
+		c := newDelegation(t)
+		_, err := c.tryLoad(host, engine.LoadOptions{On: april, By: by})
+		must(t, err)
+		l, err := c.tryLoad(replaced(host, "khue: {name: Khuê, login: khue,", "mai: {"), engine.LoadOptions{By: "linh"})
+		must(t, err)
+		if warned := len(l.Warnings) > 0; warned == returns {
+			t.Errorf("planned by %s: warnings %v", by, l.Warnings)
+		}
+		if err := c.Advance(t.Context(), monday.AddDate(0, 2, 0)); errors.Is(err, engine.ErrDenied) == returns {
+			t.Errorf("planned by %s: %v", by, err)
+		}
+		if c.auditsGuest("khue") != returns || c.auditsGuest("mai") == returns {
+			t.Errorf("planned by %s: Khue audits %v, Mai %v", by, c.auditsGuest("khue"), c.auditsGuest("mai"))
+		}
+	}
+}
+
+func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
+	c := newDelegation(t)
+	ich, linh := c.as("host", "ich"), c.as("host", "linh")
+	for _, op := range []engine.Operation{engine.OpPasswordReset, engine.OpDistrictErase} {
+		for _, officer := range []string{"khue", "linh", "oanh"} {
+			if err := ich.Can(t.Context(), op, officer); errors.Is(err, engine.ErrDenied) == (officer == "oanh") {
+				t.Errorf("%s of %s: %v", op, officer, err)
+			}
+			must(t, linh.Can(t.Context(), op, officer))
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package engine_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// commandLine matches the program's name before a verb, a noun with its verb, and a flag.
+var commandLine = regexp.MustCompile(`(^|[^a-z])--[a-z]|motcua (init|serve|demo|audit|backup|report|export|watch|help)\b|` +
+	`motcua (case|district|procedure|calendar|token|work|db)\b|` +
+	`\b(case (open|do|show|list|due|erase|watch)|district (load|show|list|history|erase)|procedure (lint|publish|show|list|new)|token (new|list|revoke))\b`)
+
+// The engine does not know through which door it is asked, so no text of it names a command or a
+// flag. Of package view, whose Text methods are for a terminal, only the errors are checked.
+func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
+	texts, files := 0, token.NewFileSet()
+	check := func(n ast.Node) bool {
+		if s, ok := n.(*ast.BasicLit); ok && s.Kind == token.STRING {
+			text, _ := strconv.Unquote(s.Value) // the parser accepted it
+			if texts++; commandLine.MatchString(text) {
+				t.Errorf("%s: %q", files.Position(s.Pos()), text)
+			}
+		}
+		return true
+	}
+	must(t, filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		tree, err := parser.ParseFile(files, name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		for _, decl := range tree.Decls {
+			if tree.Name.Name != "view" || returnsError(decl) {
+				ast.Inspect(decl, check)
+			}
+		}
+		return nil
+	}))
+	if texts < 3000 {
+		t.Errorf("only %d texts were read", texts)
+	}
+}
+
+func returnsError(decl ast.Decl) bool {
+	f, ok := decl.(*ast.FuncDecl)
+	return ok && f.Type.Results != nil && slices.ContainsFunc(f.Type.Results.List, func(result *ast.Field) bool {
+		return types.ExprString(result.Type) == "error"
+	})
+}
+
+func TestACommandOrAFlagIsNoticed(t *testing.T) {
+	for text, want := range map[string]bool{
+		"load it with motcua district load": true, "see district load": true, "bỏ --at": true, "--db is missing": true, "run motcua audit": true,
+		"name the district": false, "this version of motcua does not know": false, "a one-stop office": false,
+	} {
+		if commandLine.MatchString(text) != want {
+			t.Errorf("%q: want %v", text, want)
+		}
+	}
+}

@@ -1,0 +1,279 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// foundCase is one of our cases, or a watched dossier. A dossier has no id, only a district.
+type foundCase struct {
+	store.Key
+	dossier *describe.Dossier
+}
+
+// findCase returns the case that ref names, and checks the right to perform op on it. It is
+// the only way from a ref to a case, so that a case which the caller may not see cannot be
+// told from one that does not exist.
+func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCase, error) {
+	ref = strings.TrimSpace(ref)
+	scopes := []string{c.client.district}
+	if !c.client.isConfined {
+		scopes = slices.Compact(append(scopes, ""))
+	}
+	finders := []caseFinder{c.casesByID, c.casesByNumber, c.dossiersByCode, c.casesByNumberEnd}
+	if c.client.isOperator {
+		finders = append(finders, c.casesByPartialID)
+	}
+	for _, find := range finders {
+		for _, scope := range scopes {
+			matches, err := c.visibleMatches(ctx, find, ref, scope)
+			switch {
+			case err != nil:
+				return foundCase{}, err
+			case len(matches) == 1:
+				return matches[0], c.check(ctx, op, matches[0].District, "")
+			case len(matches) > 1:
+				return foundCase{}, c.ambiguousCase(ctx, ref, matches)
+			}
+		}
+	}
+	return foundCase{}, c.unknownCase(ctx, ref)
+}
+
+// findOwnCase is findCase for a case that is to be changed or read with its journal. It
+// refuses a watched dossier, which only its official system can change.
+func (c *call) findOwnCase(ctx context.Context, ref string, op Operation) (store.Key, error) {
+	found, err := c.findCase(ctx, ref, op)
+	if err != nil || found.dossier == nil {
+		return found.Key, err
+	}
+	system := found.dossier.System
+	return store.Key{}, c.refused(found.District, found.dossier.Code(), &casefile.Refusal{
+		Code: casefile.CodeWatched, Names: []string{system},
+		Reason: bilingual("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
+			"this dossier belongs to the official system "+system+" and is only watched here; process it in that system"),
+	})
+}
+
+// caseFinder returns the cases that a ref names in some logs, if it is read in one way.
+type caseFinder func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error)
+
+// visibleMatches returns what a finder finds in a ward, or in all for "", and the caller may see.
+func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward string) (visible []foundCase, err error) {
+	matches, err := find(ctx, ref, func() ([]string, error) { return c.today().logs(ctx, ward) })
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range matches {
+		reach, err := c.reach(ctx, OpCaseShow, m.District)
+		if err != nil {
+			return nil, err
+		}
+		if reach > ReachNothing {
+			visible = append(visible, m)
+		}
+	}
+	return visible, nil
+}
+
+// today returns the engine in which cases are looked up. A query about the past finds them in
+// the present, so that it can say when a case was opened.
+func (c *call) today() *Engine { return cmp.Or(c.present, c.Engine) }
+
+func (c *call) casesByID(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	id, err := uuid.Parse(ref)
+	if err != nil {
+		return nil, nil
+	}
+	names, err := logs()
+	if err != nil {
+		return nil, err
+	}
+	keys := make([]store.Key, len(names))
+	for i, name := range names {
+		keys[i] = store.Key{District: name, Case: id}
+	}
+	rows, err := c.today().store.Rows(ctx, keys)
+	for i := range rows {
+		if rows[i].Seq > 0 {
+			found = append(found, foundCase{Key: keys[i]})
+		}
+	}
+	return found, wrap(err)
+}
+
+func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), strings.ToLower(ref)}) {
+		n, ok := store.ParseNumber(text)
+		if !ok {
+			continue
+		}
+		names, err := logs()
+		if err == nil {
+			found, err = c.today().casesNumbered(ctx, n, names)
+		}
+		if err != nil || len(found) > 0 {
+			return found, err
+		}
+	}
+	return nil, nil
+}
+
+// casesNumbered returns the cases with a number. Districts that share an office code may each
+// have one. A child case is found through its parent, and may be in another log.
+func (e *Engine) casesNumbered(ctx context.Context, n store.Number, logs []string) (found []foundCase, err error) {
+	parentNumber, nth, isChild := n.Parent()
+	if !isChild {
+		for _, log := range logs {
+			id, err := e.store.CaseByNumber(ctx, log, n)
+			if err == nil {
+				found = append(found, foundCase{Key: store.Key{District: log, Case: id}})
+			} else if !errors.Is(err, store.ErrNotFound) {
+				return nil, wrap(err)
+			}
+		}
+		return found, nil
+	}
+	parents, err := e.casesNumbered(ctx, parentNumber, logs)
+	for _, p := range parents {
+		parent, err := e.loadCase(ctx, p.Key)
+		if err != nil {
+			return nil, err
+		}
+		if nth <= len(parent.Children) {
+			child := parent.Children[nth-1]
+			found = append(found, foundCase{Key: keyOf(child.District, child.ID)})
+		}
+	}
+	return found, err
+}
+
+func (c *call) dossiersByCode(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	all, err := c.visibleDossiers(ctx, logs)
+	for _, fits := range []func(code string) bool{
+		func(code string) bool { return code == ref },
+		func(code string) bool { return i18n.Fold(code) == i18n.Fold(ref) },
+	} {
+		for i := range all {
+			if d := &all[i]; fits(d.Code()) { // the same code in a second district is the same dossier
+				return []foundCase{{Key: store.Key{District: d.Register.District}, dossier: d}}, nil
+			}
+		}
+	}
+	return nil, err
+}
+
+// visibleDossiers returns the watched dossiers of those logs whose cases the caller may see.
+func (c *call) visibleDossiers(ctx context.Context, logs func() ([]string, error)) (all []describe.Dossier, err error) {
+	names, err := c.visibleLogs(ctx, logs)
+	for _, name := range names {
+		dossiers, err := c.dossiers(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, dossiers...)
+	}
+	return all, err
+}
+
+func (c *call) visibleLogs(ctx context.Context, logs func() ([]string, error)) ([]string, error) {
+	names, err := logs()
+	if err != nil {
+		return nil, err
+	}
+	return c.allowed(ctx, OpCaseShow, names)
+}
+
+// minIDLength is the fewest characters with which a part of a case's id or number is searched.
+const minIDLength = 4
+
+func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	end, ok := parseNumberEnd(ref)
+	if !ok || len(ref) < minIDLength {
+		return nil, nil
+	}
+	names, err := c.visibleLogs(ctx, logs)
+	for _, log := range names {
+		ids, err := c.store.CasesByNumberEnd(ctx, log, end, maxSuggestions+1)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		for _, id := range ids {
+			found = append(found, foundCase{Key: store.Key{District: log, Case: id}})
+		}
+	}
+	return found, err
+}
+
+// casesByPartialID finds the cases whose id begins or ends with ref. It reads every row, so it
+// is the last resort, and only the operator's.
+func (c *call) casesByPartialID(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	if _, err := uuid.Parse(ref); err == nil || len(ref) < minIDLength {
+		return nil, nil
+	}
+	names, err := logs()
+	part := i18n.Fold(ref)
+	for _, log := range names {
+		for row, err := range store.All(ctx, c.store, store.Query{District: log}) {
+			if err != nil {
+				return nil, wrap(err)
+			}
+			if id := i18n.Fold(row.Case.String()); strings.HasPrefix(id, part) || strings.HasSuffix(id, part) {
+				found = append(found, foundCase{Key: store.Key{District: log, Case: row.Case}})
+			}
+		}
+	}
+	return found, err
+}
+
+// ambiguousCase returns the error for a ref that fits several cases.
+func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCase) error {
+	var labels []string
+	for _, m := range matches {
+		row, err := c.today().node.CaseRow(ctx, m.Key)
+		if err != nil {
+			return wrap(err)
+		}
+		labels = append(labels, row.Number.String()+" ("+m.District+")")
+	}
+	slices.Sort(labels)
+	if len(labels) > maxSuggestions {
+		labels = append(labels[:maxSuggestions], "…")
+	}
+	err := &Error{Kind: ErrInvalid, Message: i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", ref, strings.Join(labels, ", "))}
+	if strings.HasPrefix(labels[0], ref+" ") {
+		return err.withHint("nêu địa phương", "name the district").about(NounDistrict)
+	}
+	return err.withHint("nêu mã đầy đủ", "specify one by its full number").about(NounCase)
+}
+
+// unknownCase returns the error for a ref that fits no case, with the nearest codes of dossiers.
+func (c *call) unknownCase(ctx context.Context, ref string) error {
+	dossiers, err := c.visibleDossiers(ctx, func() ([]string, error) { return c.logs(ctx, c.client.district) })
+	if err != nil {
+		return err
+	}
+	var codes candidates
+	for i := range dossiers {
+		if code := dossiers[i].Code(); i18n.IsNear(i18n.Fold(ref), i18n.Fold(code)) {
+			codes.add(code, false, i18n.Text{})
+		}
+	}
+	return codes.unknown(NounCase, ref)
+}
+
+// keyOf returns the key of a case that a journal names. Such an id is always a UUID.
+func keyOf(district, id string) store.Key {
+	parsed, _ := uuid.Parse(id)
+	return store.Key{District: district, Case: parsed}
+}

@@ -1,0 +1,193 @@
+package arch
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+)
+
+func within(name, folder string) bool {
+	return name == folder || strings.HasPrefix(name, folder+"/")
+}
+
+func in(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(f string) bool { return within(name, f) })
+}
+
+// groupOf returns the group of a package and its layer, or -1 if it has none. The group
+// "engine" is that one folder, without those below it.
+func groupOf(dir string) (name string, layer int) {
+	layer = -1
+	for i, groups := range layers {
+		for _, r := range groups {
+			if within(dir, r) && len(r) > len(name) && (r != "engine" || dir == r) {
+				name, layer = r, i
+			}
+		}
+	}
+	return name, layer
+}
+
+// mayImport reports whether a file may import a package.
+func mayImport(file, imported string) bool {
+	dir := path.Dir(file)
+	if ours, ok := strings.CutPrefix(imported, module); ok {
+		from, above := groupOf(dir)
+		to, below := groupOf(ours)
+		return from != "" && to != "" && (from == to || below < above) &&
+			(to != "engine" || !within(dir, "adapters") || in(dir, doors))
+	}
+	for library, users := range libraryUsers {
+		if within(imported, library) && !in(file, users) {
+			return false
+		}
+	}
+	return !isPure(file) || !in(imported, impure) || file == "engine/procedure/fsm.go" && (imported == "context" || imported == "sync") // to call and to pool looplab/fsm
+}
+
+func isPure(file string) bool { return in(file, pure) }
+
+// check returns a package's violations of the rules, each with file and line.
+func check(p *packages.Package) (faults []string) {
+	dir := strings.TrimPrefix(p.PkgPath, module)
+	documented := false
+	for _, tree := range p.Syntax {
+		file := dir + "/" + filepath.Base(p.Fset.File(tree.Pos()).Name())
+		fault := func(n ast.Node, format string, args ...any) {
+			faults = append(faults, fmt.Sprintf("%s:%d: %s", file, p.Fset.Position(n.Pos()).Line, fmt.Sprintf(format, args...)))
+		}
+		documented = documented || tree.Doc != nil
+		for _, spec := range tree.Imports {
+			if imported := strings.Trim(spec.Path.Value, `"`); !mayImport(file, imported) {
+				fault(spec, "may not import %s", imported)
+			}
+		}
+		for _, d := range tree.Decls {
+			checkComments(d, fault)
+		}
+		for _, b := range bans {
+			if in(file, b.in) && !in(file, b.except) {
+				b.check(p.TypesInfo, tree, fault)
+			}
+		}
+		if isPure(file) {
+			checkPurity(p.TypesInfo, tree, fault)
+		}
+	}
+	if !documented && len(p.Syntax) > 0 {
+		faults = append(faults, dir+": package has no doc comment")
+	}
+	return faults
+}
+
+// check reports the imports and names of a file that the ban forbids.
+func (b ban) check(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+	ast.Inspect(tree, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ImportSpec:
+			if imported := strings.Trim(n.Path.Value, `"`); slices.Contains(b.imports, imported) {
+				fault(n, "may not import %s: %s", imported, b.rule)
+			}
+		case *ast.Ident:
+			if name := qualifiedName(info.Uses[n]); slices.Contains(b.uses, name) {
+				fault(n, "may not use %s: %s", name, b.rule)
+			}
+		}
+		return true
+	})
+}
+
+// qualifiedName returns package.Name or package.Type.Method, or "" for any other object.
+func qualifiedName(o types.Object) string {
+	if o == nil || o.Pkg() == nil {
+		return ""
+	}
+	if f, ok := o.(*types.Func); ok && f.Signature().Recv() != nil {
+		receiver := types.TypeString(f.Signature().Recv().Type(), (*types.Package).Name)
+		return strings.TrimPrefix(receiver, "*") + "." + o.Name()
+	}
+	if o.Parent() != o.Pkg().Scope() {
+		return ""
+	}
+	return o.Pkg().Name() + "." + o.Name()
+}
+
+// checkComments reports exported names without a comment.
+func checkComments(d ast.Decl, fault func(ast.Node, string, ...any)) {
+	silent := func(n *ast.Ident, docs ...*ast.CommentGroup) {
+		if n.IsExported() && !slices.ContainsFunc(docs, func(c *ast.CommentGroup) bool { return c != nil }) {
+			fault(n, "%s is exported without a comment", n.Name)
+		}
+	}
+	switch d := d.(type) {
+	case *ast.FuncDecl:
+		known := slices.Contains([]string{"Error", "String", "Unwrap", "Is", "As", "Len", "Less", "Swap", "Push", "Pop"}, d.Name.Name) // explained by their interface
+		if d.Recv == nil || ast.IsExported(strings.TrimLeft(types.ExprString(d.Recv.List[0].Type), "*")) && !known {
+			silent(d.Name, d.Doc)
+		}
+	case *ast.GenDecl:
+		for _, spec := range d.Specs {
+			switch s := spec.(type) {
+			case *ast.TypeSpec:
+				silent(s.Name, s.Doc, d.Doc)
+			case *ast.ValueSpec:
+				silent(s.Names[0], s.Doc, s.Comment, d.Doc)
+			}
+		}
+	}
+}
+
+// checkPurity reports what pure code may not do: read a clock, use goroutines or channels,
+// compute with floats, or iterate over a map, whose order is random.
+func checkPurity(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+	sorted := map[ast.Node]bool{} // keys of a map that are put in order at once
+	named := func(e ast.Expr) string {
+		if s, ok := e.(*ast.SelectorExpr); ok {
+			e = s.Sel
+		}
+		if id, ok := e.(*ast.Ident); ok && info.Uses[id] != nil {
+			switch o := info.Uses[id].(type) {
+			case *types.Func:
+				return o.Origin().FullName()
+			case *types.Var:
+				if o.Pkg() != nil && o.Parent() == o.Pkg().Scope() {
+					return o.Pkg().Path() + "." + o.Name()
+				}
+			}
+		}
+		return ""
+	}
+	ast.Inspect(tree, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.GoStmt, *ast.SelectStmt, *ast.ChanType, *ast.SendStmt:
+			fault(n, "waits for others: no goroutine and no channel in a pure package")
+		case *ast.RangeStmt:
+			if _, ok := info.TypeOf(n.X).Underlying().(*types.Map); ok {
+				fault(n, "walks a map: its order is not the same twice, sort the keys")
+			}
+		case *ast.CallExpr:
+			if strings.HasPrefix(named(n.Fun), "slices.Sorted") {
+				sorted[n.Args[0]] = true
+			}
+			if f := named(n.Fun); slices.Contains([]string{"maps.All", "maps.Keys", "maps.Values"}, f) && !sorted[n] {
+				fault(n, "%s: the order of a map is not the same twice, sort the keys", f)
+			}
+		case *ast.Ident:
+			if f := named(n); slices.Contains(impure, f) {
+				fault(n, "%s: an instant is an argument called now", f)
+			}
+		}
+		if e, ok := n.(ast.Expr); ok {
+			if b, ok := info.TypeOf(e).(*types.Basic); ok && b.Info()&(types.IsFloat|types.IsComplex) != 0 {
+				fault(n, "computes with a fraction: they differ between machines, count in whole numbers")
+			}
+		}
+		return true
+	})
+}

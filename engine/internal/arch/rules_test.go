@@ -1,0 +1,127 @@
+// Package arch tests the rules of the architecture, which are the tables of this file: which
+// package may import which, what each room may not do, and that exported names have comments.
+// Each rule is shown to catch a planted breach. The package also lists the public surface, so
+// that each addition shows in a diff. It repeats nothing that gofmt, vet or staticcheck report.
+package arch
+
+const module = "github.com/motcua/motcua/"
+
+// layers lists groups of packages from the bottom up. A package may import its own group
+// and those of lower layers. It belongs to the longest entry that contains it.
+var layers = [][]string{
+	{"engine/i18n"},
+	{"engine/calendar", "engine/internal/journal"},
+	{"engine/organisation", "engine/internal/indicator"},
+	{"engine/procedure"},
+	{"engine/casefile"},
+	{"engine/internal/history"},
+	{"engine/finding"},
+	{"engine/procedure/source", "engine/internal/register", "engine/store"},
+	{"engine/internal/record", "engine/watch"},
+	{"engine/internal/node", "engine/view", "procedures"},
+	{"engine/internal/describe", "engine/internal/replay"},
+	{"engine"},
+	{"engine/access"},
+	{"adapters/internal"},
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/paperfolder"}, // never each other
+	{"engine/enginetest"},
+	{"adapters/httpapi"},
+	{"adapters/console"},
+	{"cmd"},
+}
+
+// doors parse, call a client and render. They are the only adapters that may import package engine.
+var doors = []string{"adapters/httpapi", "adapters/console", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+
+// bans are the rules of single rooms: what their code may not import or use, and why.
+var bans = []ban{
+	{
+		rule: "documents and their text read nothing",
+		in:   []string{"engine/view"}, imports: []string{"context", "os", "net/http", module + "engine/store"},
+	},
+	{
+		rule: "documents are built from what the engine has read",
+		in:   []string{"engine/internal/describe"}, imports: []string{"context", "os", module + "engine/internal/node"},
+	},
+	{
+		rule: "the engine knows no door",
+		in:   []string{"engine"}, imports: []string{"net/http", "flag", "html/template"},
+	},
+	{
+		rule:    "the write path ends at the journal",
+		in:      []string{"engine/internal/node/execute.go", "engine/request.go", "engine/store"},
+		imports: []string{module + "engine/finding", module + "engine/internal/history", module + "engine/view"},
+	},
+	{
+		rule: "a door holds no rule; ask the client",
+		in:   doors,
+		uses: []string{"casefile.DecideIn", "casefile.Options", "casefile.OptionsFor", "casefile.Forms", "casefile.MayRead", "casefile.StatusOf", "finding.Find"},
+	},
+	{
+		rule: "a door checks no right of its own; ask the client",
+		in:   doors, except: []string{"adapters/httpapi/openapi.go"},
+		uses: []string{"engine.Rights", "organisation.View.HasRole", "organisation.View.IsMember", "organisation.View.Leads"},
+	},
+	{
+		rule: "a door on the network asks as its caller",
+		in:   []string{"adapters/httpapi", "adapters/console"},
+		uses: []string{"engine.Engine.Operator", "access.Access.Operator"},
+		// The feed reads a log once for all who may follow it. The demo and a trial have no real cases.
+		except: []string{"adapters/httpapi/feed.go", "adapters/console/demo_scenario.go", "adapters/console/editor_trial.go"},
+	},
+	{
+		rule: "one table, in package web, turns errors into statuses",
+		in:   []string{"adapters/httpapi", "adapters/console"},
+		uses: []string{"http.StatusForbidden", "http.StatusNotFound", "http.StatusConflict", "http.StatusPreconditionFailed", "http.StatusUnprocessableEntity"},
+	},
+}
+
+// ban forbids imports and names in some folders or files. A name is written as package.Name or
+// package.Type.Method.
+type ban struct {
+	rule          string
+	in, except    []string
+	imports, uses []string
+}
+
+// pure lists the packages and files whose results depend only on their arguments.
+var pure = []string{
+	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
+	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/watch",
+	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
+	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",
+	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
+}
+
+// impure lists the packages and functions whose results depend on the machine or the time.
+var impure = []string{
+	"C", "context", "crypto/rand", "database/sql", "io/fs", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall",
+	"time/tzdata", "unsafe", "github.com/google/uuid",
+	"time.Now", "time.Since", "time.Until", "time.Sleep", "time.After", "time.AfterFunc", "time.Tick", "time.NewTicker", "time.NewTimer",
+	"time.LoadLocation", "time.Local", "(time.Time).Local",
+}
+
+// libraryUsers lists the only packages and files that may import each library.
+var libraryUsers = map[string][]string{
+	"github.com/looplab/fsm":      {"engine/procedure/fsm.go"},
+	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
+	"cel.dev/cel-go":              {"engine/procedure"},
+	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling, sharedCeiling},
+	"github.com/jmoiron/sqlx":     {"adapters/sqlite", "adapters/postgres"},
+	"github.com/lib/pq":           {"adapters/postgres", postgresCeiling},
+	"modernc.org/sqlite":          {"adapters/sqlite", sqliteCeiling},
+	"github.com/pressly/goose/v3": {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
+	"github.com/spf13/cobra":      {"cmd"},
+
+	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
+	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
+
+	"github.com/santhosh-tekuri/jsonschema/v6": nil, // schemas serve editors and tests
+}
+
+// The benchmark measures the databases themselves in these files.
+const (
+	postgresCeiling = "cmd/motcua-lab/internal/bench/postgres.go"
+	sqliteCeiling   = "cmd/motcua-lab/internal/bench/sqlite.go"
+	sharedCeiling   = "cmd/motcua-lab/internal/bench/ceiling.go"
+)

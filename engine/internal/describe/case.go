@@ -1,0 +1,384 @@
+package describe
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Case is what has been read of one of our own cases. Summary needs the first group of
+// fields only.
+type Case struct {
+	*District
+	File    *casefile.Case
+	Machine *procedure.Machine
+	Number  string
+	// Now is the instant of the answer.
+	Now time.Time
+
+	// Definition and Labels are those of Machine. ChildLabels are those of the procedures of
+	// its child cases, by name.
+	Definition  *procedure.Definition
+	Labels      *Labels
+	ChildLabels map[string]*Labels
+
+	// Entries are the journal, and History is made of them.
+	Entries []casefile.Entry
+	History *history.History
+
+	// Private are the values that lie beside the journal. If IsReadable is false, there are
+	// none: the caller may not read them, or the store is an audit copy.
+	Private    []store.PrivateValue
+	IsReadable bool
+
+	found    []finding.Finding
+	hasFound bool
+}
+
+var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due date yet: it falls beyond the calendar")
+
+// Summary says who holds the case, what they owe and by when.
+func (c *Case) Summary() view.Case {
+	f, cal, status := c.File, c.Calendar(), casefile.StatusOf(c.Machine, c.File)
+	doc := view.Case{
+		Number: c.Number, ID: f.ID, Procedure: f.Procedure, Version: f.Version, Title: c.Machine.Title.In(c.Lang),
+		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
+		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, At: f.At, Opened: f.Opened,
+		Received: timeOrNull(f.Received()), Offset: cal.Offset(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
+	}
+	until := c.Now
+	if f.Ended() {
+		until, doc.Ended = f.Visit.Stopped, timeOrNull(f.Visit.Stopped)
+	}
+	doc.AgeDays = max(0, int(cal.DateOf(until)-cal.DateOf(f.Received())))
+	if f.Ended() {
+		return doc
+	}
+	doc.Holder, doc.Duty, doc.WaitsFor = c.currentHolder(), orNull(status.Duty.In(c.Lang)), orNull(string(f.Wait))
+	doc.Due, doc.DueOf, doc.DueIsTarget = timeOrNull(status.Due), orNull(status.DueTimer), status.IsTarget
+	doc.BindingDue, doc.DueText = timeOrNull(status.Limit), c.dueText(&status)
+	if f.Supplied {
+		doc.StepDue = timeOrNull(status.Due)
+	} else if !f.Suspended() {
+		doc.StepDue = timeOrNull(f.Visit.Due)
+	}
+	if doc.StepDue == nil {
+		doc.Wait = orNull(c.waitReason(&status))
+	} else {
+		doc.StepTarget = timeOrNull(f.Visit.Target)
+	}
+	doc.Overdue = f.Visit.Expired && c.Machine.State(f.State).Works() ||
+		slices.ContainsFunc(f.Clocks, func(k casefile.Timer) bool { return k.Active && k.Expired })
+	return doc
+}
+
+// currentHolder describes the holder of an open case.
+func (c *Case) currentHolder() *view.Holder {
+	h, org := c.File.Holder, c.Organisation()
+	doc := c.Holder(h)
+	if r := c.Machine.Role(h.Role); r != nil {
+		doc.RoleTitle = r.Title.In(c.Lang)
+	}
+	doc.Vacant = len(org.OfficersInRole(h.Unit, h.Role)) == 0
+	if h.Officer != "" {
+		doc.Back = timeOrNull(casefile.BackAtWork(org, c.Calendar(), h.Officer, c.Now))
+	}
+	return &doc
+}
+
+// dueText formats the earliest running date, or returns "". It names the limit unless that is
+// the visit's. A district's own tighter date is followed by the date from which the office
+// counts as late.
+func (c *Case) dueText(status *casefile.Status) string {
+	if status.Due.IsZero() {
+		return ""
+	}
+	date := func(at time.Time, of string, notes ...string) string {
+		if k := c.Machine.Clock(of); k != nil {
+			notes = append(notes, cmp.Or(k.Title.In(c.Lang), of))
+		}
+		return view.FormatDue(at, c.Calendar().Offset()) + inParentheses(notes, ", ")
+	}
+	if !status.IsTarget {
+		return date(status.Due, status.DueTimer)
+	}
+	return date(status.Due, status.DueTimer, c.say("địa phương", "district")) + ", " + date(status.Limit, status.LimitTimer)
+}
+
+// waitReason says why a case has no due, in the procedure's own text if it has one.
+func (c *Case) waitReason(status *casefile.Status) string {
+	switch {
+	case !status.NoDueReason.IsZero():
+		return status.NoDueReason.In(c.Lang)
+	case !c.File.Suspended():
+		return unknownDue.In(c.Lang)
+	case c.File.Suspension.Due.IsZero():
+		return c.say("tạm đình chỉ", "suspended")
+	}
+	return c.say("tạm đình chỉ đến ", "suspended until ") + c.File.Suspension.Due.UTC().Format(time.RFC3339)
+}
+
+// emptyDetail returns the document of a case with every list empty.
+func emptyDetail(summary view.Case) view.CaseDetail {
+	return view.CaseDetail{
+		Case: summary, Values: map[string]string{}, Clocks: []view.Clock{}, Documents: []view.CasePaper{}, Children: []view.Child{},
+		Followers: []string{}, Numbers: map[string]string{}, Next: []view.Option{}, Findings: []view.Finding{},
+		Cycles: []view.DependencyCycle{}, Journal: []view.Entry{}, Lists: []view.ListRow{}, Holders: []view.HolderTime{},
+	}
+}
+
+// Detail describes all that the case's own journal shows. It leaves to the caller what needs
+// more: papers, relatives, next moves, dependency cycles and AsOf.
+func (c *Case) Detail() (doc view.CaseDetail, err error) {
+	doc = emptyDetail(c.Summary())
+	doc.Identity, doc.Recognised, doc.IsReadable = c.File.Identity, c.File.Predecessor.Inferred, c.IsReadable
+	doc.Values, doc.Applicant = c.Values(), c.Applicant()
+	doc.Fields = c.fields(doc.Values)
+	for i := range c.File.Clocks {
+		doc.Clocks = append(doc.Clocks, c.clock(&c.File.Clocks[i]))
+	}
+	doc.Journal = c.Journal()
+	doc.Findings = c.Findings(doc.Journal)
+	doc.Holders, doc.Time = c.holderTimes()
+	doc.Settled = timeOrNull(c.History.Settled)
+	doc.Timeline, doc.Stages, doc.Calendar = c.Timeline(), c.stages(), c.Calendar()
+	c.annotate(&doc.Timeline, &doc)
+	doc.Dues, err = c.Dues("")
+	return doc, err
+}
+
+func (c *Case) clock(t *casefile.Timer) view.Clock {
+	doc := view.Clock{
+		Name: t.Name, Running: t.Active, Paused: t.Paused(), Overdue: t.Expired, Run: t.Run,
+		First: timeOrNull(t.FirstDue), Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
+	}
+	if !t.Active {
+		doc.Stopped = timeOrNull(t.Stopped)
+	}
+	if def := c.Machine.Clock(t.Name); def != nil {
+		doc.Title = def.Title.In(c.Lang)
+	}
+	return doc
+}
+
+// Child describes the i-th child case as its parent knows it.
+func (c *Case) Child(i int) view.Child {
+	ch := &c.File.Children[i]
+	return view.Child{
+		Number: c.Number + "." + strconv.Itoa(i+1), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure,
+		Title: c.childLabels(ch.Procedure).Title.In(c.Lang), District: ch.District,
+		State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)),
+	}
+}
+
+// childLabels returns the labels of a child's procedure. They are empty if it is not published.
+func (c *Case) childLabels(procedure string) *Labels {
+	return cmp.Or(c.ChildLabels[procedure], &Labels{})
+}
+
+// Values returns the current value of each field, written as a command gives it. A personal
+// value that is not in Private is missing.
+func (c *Case) Values() map[string]string {
+	values := map[string]string{}
+	for i := range c.File.Data {
+		if d := &c.File.Data[i]; d.Commitment.IsZero() {
+			values[d.Name] = d.Input().Text
+		} else if value := c.PrivateValue(d.Name, d.Commitment); value != nil {
+			values[d.Name] = string(value)
+		}
+	}
+	return values
+}
+
+// PrivateValue returns the value of that name behind a commitment, or nil.
+func (c *Case) PrivateValue(name string, commitment casefile.Commitment) []byte {
+	for _, p := range c.Private {
+		if p.Name == name && len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == commitment {
+			return p.Value
+		}
+	}
+	return nil
+}
+
+// fields describes values for people: those of the opening as its form orders them, then the others.
+func (c *Case) fields(values map[string]string) (list []view.Value) {
+	for i := range c.File.Data {
+		d := &c.File.Data[i]
+		value, ok := values[d.Name]
+		if !ok {
+			continue
+		}
+		field := view.Value{Name: d.Name, Title: c.title(c.Labels.Data, d.Name), IsPersonal: !d.Commitment.IsZero()}
+		switch {
+		case field.IsPersonal:
+			field.Value = c.title(c.Labels.Choices[d.Name], value)
+		case d.Value.Type == procedure.Money:
+			field.Value = c.money(d.Value.Int)
+		default:
+			field.Value = c.value(d)
+		}
+		list = append(list, field)
+	}
+	needs := c.openingNeeds()
+	position := func(v view.Value) int {
+		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == v.Name })
+	}
+	slices.SortStableFunc(list, func(a, b view.Value) int { return cmp.Compare(position(a), position(b)) })
+	return list
+}
+
+// money formats an amount of đồng, with its digits in groups of three.
+func (d *District) money(amount int64) string {
+	digits := strconv.FormatInt(amount, 10)
+	for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
+		digits = digits[:i] + d.say(".", ",") + digits[i:]
+	}
+	return digits + " đồng"
+}
+
+// ApplicantField returns the field that holds the applicant's name: the first personal text
+// field that the opening asks for, in the order of the procedure's file. It may be "".
+func (c *Case) ApplicantField() string {
+	for _, n := range c.Definition.Open.Needs {
+		if f := c.Machine.Field(n.Name); f != nil && f.Personal && f.Type == procedure.String {
+			return f.Name
+		}
+	}
+	return ""
+}
+
+// Applicant returns the name of the applicant, or "" if it is not in Private.
+func (c *Case) Applicant() string {
+	field := c.ApplicantField()
+	if i := slices.IndexFunc(c.File.Data, func(d casefile.Datum) bool { return d.Name == field }); i >= 0 {
+		return string(c.PrivateValue(field, c.File.Data[i].Commitment))
+	}
+	return ""
+}
+
+// holderTimes splits the working time of the case among its holders, in the order in which they
+// first held it. The parts add up exactly to total. All are in microseconds.
+func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
+	var ledger casefile.Ledger
+	for i := range c.Entries {
+		ledger.Step(&c.Entries[i])
+	}
+	cal, now := c.Register.Calendar(c.File.Calendar), calendar.Later(c.Now, c.File.At)
+	shares := ledger.Shares(cal, now)
+	parts = []view.HolderTime{}
+	for i := range c.Entries {
+		h := c.Entries[i].Holder
+		if slices.ContainsFunc(parts, func(p view.HolderTime) bool { return p.Unit == h.Unit && deref(p.Officer) == h.Officer }) {
+			continue
+		}
+		part, hasShare := view.HolderTime{Unit: h.Unit, Officer: orNull(h.Officer), OfficerName: c.Names.Officers[h.Officer].Name}, false
+		for _, s := range shares {
+			if s.Unit != h.Unit || s.Officer != h.Officer {
+				continue
+			}
+			if hasShare = true; s.Wait != "" {
+				part.Waited += s.Work.Microseconds()
+			} else {
+				part.Worked += s.Work.Microseconds()
+			}
+		}
+		if hasShare { // a move that was taken back made nobody a holder
+			part.UnitTitle = c.unitTitleAt(h.Unit, c.Entries[i].At.Add(calendar.Tick))
+			parts = append(parts, part)
+		}
+	}
+	return parts, ledger.Total(cal, now).Microseconds()
+}
+
+// Lacking keeps those dependency cycles of the procedure whose document the journal shows as
+// requested and not supplied.
+func (c *Case) Lacking(cycles []procedure.DependencyCycle) []view.DependencyCycle {
+	lacks := c.Lacks()
+	return DependencyCycles(c.Machine, slices.DeleteFunc(cycles, func(x procedure.DependencyCycle) bool { return !lacks[x.Document] }), c.Lang)
+}
+
+// Lacks returns the documents that the journal shows as requested and not supplied.
+func (c *Case) Lacks() map[string]bool {
+	lacks := map[string]bool{}
+	for i := range c.Entries {
+		for _, d := range c.Entries[i].Documents {
+			delete(lacks, d.Name)
+		}
+		for _, name := range c.Entries[i].Lacks {
+			lacks[name] = true
+		}
+	}
+	return lacks
+}
+
+// DependencyCycles describes the dependency cycles of a procedure.
+func DependencyCycles(m *procedure.Machine, cycles []procedure.DependencyCycle, lang i18n.Lang) []view.DependencyCycle {
+	return mapSlice(cycles, func(c procedure.DependencyCycle) view.DependencyCycle {
+		return view.DependencyCycle{
+			Procedure: m.Name, ProcedureTitle: m.Title.In(lang), Document: c.Document, DocumentTitle: c.Title.In(lang),
+			Path: c.Path, Message: c.Text().In(lang),
+		}
+	})
+}
+
+// Notice returns the warning for the sender of the command that made an entry, or nil.
+func (c *Case) Notice(e *casefile.Entry) *string {
+	switch e.Kind {
+	case casefile.Erased:
+		return new(c.say("Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
+			"Earlier backups still contain this data; delete or replace them too"))
+	case casefile.Opened:
+		return orNull(view.ExpiryWarning(c.Machine, c.Calendar().DateOf(c.File.Opened)).In(c.Lang))
+	}
+	return nil
+}
+
+// stages returns the states that the case has entered, in order.
+func (c *Case) stages() []view.Stage {
+	stages := []view.Stage{}
+	for i := range c.History.Entries {
+		if e := &c.History.Entries[i]; e.To != "" {
+			stages = append(stages, view.Stage{State: e.To, Title: c.title(c.Labels.States, e.To), Since: e.At})
+		}
+	}
+	return stages
+}
+
+// Progress describes the case to whoever holds its receipt. It names no person.
+func (c *Case) Progress() view.Progress {
+	doc := view.Progress{Case: c.Summary(), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
+	doc.Procedure = view.NewProcedure(c.Machine, c.Definition)
+	if c.File.Ended() {
+		return doc
+	}
+	doc.Holder.Officer, doc.Holder.OfficerName, doc.Holder.Back = nil, "", nil
+	doc.IsReady = !c.History.Settled.IsZero()
+	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
+		due, _ := promisedDue(c.File.Clocks)
+		doc.Promised = timeOrNull(due)
+	}
+	if doc.IsLate = doc.Overdue; doc.Promised != nil {
+		doc.IsLate = doc.Promised.Before(c.Now)
+	}
+	if c.File.Wait == procedure.WaitsForApplicant {
+		doc.Awaits = view.Uncapitalise(doc.StateTitle)
+		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
+			doc.Awaits = status.Text().In(c.Lang)
+		}
+	}
+	for _, name := range c.File.Lacks {
+		doc.Lacks = append(doc.Lacks, c.title(c.Labels.Documents, name))
+	}
+	return doc
+}

@@ -1,0 +1,123 @@
+package describe
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Dues proves the dues of the case, the earliest first. clock selects one limit by name,
+// procedure.VisitClock for the step; there is none if it has never run. For "", Dues returns
+// all active limits or, for an ended case, the last run of each clock.
+func (c *Case) Dues(clock string) ([]view.CaseDue, error) {
+	f := c.File
+	var timers []*casefile.Timer
+	if f.Visit.Active && clock == "" || clock == procedure.VisitClock && (f.Visit.Active || !f.Ended()) {
+		timers = append(timers, f.Timer(procedure.VisitClock))
+	}
+	for i := range f.Clocks {
+		if t := &f.Clocks[i]; t.Name == clock || clock == "" && (t.Active || f.Ended()) {
+			timers = append(timers, t)
+		}
+	}
+	earliest := func(t *casefile.Timer) time.Time {
+		if !t.Target.IsZero() && t.Target.Before(t.Due) {
+			return t.Target
+		}
+		return t.Due
+	}
+	slices.SortStableFunc(timers, func(a, b *casefile.Timer) int { return CompareTimes(earliest(a), earliest(b)) })
+	dues := make([]view.CaseDue, len(timers))
+	for i, t := range timers {
+		dues[i] = view.CaseDue{Clock: c.clock(t), Basis: []string{}, Changes: c.dueChanges(t.Name)}
+		if err := c.prove(&dues[i], t); err != nil {
+			return nil, err
+		}
+	}
+	return dues, nil
+}
+
+// CompareTimes orders instants, with the zero time last.
+func CompareTimes(a, b time.Time) int {
+	if a.IsZero() != b.IsZero() {
+		return b.Compare(a)
+	}
+	return a.Compare(b)
+}
+
+// dueChanges returns the entries that moved the due of a timer in its last run: an extension,
+// a new date in the field that holds it, or a corrected calendar.
+func (c *Case) dueChanges(timer string) []view.DueChange {
+	changes := []view.DueChange{}
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		for j := range e.TimerChanges {
+			t := &e.TimerChanges[j]
+			if t.Timer != timer {
+				continue
+			}
+			switch t.Kind {
+			case casefile.TimerStart:
+				changes = changes[:0]
+			case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute:
+				if t.OldDue.Equal(t.Due) {
+					continue
+				}
+				change := view.DueChange{Entry: e.Seq, At: e.At, Kind: t.Kind, From: timeOrNull(t.OldDue), To: timeOrNull(t.Due)}
+				if t.Kind == casefile.TimerExtend {
+					change.Added = orNull(t.Added.Text().In(c.Lang))
+				}
+				changes = append(changes, change)
+			}
+		}
+	}
+	return changes
+}
+
+// prove adds the proof of a timer's last run to its document.
+func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
+	state := c.Machine.State(c.File.State)
+	within, name := &state.Within, state.Name
+	if def := c.Machine.Clock(t.Name); def != nil {
+		doc.Basis, within, name = nonNil(def.Basis), &def.Within, t.Name
+	} else {
+		doc.Title = c.say("Hạn của bước «", "Time limit of step «") + state.Title.In(c.Lang) + "»"
+	}
+	if doc.Due != nil {
+		doc.Expires = new(doc.Due.Add(calendar.Tick))
+	}
+	if doc.Until = orNull(t.Limit.Until); doc.Until != nil {
+		return nil
+	}
+	if t.Limit.N == 0 && t.Limit.Unit == 0 {
+		doc.Explanation = orNull(within.Reason.In(c.Lang))
+		return nil
+	}
+	pauses := t.Pauses
+	if n := len(pauses); !t.Active && n > 0 && t.Due.IsZero() && pauses[n-1].To.Equal(t.Stopped) {
+		pauses = slices.Clone(pauses) // stopped while paused: it never ran again, so it got no new due
+		pauses[n-1].To = time.Time{}
+	}
+	count := func(l calendar.Limit) (calendar.Proof, error) {
+		return c.Register.Calendar(c.File.Calendar).Proof(calendar.Question{Limit: l, Start: t.Started, Pauses: pauses, Running: true})
+	}
+	proof, err := count(t.Limit.Limit)
+	if _, isBeyond := errors.AsType[*calendar.RangeError](err); isBeyond {
+		doc.Explanation = new(unknownDue.In(c.Lang))
+		return nil
+	}
+	doc.Proof = &proof
+	for _, tightened := range c.File.Tightened {
+		if err == nil && tightened.Name == name && tightened.LimitIndex == t.LimitIndex {
+			var target calendar.Proof
+			target, err = count(tightened.Limit)
+			doc.District = new(view.NewDue(target))
+		}
+	}
+	return err
+}

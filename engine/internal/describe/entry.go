@@ -1,0 +1,190 @@
+package describe
+
+import (
+	"cmp"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Journal describes every entry, with the reasons and notes in Private.
+func (c *Case) Journal() []view.Entry {
+	reasons := c.reasons()
+	journal := make([]view.Entry, len(c.Entries))
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		doc := c.Entry(e)
+		doc.ReasonText = reasons[e.Seq]
+		doc.Erased = c.IsReadable && doc.HasReason && doc.ReasonText == ""
+		doc.Brief = c.brief(e, &doc)
+		journal[i] = doc
+	}
+	return journal
+}
+
+// reasons returns the reasons and notes in Private, by the sequence of their entry.
+func (c *Case) reasons() map[int64]string {
+	reasons := map[int64]string{}
+	for _, p := range c.Private {
+		if (p.Name == procedure.NeedReason || p.Name == record.ErasureName) && len(p.Value) > 0 {
+			reasons[p.Seq] = string(p.Value)
+		}
+	}
+	return reasons
+}
+
+// Entry describes an entry of the case, without its reason. It needs no History.
+func (c *Case) Entry(e *casefile.Entry) view.Entry {
+	doc := view.Entry{
+		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Command: e.Command,
+		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
+		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Documents: documentNames(e), Lacks: e.Lacks,
+		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack,
+		By: textIf(e.Actor != casefile.Engine, c.actor(e)), Message: c.message(e),
+	}
+	if !e.Holder.IsZero() {
+		doc.Holder = new(c.Holder(e.Holder))
+		doc.Holder.UnitTitle, doc.Holder.RoleTitle = c.holderTitle(e), c.Labels.Roles[e.Holder.Role].In(c.Lang)
+	}
+	for i := range e.Data {
+		if doc.Data == nil {
+			doc.Data = map[string]any{}
+		}
+		doc.Data[e.Data[i].Name] = jsonValue(&e.Data[i])
+	}
+	for i := range e.TimerChanges {
+		doc.Clocks = append(doc.Clocks, newTimerChange(&e.TimerChanges[i]))
+	}
+	if h := e.Handover; h != (casefile.Handover{}) {
+		doc.Handover = &view.Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
+	}
+	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
+		doc.Deadline = &view.DeadlineEvent{
+			Clock: m.Timer, Run: m.Run, Due: timeOrNull(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts,
+		}
+	}
+	for i := range e.ChildRequests {
+		r := &e.ChildRequests[i]
+		doc.Children = append(doc.Children, view.Child{
+			ID: r.ID, Name: r.Name, Procedure: r.Procedure, Title: c.childLabels(r.Procedure).Title.In(c.Lang), District: r.District,
+		})
+	}
+	if u := e.Child; u.ID != "" {
+		doc.Child = &view.ChildUpdate{ID: u.ID, State: u.State, Outcome: string(u.Outcome), EndedAt: timeOrNull(u.EndedAt), Event: u.Event}
+	}
+	if q := e.Question; q != nil {
+		doc.Finding, doc.Cites = q.Indicator, q.Cites
+	}
+	return doc
+}
+
+// holderTitle returns the title that the holding unit had at the time of e.
+func (c *Case) holderTitle(e *casefile.Entry) string { return c.unitTitleAt(e.Holder.Unit, e.At) }
+
+// brief describes an entry in a few words, with the papers that it concerns.
+func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
+	b.Action, b.Destination = c.briefAction(e, doc)
+	if e.Kind == casefile.Erased { // its documents are what it erased, so there is no file to open
+		b.Papers = mapSlice(slices.Compact(documentNames(e)), func(name string) view.EntryPaper { return view.EntryPaper{Title: c.erasedTitle(name)} })
+		return b
+	}
+	for _, name := range doc.Documents {
+		b.Papers = append(b.Papers, view.EntryPaper{Title: c.title(c.Labels.Documents, name), Document: textIf(c.IsReadable, name)})
+	}
+	var slips []view.SlipKind
+	if c.IsReadable && e.Seq <= int64(len(c.History.Entries)) {
+		slips = issuedSlips(c.History.Entries[e.Seq-1].Entry) // a move that was taken back has none
+	}
+	add := func(title string, slip view.SlipKind) {
+		if !slices.Contains(slips, slip) {
+			slip = ""
+		}
+		if slip != "" || !strings.Contains(view.Uncapitalise(b.Action), title) { // else the action already names it
+			b.Papers = append(b.Papers, view.EntryPaper{Title: title, Slip: slip})
+		}
+	}
+	for _, d := range e.Issued {
+		add(issuedTitles[d].In(c.Lang), view.SlipKind(d))
+	}
+	if len(e.Lacks) > 0 {
+		add(c.lacking(e.Lacks), "")
+	}
+	if slices.Contains(slips, view.SlipStop) {
+		add(c.say("thông báo dừng giải quyết", "termination notice"), view.SlipStop)
+	}
+	return b
+}
+
+// briefAction says what an entry did, and where it sent the case.
+func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string) {
+	if d := &e.Deadline; d.Class != casefile.WaitOver && !d.Due.IsZero() {
+		limit := view.Uncapitalise(c.limitTitle(d.Timer))
+		switch e.Kind {
+		case casefile.Expired:
+			return c.say("quá ", "overdue: ") + limit, ""
+		case casefile.Warned:
+			return c.say("sắp đến ", "due soon: ") + limit + ", " + c.formatDue(d.Due), ""
+		}
+	}
+	if e.Kind == casefile.Recomputed {
+		return c.say("tính lại hạn theo lịch mới", "due dates recalculated with the new calendar"), ""
+	}
+	what = c.Labels.Events[e.Event].In(c.Lang)
+	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
+		_, what, _ = strings.Cut(": "+doc.Message, doc.By+": ")
+		return cmp.Or(what, doc.Message), ""
+	}
+	switch h := doc.Handover; {
+	case e.Kind == casefile.Assigned:
+		to = c.say("cho ", "to ") + c.Names.Officer(e.Holder.Officer)
+	case h != nil && h.Return > 0:
+		to = c.say("trả lại ", "back to ") + c.UnitTitle(h.To)
+	case h != nil:
+		to = c.say("chuyển ", "to ") + c.UnitTitle(h.To)
+	}
+	return what, to
+}
+
+func (d *District) formatDue(t time.Time) string { return view.FormatDue(t, d.Calendar().Offset()) }
+
+func documentNames(e *casefile.Entry) (names []string) {
+	for _, d := range e.Documents {
+		names = append(names, d.Name)
+	}
+	return names
+}
+
+// jsonValue returns the JSON form of a value, or of its commitment if it is personal.
+func jsonValue(d *casefile.Datum) any {
+	switch d.Value.Type {
+	case "":
+		return map[string]string{"commitment": hex.EncodeToString(d.Commitment[:])}
+	case procedure.Integer, procedure.Money:
+		return d.Value.Int
+	case procedure.Boolean:
+		return d.Value.Int == 1
+	case procedure.Instant:
+		return d.Value.Time
+	}
+	return d.Value.Text
+}
+
+func newTimerChange(t *casefile.TimerChange) view.TimerChange {
+	v := view.TimerChange{
+		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
+		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
+	}
+	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend {
+		v.Limit = casefile.LimitText(t.Limit)
+	}
+	if t.Kind == casefile.TimerExtend {
+		v.Added = t.Added.String()
+	}
+	return v
+}

@@ -1,0 +1,244 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// message describes an entry in a sentence.
+func (c *Case) message(e *casefile.Entry) string {
+	parts := []string{c.action(e)}
+	if e.Channel == casefile.ChannelToken {
+		parts = append(parts, c.say("qua một chương trình", "via a program"))
+	}
+	if e.Kind.ChangesState() && e.Outcome == "" {
+		parts = append(parts, c.say("đơn vị xử lý: ", "held by ")+c.holderTitle(e))
+	}
+	if h := e.Handover; h.ReturnNumber > 0 {
+		parts = append(parts, c.say("trả lại lần ", "return no. ")+strconv.Itoa(h.ReturnNumber))
+	}
+	for i := range e.TimerChanges {
+		if t := c.timerChange(&e.TimerChanges[i]); t != "" {
+			parts = append(parts, t)
+		}
+	}
+	if len(e.Lacks) > 0 {
+		parts = append(parts, c.lacking(e.Lacks))
+	}
+	if e.Kind != casefile.Opened {
+		for i := range e.Data {
+			if d := &e.Data[i]; d.Commitment.IsZero() {
+				parts = append(parts, c.title(c.Labels.Data, d.Name)+": "+c.value(d))
+			}
+		}
+	}
+	for _, d := range e.Issued {
+		parts = append(parts, issuedTitles[d].In(c.Lang))
+	}
+	for _, r := range e.ChildRequests {
+		title := cmp.Or(c.childLabels(r.Procedure).Title.In(c.Lang), r.Name)
+		parts = append(parts, c.say("lập hồ sơ thành phần: ", "opens child case: ")+title)
+	}
+	return strings.Join(parts, "; ")
+}
+
+var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
+	procedure.Receipt:           {VI: "giấy tiếp nhận và hẹn trả", EN: "receipt"},
+	procedure.SupplementRequest: {VI: "phiếu yêu cầu bổ sung", EN: "supplement request"},
+	procedure.Refusal:           {VI: "phiếu từ chối", EN: "refusal"},
+	procedure.Apology:           {VI: "phiếu xin lỗi và hẹn lại", EN: "apology"},
+	procedure.Notice:            {VI: "thông báo", EN: "notice"},
+	procedure.Result:            {VI: "kết quả", EN: "result"},
+}
+
+// erasedTitle names a value or document that was erased.
+func (c *Case) erasedTitle(name string) string {
+	switch title := c.title(c.Labels.Data, name); {
+	case name == procedure.NeedReason:
+		return c.say("lý do và ghi chú", "reasons and notes")
+	case strings.HasPrefix(name, "@"):
+		return c.say("người nộp hồ sơ", "the applicant's identity")
+	case title != name:
+		return title
+	}
+	return c.title(c.Labels.Documents, name)
+}
+
+// lacking lists the documents that an entry reports as missing.
+func (c *Case) lacking(documents []string) string {
+	return c.say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return c.title(c.Labels.Documents, name) })
+}
+
+// value formats a value that is not personal.
+func (c *Case) value(d *casefile.Datum) string {
+	switch v := jsonValue(d).(type) {
+	case time.Time:
+		return view.FormatTime(v, c.Calendar().Offset())
+	case bool:
+		if v {
+			return c.say("có", "yes")
+		}
+		return c.say("không", "no")
+	case string:
+		if day, ok := calendar.ParseDate(v); ok && d.Value.Type == procedure.Date {
+			return view.FormatDate(day)
+		}
+		return c.title(c.Labels.Choices[d.Name], v)
+	default:
+		return fmt.Sprint(v)
+	}
+}
+
+// action describes who did what, or what happened automatically.
+func (c *Case) action(e *casefile.Entry) string {
+	event := c.title(c.Labels.Events, e.Event)
+	who := c.actor(e) + ": "
+	childLabel, child := c.childOf(e)
+	switch e.Kind {
+	case casefile.Opened, casefile.Moved, casefile.Observed:
+		return who + event + " → " + c.title(c.Labels.States, e.To)
+	case casefile.Assigned:
+		return who + event + " → " + c.Names.Officer(e.Holder.Officer)
+	case casefile.Forwarded:
+		return who + event + " → " + c.holderTitle(e)
+	case casefile.Suspended:
+		return who + event + c.say(" (tạm đình chỉ)", " (suspended)")
+	case casefile.Supplied:
+		return c.say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "all requested documents received; next: ") + event
+	case casefile.ChildEnded:
+		return c.say("hồ sơ thành phần kết thúc: ", "child case ended: ") + childLabel + ", " +
+			cmp.Or(child.States[e.Child.State].In(c.Lang), view.Keyword(string(e.Child.Outcome)).In(c.Lang))
+	case casefile.Notified:
+		if e.Event == casefile.EventParentEnded {
+			return c.say("hồ sơ mẹ đã kết thúc", "parent case ended")
+		}
+		return c.say("hồ sơ thành phần đã được báo: ", "child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
+	case casefile.NotTaken:
+		return event + c.say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(c.Lang)
+	case casefile.RefusedByPolicy:
+		return who + event + c.say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the limit on returns")
+	case casefile.Recomputed:
+		return c.say("tính lại hạn theo lịch ", "due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
+	case casefile.Reorganised:
+		return c.say("tổ chức thay đổi", "the organisation changed") + c.heldBy(e)
+	case casefile.Erased:
+		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", c.erasedTitle)
+	case casefile.Answered:
+		return who + event + " (" + view.Citations(e.Question.Cites).In(c.Lang) + ")"
+	case casefile.TakenBack:
+		return who + event + " (" + view.Citations([]int64{e.TakesBack}).In(c.Lang) + ")" + c.heldBy(e)
+	case casefile.Lifted:
+		return c.say("bỏ ghi nhận ở mục ", "cancels entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
+	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
+		return c.deadline(e)
+	}
+	return who + event
+}
+
+func (c *Case) actor(e *casefile.Entry) string {
+	who := c.Names.Officer(e.Actor)
+	switch e.Actor {
+	case casefile.Engine:
+		return c.say("tự động", "automatic")
+	case casefile.Applicant:
+		who = c.say("người nộp", "applicant")
+	case casefile.Parent:
+		who = c.say("hồ sơ mẹ", "parent case")
+	}
+	switch e.For {
+	case "":
+		return who
+	case casefile.Applicant:
+		return who + c.say(" (thay người nộp)", " (for the applicant)")
+	}
+	return who + c.say(" (thay ", " (for ") + c.Names.Officer(e.For) + ")"
+}
+
+// heldBy names the holder after an entry.
+func (c *Case) heldBy(e *casefile.Entry) string {
+	return c.say("; đơn vị xử lý: ", "; held by ") +
+		textIf(e.Holder.Officer != "", c.Names.Officer(e.Holder.Officer)+", ") + c.holderTitle(e)
+}
+
+// deadline describes a limit that expired or is about to.
+func (c *Case) deadline(e *casefile.Entry) string {
+	what := c.limitTitle(e.Deadline.Timer)
+	due := c.formatDue(e.Deadline.Due)
+	holder := c.holderTitle(e)
+	switch {
+	case e.Kind == casefile.TargetMissed:
+		return c.say("quá hạn của địa phương (", "district's limit missed (") + what + ", " + due + "): " + holder
+	case e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder:
+		return c.say("nhắc: vẫn quá hạn ", "reminder: still overdue, ") + what + ", " + due + ": " + holder
+	case e.Kind == casefile.Warned:
+		return c.say("sắp đến hạn ", "due soon: ") + what + ", " + due + ": " + holder
+	case e.Deadline.Class == casefile.WaitOver:
+		return c.say("hết thời gian chờ, ", "waiting period ended, ") + due
+	}
+	return c.say("QUÁ HẠN ", "OVERDUE ") + what + ", " + due + ": " + holder
+}
+
+func (c *Case) limitTitle(timer string) string {
+	if timer == procedure.VisitClock {
+		return c.say("hạn của bước", "this step")
+	}
+	return c.title(c.Labels.Clocks, timer)
+}
+
+// timerChange describes the effect of an entry on a time limit, or returns "" if it is not
+// worth mentioning.
+func (c *Case) timerChange(t *casefile.TimerChange) string {
+	what := c.limitTitle(t.Timer)
+	due := c.say("chưa có hạn", "no due date")
+	if !t.Due.IsZero() {
+		due = c.formatDue(t.Due)
+	}
+	switch t.Kind {
+	case casefile.TimerStart, casefile.TimerResume:
+		if t.Due.IsZero() {
+			return ""
+		}
+		return what + c.say(" đến ", " until ") + due
+	case casefile.TimerPause:
+		return what + c.say(" tạm dừng", " paused")
+	case casefile.TimerExtend:
+		return what + c.say(" gia hạn đến ", " extended until ") + due
+	case casefile.TimerMove, casefile.TimerRecompute:
+		if t.Due.Equal(t.OldDue) {
+			return ""
+		}
+		return what + c.say(" điều chỉnh đến ", " moved to ") + due
+	case casefile.TimerPromise:
+		return what + c.say(" hẹn lại ", " promised for ") + c.formatDue(t.Promised)
+	}
+	return ""
+}
+
+// notTakenTexts describes why an automatic move was not taken.
+var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
+	casefile.GuardFalse:  {VI: "chưa đủ điều kiện", EN: "its condition was not met"},
+	casefile.GuardFailed: {VI: "không tính được điều kiện", EN: "its condition could not be evaluated"},
+	casefile.Unbound:     {VI: "không có đơn vị nhận", EN: "no unit could take the case"},
+	casefile.Vacant:      {VI: "khuyết người trả lời", EN: "nobody was available to answer"},
+	casefile.Unobserved:  {VI: "nhật ký không ghi", EN: "the log does not show it"},
+}
+
+// childOf returns the number and the labels of the child case that an entry is about.
+func (c *Case) childOf(e *casefile.Entry) (number string, labels *Labels) {
+	for i := range c.File.Children {
+		if child := &c.File.Children[i]; child.ID == e.Child.ID {
+			return c.Child(i).Number, c.childLabels(child.Procedure)
+		}
+	}
+	return e.Child.ID, &Labels{}
+}

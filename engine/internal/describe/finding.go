@@ -1,0 +1,93 @@
+package describe
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Found returns what the history of the case proves, in the order in which it came true.
+func (c *Case) Found() []finding.Finding {
+	if !c.hasFound {
+		c.found, c.hasFound = finding.Find(c.Register, c.History, false), true
+	}
+	return c.found
+}
+
+// Findings describes Found. It takes their answers from journal, which is [Case.Journal].
+func (c *Case) Findings(journal []view.Entry) []view.Finding {
+	found := c.Found()
+	docs, answers := make([]view.Finding, len(found)), finding.AnswerEntries(c.History)
+	for i := range found {
+		f := &found[i]
+		docs[i] = c.finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
+		docs[i].ID = finding.ID(found, i)
+		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
+	}
+	return docs
+}
+
+// finding describes a finding of an indicator about a case of m, without its id and answers.
+func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
+	namer := findingNamer{d, m}
+	doc := newFinding(f)
+	doc.Title, doc.Severity, doc.Message = ind.Title.In(d.Lang), ind.Severity, f.Explain(ind, namer).In(d.Lang)
+	if ind.Severity != indicator.Praise {
+		doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
+	}
+	return doc
+}
+
+// newFinding returns the parts of a finding's document that have no language.
+func newFinding(f *finding.Finding) view.Finding {
+	return view.Finding{
+		Indicator: f.Indicator, Framework: f.Framework, At: f.At, Since: f.Since, From: f.From, To: f.To,
+		WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
+		Entries: nonNil(f.Cites), Parties: nonNil(f.Parties), Parameters: parameterMap(f.Parameters), Asked: []string{}, Answers: []view.Entry{},
+	}
+}
+
+func parameterMap(list []indicator.Parameter) map[string]string {
+	out := map[string]string{}
+	for _, p := range list {
+		out[p.Name] = p.Value
+	}
+	return out
+}
+
+// findingNamer supplies the display names for the findings of one case.
+type findingNamer struct {
+	district *District
+	machine  *procedure.Machine
+}
+
+// Party returns the title of a unit or the display name of an officer.
+func (n findingNamer) Party(p finding.Party) i18n.Text {
+	title, officer := i18n.Verbatim(p.Unit), n.district.Names.Officer(p.Officer)
+	if u := n.district.Unit(p.Unit); u != nil {
+		title = u.Title
+	}
+	switch {
+	case p.Officer == "":
+		return title
+	case p.Unit == "":
+		return i18n.Verbatim(officer)
+	}
+	return bilingual(officer+" ("+title.VI+")", officer+" ("+title.EN+")")
+}
+
+// Timer returns the title of a clock or of the step's limit.
+func (n findingNamer) Timer(name string) i18n.Text {
+	if k := n.machine.Clock(name); k != nil {
+		return k.Title
+	}
+	return bilingual("hạn của bước", "step time limit")
+}
+
+// Local converts an instant to the district's local time.
+func (n findingNamer) Local(t time.Time) time.Time { return n.district.Calendar().Local(t) }

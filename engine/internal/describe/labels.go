@@ -1,0 +1,57 @@
+package describe
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Labels are the titles that a procedure gives to its names.
+type Labels struct {
+	Title                  i18n.Text
+	States, Events, Clocks map[string]i18n.Text
+	Roles, Documents, Data map[string]i18n.Text
+	Choices                map[string]map[string]i18n.Text // by field, then by member of its enumeration
+}
+
+// NewLabels returns the labels of a procedure, with those of the built-in events and fields.
+func NewLabels(m *procedure.Machine) *Labels {
+	labels := &Labels{
+		Title:  m.Title,
+		States: map[string]i18n.Text{}, Events: titlesByName(m.Events), Clocks: map[string]i18n.Text{},
+		Roles: titlesByName(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{},
+		Choices: map[string]map[string]i18n.Text{},
+	}
+	labels.Events[procedure.OpenEvent] = m.Open.Title
+	maps.Copy(labels.Events, casefile.BuiltinTitles)
+	for _, s := range m.States {
+		labels.States[s.Name] = s.Title
+	}
+	for _, c := range m.Clocks {
+		labels.Clocks[c.Name] = c.Title
+	}
+	for _, d := range m.Documents {
+		labels.Documents[d.Name] = d.Title
+	}
+	for _, f := range slices.Concat(procedure.ContactFields, m.Fields) {
+		labels.Data[f.Name], labels.Choices[f.Name] = f.Title, f.Titles
+	}
+	return labels
+}
+
+func titlesByName(list []procedure.Named) map[string]i18n.Text {
+	out := map[string]i18n.Text{}
+	for _, n := range list {
+		out[n.Name] = n.Title
+	}
+	return out
+}
+
+// title returns the title of name, or name itself if it has none.
+func (d *District) title(titles map[string]i18n.Text, name string) string {
+	return cmp.Or(titles[name].In(d.Lang), name)
+}

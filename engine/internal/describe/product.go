@@ -1,0 +1,121 @@
+package describe
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Products returns an officer's products in [from, to) in the case. It needs no History.
+func (c *Case) Products(officer string, from, to time.Time) (all []view.Product, err error) {
+	var ledger casefile.Ledger
+	var receivedAt time.Time      // when the step came to its holder
+	var receivedAfter []time.Time // receivedAt after each entry
+	f := &casefile.Case{ID: c.File.ID, District: c.File.District}
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		if IsProduct(e, officer, from, to) {
+			all = append(all, c.product(e, f, &ledger, receivedAt))
+		}
+		before := f.Holder
+		if err := casefile.Apply(f, e); err != nil {
+			return nil, err
+		}
+		ledger.Step(e)
+		if e.Kind == casefile.TakenBack {
+			receivedAt = receivedAfter[e.TakesBack-2]
+			all = slices.DeleteFunc(all, func(p view.Product) bool { return p.Entry == e.TakesBack })
+		} else if e.To != "" || f.Holder.Unit != before.Unit || before.Officer != "" && f.Holder.Officer != before.Officer {
+			receivedAt = e.EffectiveAt()
+		}
+		receivedAfter = append(receivedAfter, receivedAt)
+	}
+	return all, nil
+}
+
+// product describes the work that an entry completes. before and ledger stand before the entry.
+func (c *Case) product(e *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger, receivedAt time.Time) view.Product {
+	m := c.Machine
+	p := view.Product{
+		Case: c.File.ID, Number: c.Number, District: c.File.District, Procedure: m.Name, Title: m.Title.In(c.Lang), Did: m.Open.Title.In(c.Lang),
+		Entry: e.Seq, For: orNull(e.For), ForName: c.Names.Officers[e.For].Name, Issued: nonNil(e.Issued),
+		Received: e.At, Done: e.At, Offset: c.Calendar().Offset(),
+	}
+	if e.For == casefile.Applicant {
+		p.ForName = view.Keyword(e.For).In(c.Lang)
+	}
+	if !before.Started() {
+		if slices.Contains(m.Open.By, procedure.ByApplicant) { // filing is the applicant's part
+			p.Did = c.say("Nhận hồ sơ tại quầy", "Receive at the desk")
+		}
+		return p
+	}
+	state := m.State(before.State)
+	p.Duty, p.Did = orNull(state.Duty.In(c.Lang)), state.Move(e.Event).Title.In(c.Lang)
+	p.Received = appointedAt(c.Register.Timeline, e.Actor, before.Holder, receivedAt, e.At)
+	if state.Works() { // otherwise the office was not the one waited for
+		p.Due = timeOrNull(before.Visit.Due)
+	}
+	p.Late = p.Due != nil && e.At.After(*p.Due)
+	p.LateBefore = p.Late && p.Received.After(*p.Due)
+	shares := ledger.Between(c.Register.Calendar(before.Calendar), before.Visit.Started, e.At)
+	p.Worked = casefile.AccountOf(shares, "", e.Actor).Worked.Seconds()
+	return p
+}
+
+// SumProducts sorts products by time, and counts them by kind and in all.
+func SumProducts(all []view.Product) view.Products {
+	slices.SortStableFunc(all, func(a, b view.Product) int { return cmp.Or(a.Done.Compare(b.Done), cmp.Compare(a.Case, b.Case)) })
+	doc := view.Products{Kinds: []view.ProductCount{}, Products: nonNil(all)}
+	for i := range all {
+		p := &all[i]
+		at := indexOrLen(doc.Kinds, func(k view.ProductCount) bool { return k.Procedure == p.Procedure && k.Did == p.Did })
+		if at == len(doc.Kinds) {
+			doc.Kinds = append(doc.Kinds, view.ProductCount{Procedure: p.Procedure, Title: p.Title, Did: p.Did})
+		}
+		countProduct(&doc.Kinds[at].ProductTotals, p)
+		countProduct(&doc.ProductTotals, p)
+	}
+	slices.SortStableFunc(doc.Kinds, func(a, b view.ProductCount) int { return cmp.Compare(a.Title, b.Title) })
+	return doc
+}
+
+func countProduct(t *view.ProductTotals, p *view.Product) {
+	t.Count++
+	switch {
+	case p.Due == nil:
+		t.NoDue++
+	case p.LateBefore:
+		t.LateBefore++
+	case p.Late:
+		t.Late++
+	default:
+		t.InTime++
+	}
+}
+
+// IsProduct reports whether an entry is a product of an officer in [from, to). Notes, claims and
+// forwards are none, nor is what someone else did while the officer held the case.
+func IsProduct(e *casefile.Entry, officer string, from, to time.Time) bool {
+	return e.Actor == officer && !e.At.Before(from) && e.At.Before(to) && (e.Kind == casefile.Opened || e.Kind == casefile.Moved && e.To != "")
+}
+
+// appointedAt returns the first instant in [from, until) at which an officer had the
+// holder's role. If there is none, they acted in another role, and it returns from.
+func appointedAt(org *organisation.Timeline, officer string, h casefile.Holder, from, until time.Time) time.Time {
+	at := from
+	for !org.At(at).HasRole(officer, h.Unit, h.Role) {
+		next := org.NextChange(at)
+		if next.IsZero() || !next.Before(until) {
+			return from
+		}
+		at = next.Add(calendar.Tick)
+	}
+	return at
+}

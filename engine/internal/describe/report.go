@@ -1,0 +1,258 @@
+package describe
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Survey is what has been read of a ward for its report.
+type Survey struct {
+	*District
+	*finding.Survey
+	Query view.ReportQuery
+	// Runs are the procedures that the district runs.
+	Runs []*procedure.Machine
+	// Numbers are the numbers of the cases that the survey names, and Journals the journals of
+	// those with an answered finding, both by id.
+	Numbers  map[string]string
+	Journals map[string][]view.Entry
+	// Others are the districts that the ward continues, by id.
+	Others map[string]*District
+}
+
+// Report returns the ward's part of a report, and its place in a ranking. It leaves to the
+// caller the dependency cycles and the watched dossiers.
+func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
+	doc := view.DistrictReport{
+		District: s.District.Register.District, Title: s.Title(), From: timeOrNull(s.From), To: s.To,
+		Calendar: s.Calendar().Version(), Offset: s.Calendar().Offset(),
+		Backlogs: []view.Backlog{}, Vacant: []view.Vacancy{}, Findings: []view.CaseFinding{}, Offices: []view.OfficeFinding{},
+		Cycles: []view.DependencyCycle{}, Units: []view.UnitReport{}, Procedures: []view.ProcedureCount{}, Readings: []view.Reading{},
+		Manifestations: []view.Manifestation{}, Cases: newCaseFlow(&s.Sum.Filed), Children: newCaseFlow(&s.Sum.Children),
+	}
+	s.addCases(&doc)
+	s.addBacklogs(&doc)
+	s.addOffices(&doc)
+	s.addUnits(&doc)
+	if s.Owner.Unit != "" {
+		doc.Owner = s.UnitTitle(s.Owner.Unit)
+	} else {
+		doc.Owner = s.Names.Officer(s.Owner.Officer)
+	}
+	if s.Traffic != nil {
+		doc.Network = newNetwork(s.Traffic, s.Query.MinCases)
+	}
+	if framework := cmp.Or(s.Query.Indicators, s.District.Register.Framework(s.District.Register.Position)); framework != nil {
+		doc.Indicators = new(framework.Version())
+		doc.Readings = mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
+		addManifestations(&doc, s.Lang, framework.Data())
+	}
+	place := view.DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
+	for i := range doc.Backlogs {
+		place.Late += doc.Backlogs[i].Late
+	}
+	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(int) bool { return true })
+	return doc, place
+}
+
+// indicator returns an indicator of the framework that found something.
+func (s *Survey) indicator(version, id string) *indicator.Indicator {
+	framework := cmp.Or(s.Query.Indicators, s.District.Register.FrameworkVersion(version))
+	for i := 0; framework == nil && i < len(s.Continued); i++ {
+		framework = s.Continued[i].FrameworkVersion(version)
+	}
+	return framework.Indicator(id)
+}
+
+// answerPeriod is how long respondents have to answer a finding before others see it unanswered.
+var answerPeriod = calendar.Limit{N: 3, Unit: calendar.WorkingDay}
+
+// isReady reports whether a finding may be shown above the unit: it is praise, it was answered,
+// or its respondents have had three working days.
+func (s *Survey) isReady(f *view.Finding) bool {
+	if f.Severity == indicator.Praise || len(f.Answers) > 0 {
+		return true
+	}
+	due, _, err := s.Calendar().Due(answerPeriod, f.Since, nil)
+	return err == nil && due.Before(s.To)
+}
+
+// addCases adds the counts by procedure, the findings about cases, and the time accounts.
+func (s *Survey) addCases(doc *view.DistrictReport) {
+	titles := map[string]string{}
+	for _, m := range s.Runs {
+		titles[m.Name] = m.Title.In(s.Lang)
+	}
+	for i := range s.Sum.Procedures {
+		p := &s.Sum.Procedures[i]
+		titles[p.Name] = p.Title.In(s.Lang)
+		doc.Procedures = append(doc.Procedures, view.ProcedureCount{
+			Procedure: p.Name, Title: titles[p.Name], Cases: newCaseFlow(&p.Filed), Children: newCaseFlow(&p.Children),
+		})
+	}
+	ref := func(id, procedure string) view.CaseRef {
+		return view.CaseRef{Case: id, CaseNumber: s.Numbers[id], Procedure: procedure, ProcedureTitle: titleOf(titles, procedure)}
+	}
+	for i := range s.Cases {
+		found := &s.Cases[i]
+		f := s.finding(&found.Finding, s.indicator(found.Framework, found.Indicator), found.Machine)
+		f.ID, f.Answers = found.ID, mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.Journals[found.Case][e.Seq-1] })
+		doc.Findings = append(doc.Findings, view.CaseFinding{CaseRef: ref(found.Case, found.Procedure), Ready: s.isReady(&f), Finding: f})
+	}
+	for i := range s.Accounts {
+		x := &s.Accounts[i]
+		doc.Accounts = append(doc.Accounts, view.TimeAccount{
+			CaseRef: ref(x.Case, x.Procedure), Worked: x.Worked.Seconds(), Watched: x.Watched.Seconds(), Others: x.Others.Seconds(),
+			Open: x.Open, Overdue: x.Overdue,
+		})
+	}
+}
+
+// addBacklogs adds the open cases by unit and step, and the roles that nobody has there now.
+func (s *Survey) addBacklogs(doc *view.DistrictReport) {
+	roles := s.roleTitles(s.Runs)
+	for _, x := range s.Sum.Queues {
+		if s.Query.Unit != "" && s.Query.Unit != x.Unit {
+			continue
+		}
+		doc.Backlogs = append(doc.Backlogs, view.Backlog{
+			Unit: x.Unit, UnitTitle: s.UnitTitle(x.Unit), Procedure: x.Procedure, ProcedureTitle: x.Title.In(s.Lang),
+			State: x.State, StateTitle: x.Step.In(s.Lang), Cases: x.Cases, Late: x.Late, Since: x.Since,
+		})
+		if u := s.District.Unit(x.Unit); s.Query.To != "" || u == nil || len(u.OfficersInRole(x.Role)) > 0 {
+			continue
+		}
+		i := indexOrLen(doc.Vacant, func(v view.Vacancy) bool { return v.Unit == x.Unit && v.Role == x.Role })
+		if i == len(doc.Vacant) {
+			doc.Vacant = append(doc.Vacant, view.Vacancy{Unit: x.Unit, UnitTitle: s.UnitTitle(x.Unit), Role: x.Role, RoleTitle: titleOf(roles, x.Role)})
+		}
+		doc.Vacant[i].Cases += x.Cases
+	}
+	slices.SortStableFunc(doc.Backlogs, func(a, b view.Backlog) int { return cmp.Or(cmp.Compare(b.Late, a.Late), a.Since.Compare(b.Since)) })
+}
+
+// addOffices adds the findings about how offices work.
+func (s *Survey) addOffices(doc *view.DistrictReport) {
+	for i := range s.Offices {
+		f := &s.Offices[i]
+		described := s.finding(&finding.Finding{
+			From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
+		}, s.indicator(f.Framework, f.Indicator), nil)
+		doc.Offices = append(doc.Offices, view.OfficeFinding{
+			Indicator: f.Indicator, Title: described.Title, Severity: described.Severity, Message: described.Message,
+			Unit: f.Unit, Officer: f.Officer, From: f.From, To: f.To, Count: f.Count, Entries: nonNil(f.Cites), Parameters: parameterMap(f.Parameters),
+		})
+	}
+}
+
+// addUnits adds and ranks the units.
+func (s *Survey) addUnits(doc *view.DistrictReport) {
+	for _, u := range s.Sum.Units {
+		if s.Query.Unit != "" && u.Unit != s.Query.Unit {
+			continue
+		}
+		x := view.UnitReport{
+			District: u.District, Unit: u.Unit, Title: s.UnitTitle(u.Unit), Early: u.Early,
+			InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds(),
+		}
+		if former := s.Others[u.District]; former != nil {
+			x.Title = former.UnitTitle(u.Unit) + ", " + former.Title()
+		}
+		x.Score = s.score(u.Cases, func(i int) bool {
+			f := &s.Cases[i]
+			return len(f.Parties) > 0 && f.Parties[0].Unit == u.Unit && f.UnitDistrict == u.District // the first party is responsible
+		})
+		doc.Units = append(doc.Units, x)
+	}
+	rank(doc.Units, s.Query.MinCases, func(u *view.UnitReport) *view.Score { return &u.Score })
+}
+
+// score weighs the findings that match, by their index in Cases, against a number of cases.
+func (s *Survey) score(cases int, matches func(i int) bool) view.Score {
+	score := view.Score{Cases: cases}
+	for i := range s.Cases {
+		if !matches(i) {
+			continue
+		}
+		if ind := s.indicator(s.Cases[i].Framework, s.Cases[i].Indicator); ind.Severity == indicator.Praise {
+			score.Praise++
+		} else {
+			score.Findings++
+			score.Weight += ind.Weight
+		}
+	}
+	score.Per100 = math.Round(1000*float64(score.Weight)/float64(max(cases, 1))) / 10
+	return score
+}
+
+// RankDistricts sorts and numbers districts as a report does its units.
+func RankDistricts(list []view.DistrictRank, minCases int) {
+	rank(list, minCases, func(d *view.DistrictRank) *view.Score { return &d.Score })
+}
+
+func newCaseFlow(t *finding.Tally) view.CaseFlow {
+	return view.CaseFlow{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
+}
+
+func newReading(r *finding.Reading, lang i18n.Lang) view.Reading {
+	doc := view.Reading{
+		Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang),
+	}
+	for _, v := range r.Values {
+		x := view.ReadingValue{
+			Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part,
+			Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable,
+		}
+		if tenths, ok := v.Tenths(); ok {
+			x.Value = new(float64(tenths) / 10)
+		}
+		doc.Values = append(doc.Values, x)
+	}
+	return doc
+}
+
+// addManifestations counts the findings of each manifestation, leaving out praise.
+func addManifestations(doc *view.DistrictReport, lang i18n.Lang, d indicator.Data) {
+	found := map[string]int{}
+	for i := range doc.Findings {
+		found[doc.Findings[i].Indicator]++
+	}
+	for i := range doc.Offices {
+		found[doc.Offices[i].Indicator]++
+	}
+	for _, m := range d.Manifestations {
+		x := view.Manifestation{ID: m.ID, Title: m.Title.In(lang), Measured: m.Measured, Official: m.Official, Indicators: []string{}}
+		n := 0
+		for _, i := range d.Indicators {
+			if slices.Contains(i.Measures, m.ID) && i.Severity != finding.Praise {
+				x.Indicators, x.Found = append(x.Indicators, i.ID), &n
+				n += found[i.ID]
+			}
+		}
+		doc.Manifestations = append(doc.Manifestations, x)
+	}
+}
+
+// rank sorts by weight per case, the highest first, and numbers the elements. Those with fewer
+// than minCases cases come last and get no rank.
+func rank[T any](list []T, minCases int, score func(*T) *view.Score) {
+	slices.SortStableFunc(list, func(a, b T) int {
+		x, y := score(&a), score(&b)
+		return cmp.Or(cmp.Compare(min(y.Cases/minCases, 1), min(x.Cases/minCases, 1)),
+			cmp.Compare(y.Per100, x.Per100), cmp.Compare(y.Cases, x.Cases))
+	})
+	for i := range list {
+		if s := score(&list[i]); s.Cases >= minCases {
+			s.Rank = new(i + 1)
+		}
+	}
+}

@@ -1,0 +1,233 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Slip fills in a slip, on the form in force when the case was received. seq is the entry that
+// issued the slip, or 0 for the latest one; it is ignored for the control sheet, which every
+// case has. ok is false if there is no such slip. The forms are prescribed, so Lang must be
+// Vietnamese.
+func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
+	h := c.History
+	at := len(h.Entries) - 1
+	for kind != view.SlipControl && at >= 0 && (seq != 0 && h.Entries[at].Seq != seq || !slices.Contains(issuedSlips(h.Entries[at].Entry), kind)) {
+		at--
+	}
+	form, known := slipForm(kind, h.Calendar.DateOf(c.File.Opened))
+	if !known || at < 0 {
+		return s, false
+	}
+	e, after := &h.Entries[at], h.Case
+	if at+1 < len(h.Entries) {
+		after = h.Entries[at+1].Before
+	}
+	due, limit := promisedDue(after.Clocks)
+	s = view.Slip{
+		SlipForm: form, Case: c.Number, Ward: c.Title(), Procedure: c.Machine.Title.VI, Limit: limit,
+		Received: slipTime(h.Calendar, c.File.Opened), Day: slipDay(h.Calendar.DateOf(e.At)),
+	}
+	if kind == view.SlipControl {
+		s.Day, s.Due = slipDay(h.Calendar.DateOf(h.Until)), slipTime(h.Calendar, due)
+		s.Office, s.Handovers = c.holderTitle(h.Entries[0].Entry), c.handovers()
+		return s, true
+	}
+	unit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
+	s.Office = c.unitTitleAt(unit, e.At)
+	if u := c.Register.Timeline.At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
+		s.Signer = c.Names.Officer(u.Head)
+	} else if !form.HeadSigns && e.ByOfficer() {
+		s.Signer = c.Names.Officer(e.Actor)
+	}
+	switch kind {
+	case view.SlipReceipt:
+		s.Received = slipTime(h.Calendar, e.At)
+		for i := range h.Entries[:at+1] {
+			for _, d := range h.Entries[i].Documents {
+				if t := c.Labels.Documents[d.Name].VI; !slices.Contains(s.Papers, t) {
+					s.Papers = append(s.Papers, t)
+				}
+			}
+		}
+	case view.SlipSupplement:
+		due = after.Visit.Due
+		for _, name := range e.Lacks {
+			s.Papers = append(s.Papers, c.Labels.Documents[name].VI)
+		}
+	case view.SlipApology:
+		before, _ := promisedDue(e.Before.Clocks)
+		s.Before = slipTime(h.Calendar, before)
+	}
+	s.Due, s.Applicant, s.Reason = slipTime(h.Calendar, due), c.Applicant(), c.reasons()[e.Seq]
+	s.Address, s.Phone, s.ResultBy = c.contact()
+	return s, true
+}
+
+// contact returns the applicant's contact details, and how they want to get the result.
+func (c *Case) contact() (address, phone, resultBy string) {
+	values := c.Values()
+	return values[procedure.Address], values[procedure.Phone], c.title(c.Labels.Choices[procedure.ResultBy], values[procedure.ResultBy])
+}
+
+// RegisterSlip returns the register of cases without its rows, on the form in force on a date.
+func (d *District) RegisterSlip(on calendar.Date) view.Slip {
+	form, _ := slipForm(view.SlipRegister, on)
+	return view.Slip{SlipForm: form, Ward: d.Title()}
+}
+
+// RegisterRow returns the row of the case in the register. It needs no History.
+func (c *Case) RegisterRow() view.SlipCase {
+	cal := c.Calendar()
+	row := view.SlipCase{
+		Number: c.Number, Procedure: c.Machine.Title.VI, Received: view.FormatDate(cal.DateOf(c.File.Opened)), Applicant: c.Applicant(),
+	}
+	address, phone, resultBy := c.contact()
+	row.Contact, row.ResultBy = address+textIf(address != "" && phone != "", ", ")+phone, resultBy
+	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
+		row.Due = view.FormatDate(cal.DueDate(due))
+	}
+	if c.File.Ended() {
+		row.Ended, row.Note = view.FormatDate(cal.DateOf(c.File.Visit.Stopped)), c.Machine.State(c.File.State).Title.VI
+	}
+	return row
+}
+
+// forms holds the parts of each form that are the same in every circular.
+var forms = []view.SlipForm{
+	{Kind: view.SlipReceipt, Title: "Giấy tiếp nhận hồ sơ và hẹn trả kết quả"},
+	{Kind: view.SlipSupplement, Title: "Phiếu yêu cầu bổ sung, hoàn thiện hồ sơ"},
+	{Kind: view.SlipRefusal, Title: "Phiếu từ chối tiếp nhận giải quyết hồ sơ"},
+	{Kind: view.SlipApology, Title: "Văn bản xin lỗi và đề nghị gia hạn thời gian giải quyết", HeadSigns: true},
+	{Kind: view.SlipStop, Title: "Thông báo dừng giải quyết hồ sơ", HeadSigns: true},
+	{Kind: view.SlipControl, Title: "Phiếu kiểm soát quá trình giải quyết hồ sơ"},
+	{Kind: view.SlipRegister, Title: "Sổ theo dõi hồ sơ"},
+}
+
+// circulars prescribe the forms for cases received from their date until the next circular.
+// Their numbers are in the order of forms. The 2026 circular inserts the applicant's request
+// to stop as form 05; the numbers after 06 are inferred from that, and no jurist has confirmed
+// them.
+var circulars = []struct {
+	from    calendar.Date
+	source  string
+	numbers [7]string
+}{
+	{calendar.DateOf(2025, time.September, 15), "Thông tư 03/2025/TT-VPCP", [7]string{"01", "02", "03", "04", "05", "06", "07"}},
+	{calendar.DateOf(2026, time.October, 10), "Thông tư 13/2026/TT-BTP", [7]string{"01", "02", "03", "04", "06", "07", "08"}},
+}
+
+// slipForm returns the form in force for a case received on a date. Earlier dates get the
+// first circular.
+func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
+	i := slices.IndexFunc(forms, func(f view.SlipForm) bool { return f.Kind == kind })
+	if i < 0 {
+		return view.SlipForm{}, false
+	}
+	f, c := forms[i], &circulars[0]
+	for j := range circulars {
+		if circulars[j].from <= received {
+			c = &circulars[j]
+		}
+	}
+	f.Number, f.Source = c.numbers[i], c.source
+	return f, true
+}
+
+// issuedSlips returns the slips that an entry issues. An applicant who withdraws always gets
+// the stop notice, even if the procedure does not issue it (Circular 03/2025/TT-VPCP art. 7).
+func issuedSlips(e *casefile.Entry) (kinds []view.SlipKind) {
+	for _, d := range e.Issued {
+		if d != procedure.Notice && d != procedure.Result {
+			kinds = append(kinds, view.SlipKind(d))
+		}
+	}
+	if e.Outcome == procedure.Withdrawn {
+		kinds = append(kinds, view.SlipStop)
+	}
+	return kinds
+}
+
+// promisedDue returns the date by which the result is promised, and the limit that sets it.
+// That is the latest date among the running clocks, or among all if none runs, including a
+// date promised in an apology.
+func promisedDue(clocks []casefile.Timer) (due time.Time, limit string) {
+	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
+	for i := range clocks {
+		k := &clocks[i]
+		last := calendar.Later(k.Due, k.Promised)
+		if k.Active == runs && last.After(due) {
+			due, limit = last, k.Limit.Text().VI
+		}
+	}
+	return due, limit
+}
+
+// handovers returns the rows of the control sheet. A unit was late if a visit expired while it
+// held the case.
+func (c *Case) handovers() (rows []view.SlipHandover) {
+	h := c.History
+	holds := h.Holds[history.Units]
+	for i := 1; i < len(holds); i++ {
+		from, to := &holds[i-1], &holds[i]
+		e := &h.Entries[to.Seq-1]
+		x := view.SlipHandover{
+			From: c.unitTitleAt(from.Holder, to.At), To: c.unitTitleAt(to.Holder, to.At), At: slipTime(h.Calendar, to.At),
+		}
+		if e.ByOfficer() {
+			x.Giver = c.Names.Officer(e.Actor)
+		}
+		for _, o := range h.Holds[history.Officers] {
+			if o.Unit == to.Holder && !o.At.Before(to.At) && (i+1 == len(holds) || o.At.Before(holds[i+1].At)) {
+				x.Taker = c.Names.Officer(o.Holder)
+				break
+			}
+		}
+		if due := e.Before.Visit.Due; !due.IsZero() {
+			x.Result = "Trước hạn"
+			if h.Calendar.DueDate(due) == h.Calendar.DateOf(to.At) {
+				x.Result = "Đúng hạn"
+			}
+		}
+		if slices.ContainsFunc(h.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
+			return e.Kind == casefile.Expired && !e.Refuted && e.Deadline.Timer == procedure.VisitClock && e.Deadline.Class == casefile.Overdue
+		}) {
+			x.Result = "Quá hạn"
+		}
+		x.Note = c.Labels.Events[e.Event].VI
+		if to.Return > 0 {
+			x.Note += fmt.Sprintf(" (lần %d)", to.Return)
+		}
+		rows = append(rows, x)
+	}
+	return rows
+}
+
+// slipDay formats a date as official forms do.
+func slipDay(d calendar.Date) string {
+	year, month, day := d.Civil()
+	return fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year)
+}
+
+// slipTime formats an instant as official forms do, or returns "" for zero. Midnight is
+// written as the date that it ends.
+func slipTime(cal *calendar.Calendar, t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	d := cal.DueDate(t)
+	day := i18n.Weekday(d.Weekday()).VI + " ngày " + view.FormatDate(d)
+	if t.Equal(cal.Midnight(d + 1)) {
+		return day
+	}
+	return cal.Local(t).Format("15 giờ 04, ") + day
+}

@@ -1,0 +1,148 @@
+package describe
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Timeline returns the way of the case through the units, with its entries and consultations.
+func (c *Case) Timeline() view.Timeline {
+	h, b := c.History, timelineBuilder{district: c.District, lanes: map[string]int{}}
+	for i := range h.Entries {
+		after, end := h.Case, h.Until
+		if i+1 < len(h.Entries) {
+			after, end = h.Entries[i+1].Before, h.Entries[i+1].At
+		}
+		b.addEntry(&h.Entries[i])
+		if !after.Ended() {
+			b.addSegment(&h.Entries[i], after, end)
+		}
+	}
+	if !h.Case.Ended() {
+		b.Now = h.Until
+	}
+	return b.Timeline
+}
+
+// timelineBuilder accumulates a timeline, entry by entry.
+type timelineBuilder struct {
+	view.Timeline
+	district *District
+	lanes    map[string]int
+	lane     int      // the current lane
+	childIDs []string // in the order of Consultations
+}
+
+// laneOf returns the lane of a unit, adding one on the first visit.
+func (b *timelineBuilder) laneOf(e *casefile.Entry, unit string) int {
+	lane, known := b.lanes[unit]
+	if !known {
+		lane = len(b.Lanes)
+		b.lanes[unit] = lane
+		title := b.district.UnitTitle(unit)
+		if unit == e.Holder.Unit {
+			title = b.district.unitTitleAt(unit, e.At)
+		}
+		b.Lanes = append(b.Lanes, view.TimelineLane{Title: title, Short: shortUnitTitle(title)})
+	}
+	return lane
+}
+
+// shortUnitTitle drops the generic first words of a unit's title, for narrow screens.
+func shortUnitTitle(title string) string {
+	for _, kind := range []string{"Trung tâm ", "Phòng ", "Tổ ", "Bộ phận ", "Công chức "} {
+		if rest, ok := strings.CutPrefix(title, kind); ok {
+			return view.Capitalise(rest)
+		}
+	}
+	return title
+}
+
+func (b *timelineBuilder) addEntry(e *history.Entry) {
+	lane := b.lane
+	if e.Kind == casefile.Opened {
+		lane = b.laneOf(e.Entry, e.Holder.Unit)
+	}
+	x := view.TimelineEntry{Lane: lane, At: e.At, Number: e.Seq}
+	if e.Kind == casefile.RefusedByPolicy {
+		x.Refused, x.Toward = true, b.laneOf(e.Entry, e.Handover.To)
+	}
+	b.Entries = append(b.Entries, x)
+	for i := range e.ChildRequests {
+		title := e.ChildRequests[i].Procedure
+		if u := b.district.Unit(e.ChildRequests[i].Unit); u != nil && !e.ChildRequests[i].InOtherDistrict {
+			title = u.Title.In(b.district.Lang)
+		}
+		b.Consultations = append(b.Consultations, view.TimelineConsultation{Office: view.TimelineLane{Title: title}, By: lane, From: e.At})
+		b.childIDs = append(b.childIDs, e.ChildRequests[i].ID)
+	}
+	if i := slices.Index(b.childIDs, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
+		b.Consultations[i].To = e.At
+	}
+}
+
+// addSegment adds the time from e until end, during which the case was c.
+func (b *timelineBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.Time) {
+	b.lane = b.laneOf(e.Entry, c.Holder.Unit)
+	if !end.After(e.At) {
+		return
+	}
+	s := view.TimelineSegment{Lane: b.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
+	switch {
+	case c.Suspended():
+		s.Kind = view.SegmentSuspended
+	case c.Supplied && c.Holder.Officer != "": // the papers arrived, so the holder is working again
+	case c.Supplied:
+		s.Kind = view.SegmentUnclaimed
+	case c.Wait == procedure.WaitsForApplicant || c.Wait == procedure.WaitsForDate:
+		s.Kind = view.SegmentWaitsForApplicant
+	case c.Wait != "":
+		s.Kind = view.SegmentWaitsForOffice
+	case c.Holder.Officer == "":
+		s.Kind = view.SegmentUnclaimed
+	}
+	b.Segments = append(b.Segments, s)
+}
+
+// annotate adds to t the due dates of the case, its findings, numbered as in doc, and
+// how early or late its result was.
+func (c *Case) annotate(t *view.Timeline, doc *view.CaseDetail) {
+	h, cal, lang, found := c.History, c.History.Calendar, c.Lang, doc.Findings
+	mark := func(title i18n.Text, due time.Time, late bool) {
+		if !due.IsZero() {
+			t.Limits = append(t.Limits, view.TimelineLimit{At: due, Text: view.Uncapitalise(title.In(lang)) + " " + view.LongDue(cal, due).In(lang), Late: late})
+		}
+	}
+	for i := range h.Case.Clocks {
+		k := &h.Case.Clocks[i]
+		if title := h.Machine.Clock(k.Name).Title; k.Active && !k.Paused() {
+			mark(title, k.Due, k.Expired)
+		} else if !k.Active && k.Stopped.Equal(h.Settled) && t.Result.IsZero() && !k.Due.IsZero() {
+			mark(title, k.Due, false)
+			t.Result, t.ResultText = h.Settled, view.TimeSaved(cal, h.Settled, k.Due).In(lang)
+			t.Limits[0], t.Limits[len(t.Limits)-1] = t.Limits[len(t.Limits)-1], t.Limits[0] // the result is measured against the first limit
+		}
+	}
+	if due := deref(doc.StepDue); doc.Outcome == nil && h.Settled.IsZero() {
+		mark(i18n.Text{VI: "hạn bước này", EN: "this step"}, due, due.Before(t.Now))
+	}
+	for i := range found {
+		cited := found[i].Entries
+		n := len(cited) - 1
+		if n < 0 || int(cited[n]) > len(t.Entries) {
+			continue
+		}
+		f := view.TimelineFinding{Number: i + 1, Entry: int(cited[n]) - 1}
+		for _, seq := range cited[:n] {
+			f.Cites = append(f.Cites, int(seq)-1)
+		}
+		t.Findings = append(t.Findings, f)
+	}
+}

@@ -1,0 +1,344 @@
+package replay
+
+import (
+	"bytes"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// caseAudit holds the state of auditing one case.
+type caseAudit struct {
+	*audit
+	row         *store.Row
+	id          string
+	c           *casefile.Case // the case after the entries read so far
+	m           *procedure.Machine
+	chain       journal.Chain
+	redecided   []redecidedEntry                         // expected next in the journal
+	commitments map[int64]map[string]casefile.Commitment // by seq and name
+	papers      map[casefile.Commitment]bool             // the commitments to documents
+}
+
+// redecidedEntry is an entry that deciding again produced.
+type redecidedEntry struct {
+	store.Record
+	kind casefile.Kind
+	at   time.Time
+}
+
+// auditCase checks the journal, row, summary and private values of one case.
+func (a *audit) auditCase(row *store.Row) error {
+	ca := &caseAudit{
+		audit: a, row: row, id: row.Case.String(),
+		c:           &casefile.Case{ID: row.Case.String(), District: row.District},
+		chain:       journal.Chain{Header: entryHeader},
+		commitments: map[int64]map[string]casefile.Commitment{},
+		papers:      map[casefile.Commitment]bool{},
+	}
+	for rec, err := range a.Journal(row) {
+		if err != nil {
+			return a.attribute(err, ca.id, ca.chain.Seq()+1)
+		}
+		if err := ca.auditEntry(rec); err != nil {
+			return err
+		}
+		a.verdict.Entries++
+	}
+	n := ca.chain.Seq()
+	switch {
+	case n == 0 && !ca.IsCurrent(row):
+		return nil // it was opened after the audit began
+	case n == 0:
+		// The row's ID may have been altered. In that case auditLog can name the real case.
+		if a.orphan == nil {
+			a.orphan = ca.discrepancy(1, journal.Missing)
+		}
+		return nil
+	case len(ca.redecided) > 0, ca.IsCurrent(row) && row.Seq > n:
+		return ca.discrepancy(n+1, journal.Missing)
+	}
+	a.entryCounts[ca.id], a.head = n, ca.chain.Head()
+	if err := ca.auditNumber(); err != nil {
+		return err
+	}
+	a.verdict.Cases++
+	if !ca.IsCurrent(row) {
+		return nil // the row and the private values are newer than the entries read
+	}
+	return inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate)
+}
+
+// discrepancy returns a discrepancy in this case.
+func (ca *caseAudit) discrepancy(seq int64, message i18n.Text) *view.Discrepancy {
+	d := ca.audit.discrepancy(ca.id, seq, message)
+	d.Number = ca.row.Number.String()
+	return d
+}
+
+// entryHeader returns the seq and the previous hash that an encoded entry contains.
+func entryHeader(b []byte) (int64, [32]byte, error) {
+	prev, e, err := casefile.DecodeEntry(b)
+	return e.Seq, prev, err
+}
+
+// auditEntry checks the next entry of the journal and folds it.
+func (ca *caseAudit) auditEntry(rec store.Record) error {
+	head, want := ca.chain.Head(), ca.chain.Seq()+1
+	var broken *journal.ChainError
+	if err := ca.chain.Add(journal.Link{Seq: rec.Seq, Bytes: rec.Bytes, Hash: rec.Hash}); errors.As(err, &broken) {
+		return ca.discrepancy(broken.Seq, broken.Reason)
+	}
+	e, err := record.DecodeEntry(rec)
+	if err != nil {
+		return ca.discrepancy(want, journal.Unreadable(err))
+	}
+	if err := ca.auditColumns(&rec, &e, head); err != nil {
+		return err
+	}
+	if e.Seq == 1 {
+		if err := ca.auditOpening(&e); err != nil {
+			return err
+		}
+	}
+	if err := ca.auditEditions(&e); err != nil {
+		return err
+	}
+	if len(ca.redecided) == 0 {
+		if err := ca.redecide(&e, head); err != nil {
+			return err
+		}
+	}
+	if !bytes.Equal(ca.redecided[0].Bytes, rec.Bytes) {
+		return ca.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "replaying the decision gives a different entry: «%s» at %s, not «%s» at %s",
+			ca.redecided[0].kind, ca.redecided[0].at, e.Kind, e.At))
+	}
+	ca.redecided = ca.redecided[1:]
+	if err := casefile.Apply(ca.c, &e); err != nil {
+		return ca.discrepancy(want, journal.Unreadable(err))
+	}
+	ca.noteInstant(e.At)
+	ca.commitments[e.Seq] = record.Commitments(&e)
+	names := ca.papers
+	if e.Kind == casefile.Erased {
+		names = ca.erased
+	}
+	for _, d := range e.Documents {
+		names[d.Commitment] = true
+	}
+	return nil
+}
+
+// auditColumns compares the columns of an entry's row with its bytes.
+func (ca *caseAudit) auditColumns(rec *store.Record, e *casefile.Entry, head [32]byte) error {
+	want, err := record.EncodeEntry(head, e)
+	switch {
+	case err != nil:
+		return ca.discrepancy(e.Seq, journal.Unreadable(err))
+	case rec.Case != ca.row.Case:
+		return ca.discrepancy(e.Seq, journal.Differs("case_id", rec.Case, ca.row.Case))
+	case rec.Command != want.Command:
+		return ca.discrepancy(e.Seq, journal.Differs("command_id", rec.Command, want.Command))
+	}
+	return nil
+}
+
+// auditOpening checks the first entry, and takes the procedure and the case's links from it.
+func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
+	o := e.Opening
+	if e.Kind != casefile.Opened || o == nil {
+		return ca.discrepancy(e.Seq, journal.Differs("kind", e.Kind, casefile.Opened))
+	}
+	if o.Case != ca.id || o.District != ca.row.District {
+		return ca.discrepancy(e.Seq, journal.Differs("case_id", ca.row.District+"/"+ca.id, o.District+"/"+o.Case))
+	}
+	if ca.m = ca.machines[o.Identity]; ca.m == nil {
+		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
+	}
+	ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
+	return ca.auditPredecessor(o)
+}
+
+// auditEditions checks the register position, rules edition and calendar version of an entry.
+func (ca *caseAudit) auditEditions(e *casefile.Entry) error {
+	if p := ca.state.Timeline.At(e.At).Position(); p != e.Register {
+		return ca.discrepancy(e.Seq, journal.Differs("register", e.Register, p))
+	}
+	if e.Rules != casefile.RulesEdition {
+		return ca.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết",
+			"it was decided under rules edition %d, which this version of motcua does not know", e.Rules))
+	}
+	if e.Kind != casefile.Opened && e.Kind != casefile.Recomputed {
+		if e.Calendar != ca.c.Calendar {
+			return ca.discrepancy(e.Seq, journal.Differs("calendar", e.Calendar, ca.c.Calendar))
+		}
+		return nil
+	}
+	cal := ca.state.CalendarAt(e.At)
+	if cal == nil {
+		return ca.discrepancy(e.Seq, journal.Differs("calendar", e.Calendar, nil))
+	}
+	if cal.Version() != e.Calendar {
+		return ca.discrepancy(e.Seq, journal.Differs("calendar", e.Calendar, cal.Version()))
+	}
+	return nil
+}
+
+// redecideFailed is the message for an entry that cannot be decided again.
+func redecideFailed(err error) i18n.Text {
+	return i18n.Textf("quyết định lại không được: %v", "replaying the decision fails: %v", err)
+}
+
+// redecide decides the entry's command again, or sweeps the case if no command made the entry.
+// The resulting entries must come next in the journal.
+func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
+	cmd := casefile.CommandOf(ca.m, ca.c, e)
+	err := casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf)
+	var refusal *casefile.Refusal
+	if err != nil && (!errors.As(err, &refusal) || len(ca.buf.Entries) == 0) {
+		return ca.discrepancy(e.Seq, redecideFailed(err))
+	}
+	if len(ca.buf.Entries) == 0 {
+		return ca.discrepancy(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "replaying the decision gives no entry"})
+	}
+	for i := range ca.buf.Entries {
+		rec, err := record.EncodeEntry(head, &ca.buf.Entries[i])
+		if err != nil {
+			return ca.discrepancy(e.Seq, journal.Unreadable(err))
+		}
+		head = rec.Hash
+		ca.redecided = append(ca.redecided, redecidedEntry{rec, ca.buf.Entries[i].Kind, ca.buf.Entries[i].At})
+	}
+	return nil
+}
+
+// auditPredecessor checks an opening's description of the case it follows against that case's
+// journal.
+func (ca *caseAudit) auditPredecessor(o *casefile.Opening) error {
+	if o.Predecessor == (casefile.Predecessor{}) {
+		return nil
+	}
+	var past casefile.PredecessorBuilder
+	for _, district := range append([]string{o.District}, ca.state.Timeline.Latest().Continues()...) {
+		if err := ca.readPredecessor(&past, o, district); err != nil {
+			return err
+		}
+	}
+	want := past.Predecessor(o.Procedure)
+	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
+		return ca.discrepancy(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the previous case was not in the state that this entry records"})
+	}
+	return nil
+}
+
+// readPredecessor feeds past with the journal of the case that o follows, if that case is in
+// district.
+func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
+	row, err := record.EncodeCase(&casefile.Case{ID: o.Follows, District: district}, [32]byte{})
+	if err != nil {
+		return ca.discrepancy(1, journal.Unreadable(err))
+	}
+	for rec, err := range ca.Journal(&row) {
+		if err != nil {
+			return ca.attribute(err, o.Follows, rec.Seq)
+		}
+		if rec.Seq > o.Predecessor.Seq {
+			break
+		}
+		e, err := record.DecodeEntry(rec)
+		if err == nil {
+			err = past.Step(&e)
+		}
+		if err != nil {
+			return ca.audit.discrepancy(o.Follows, rec.Seq, journal.Unreadable(err))
+		}
+	}
+	return nil
+}
+
+// auditNumber checks the series of the case number. It also records the numbers that can only
+// be checked against other cases.
+func (ca *caseAudit) auditNumber() error {
+	n := ca.row.Number
+	for i := range ca.c.Children {
+		ch := &ca.c.Children[i]
+		ca.wantChildNumbers = append(ca.wantChildNumbers, childNumber{ch.District, ch.ID, n.Part(i + 1)})
+	}
+	if _, _, isChild := n.Parent(); isChild && ca.c.Parent.Case != "" {
+		ca.childNumbers[ca.id] = n
+		return nil
+	}
+	if want := ca.state.Series(ca.c.Opened); n.Series != want || n.Count < 1 {
+		return ca.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
+	}
+	found, err := ca.NumberResolves(ca.row)
+	if err != nil {
+		return ca.attribute(err, ca.id, 1)
+	}
+	if !found {
+		return ca.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not refer to this case", n))
+	}
+	ca.numbers[ca.id] = n
+	return nil
+}
+
+// auditRow compares the case row with the fold of the journal.
+func (ca *caseAudit) auditRow() error {
+	n := ca.chain.Seq()
+	want, err := record.EncodeCase(ca.c, ca.chain.Head())
+	if err != nil {
+		return ca.discrepancy(n, journal.Unreadable(err))
+	}
+	if err := casefile.Decide(ca.m, ca.state.Calendar(ca.c.Calendar), ca.state.Timeline, ca.c, nil, ca.c.At, &ca.buf); err != nil {
+		return ca.discrepancy(n, redecideFailed(err))
+	}
+	if len(ca.buf.Entries) > 0 {
+		return ca.discrepancy(n+1, journal.Missing)
+	}
+	row := ca.row
+	for _, column := range []struct {
+		name      string
+		got, want any
+	}{
+		{"seq", row.Seq, want.Seq}, {"at", row.At.UTC(), want.At.UTC()}, {"outcome", row.Outcome, want.Outcome},
+		{"unit", row.Unit, want.Unit}, {"officer", row.Officer, want.Officer}, {"follows", row.Follows, want.Follows},
+		{"wake", row.Wake.UTC(), ca.buf.Wake.UTC()},
+	} {
+		if column.got != column.want {
+			return ca.discrepancy(n, journal.Differs(column.name, column.got, column.want))
+		}
+	}
+	if !record.IsOutdated(row) && !bytes.Equal(row.Doc, want.Doc) {
+		return ca.discrepancy(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
+	}
+	return nil
+}
+
+// auditSummary compares the case's summary with the fold of the journal, unless the summary
+// lags behind.
+func (ca *caseAudit) auditSummary() error {
+	got, ok := ca.summaries[ca.id]
+	if !ok || got.Seq != ca.row.Seq {
+		return nil
+	}
+	want, err := record.Summary(ca.m, ca.c)
+	if err != nil {
+		return ca.discrepancy(want.Seq, journal.Unreadable(err))
+	}
+	for _, column := range []struct{ name, got, want string }{
+		{"procedure", got.Procedure, want.Procedure}, {"state", got.State, want.State}, {"outcome", got.Outcome, want.Outcome},
+		{"unit", got.Unit, want.Unit}, {"officer", got.Officer, want.Officer},
+	} {
+		if column.got != column.want {
+			return ca.discrepancy(want.Seq, i18n.Textf("trong danh sách, %v", "in case lists, %v", journal.Differs(column.name, column.got, column.want)))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// File is a procedure file or a district file.
+type File struct {
+	// Name identifies the file in faults, such as "ward.yaml".
+	Name string
+	Text []byte
+	// Beside finds the files that this one refers to: procedures, and a district's own calendar.
+	// It may be nil.
+	Beside Lookup
+	// IsNational asks of a procedure what the catalogue of all districts does: every state has
+	// the status code that the national portal shows (C44). Only the operator may publish without.
+	IsNational bool
+}
+
+// Lookup returns a file by the name of what it declares, and nil bytes or an error if there is
+// none. It may be called concurrently. For a district file it is first called with NAME@VERSION,
+// which it may answer with a *source.DuplicateError.
+type Lookup func(name string) ([]byte, error)
+
+// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
+// declares it. The files are read once, on first use, because a folder may hold those of a
+// whole province.
+func LookupIn(files iter.Seq[File]) Lookup {
+	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
+	read := sync.OnceFunc(func() {
+		for f := range files {
+			if source.KindOf(f.Text) != source.KindProcedure {
+				continue
+			}
+			d := source.Read(f.Text).Definition
+			version := d.Name + "@" + strconv.Itoa(d.Version)
+			if other, exists := found[version]; exists {
+				duplicates[version] = &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
+			}
+			found[version] = f
+			if _, exists := found[d.Name]; !exists {
+				found[d.Name] = f
+			}
+		}
+	})
+	return func(name string) ([]byte, error) {
+		if read(); found[name].Text == nil {
+			return nil, fs.ErrNotExist
+		}
+		return found[name].Text, duplicates[name]
+	}
+}
+
+// Publish stores files of procedures and of their children, all or none, and returns their
+// versions. Children are looked up among the files, beside them, in the store, and with
+// Config.Procedures, in that order. A district runs a version once its file names it.
+//
+// Faulty files give an ErrInvalid that carries all faults, as a *source.Error. So does a version
+// that is in two files, or in the store with another identity (C40), because a procedure must not
+// change under its cases. A new wording of the same identity is accepted.
+func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, error) {
+	ctx, q, err := c.beginChange(ctx)
+	if err == nil {
+		err = q.check(ctx, OpProcedurePublish, "", "")
+	}
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+	national := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return c.isOperator && !f.IsNational })
+	published, err := q.publish(ctx, files, missingStatuses(national)...)
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+	doc, err := q.catalogue(ctx)
+	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
+		return !slices.ContainsFunc(published, func(p node.Published) bool { return p.Identity == v.Identity })
+	})
+	for _, p := range published {
+		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, c.lang)...)
+	}
+	return doc, err
+}
+
+func (e *Engine) publish(ctx context.Context, files []File, faults ...source.Fault) ([]node.Published, error) {
+	texts := make([]node.File, len(files))
+	for i, f := range files {
+		texts[i] = node.File{Name: f.Name, Text: f.Text}
+	}
+	compiled, put, err := e.node.Machines.Prepare(ctx, texts, beside(files...), e.config.Procedures, faults...)
+	if err == nil {
+		err = put(ctx)
+	}
+	if err != nil {
+		return nil, publishError(err)
+	}
+	return compiled, nil
+}
+
+// beside returns a lookup that finds a name beside any of the files.
+func beside(files ...File) node.Lookup {
+	return func(name string) ([]byte, error) {
+		for _, f := range files {
+			if f.Beside == nil {
+				continue
+			}
+			if text, err := f.Beside(name); text != nil {
+				return text, err
+			}
+		}
+		return nil, nil
+	}
+}
+
+// Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for
+// children in the store and with Config.Procedures, not beside the file, and does not ask for
+// national statuses. The faults are in the document; the error is a failure of the store, or ErrDenied.
+func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
+	ctx, q, err := c.begin(ctx)
+	if err == nil {
+		err = q.check(ctx, OpProcedureLint, "", "")
+	}
+	if err != nil {
+		return doc, err
+	}
+	found, err := q.node.Machines.Check(ctx, node.File{Name: f.Name, Text: f.Text}, q.config.Procedures)
+	if err != nil {
+		return doc, wrap(err)
+	}
+	doc.Add(f.Name, found.Machine, found.Definition, found.Warnings)
+	return doc, nil
+}
+
+// missingStatuses returns a fault (C44) for each file with a state that lacks the status code
+// which the national portal shows.
+func missingStatuses(files []File) source.Faults {
+	var codes []i18n.Text
+	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
+		codes = append(codes, i18n.Textf("%d %s", "%d %s", c, c.Text()))
+	}
+	var faults source.Faults
+	for _, f := range files {
+		d, at, _ := source.Parse(f.Name, f.Text)
+		var missing []string
+		for _, s := range d.States {
+			if s.NationalStatus == 0 {
+				missing = append(missing, s.Name)
+			}
+		}
+		if missing == nil {
+			continue
+		}
+		path, names := "states."+missing[0], "«"+strings.Join(missing, "», «")+"»"
+		pos := at.At(path)
+		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
+			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
+			Message: i18n.Textf(
+				"trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); "+
+					"còn thiếu ở %s; các mã: %s",
+				"every state in the catalogue needs a status code for the national portal (national_status); "+
+					"it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
+	}
+	return faults
+}
+
+// publishError turns an error about the files into an ErrInvalid, and wraps any other.
+func publishError(err error) error {
+	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
+		return wrap(err)
+	}
+	return invalid(err)
+}

@@ -1,0 +1,187 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// A case is read in up to four steps, each of which costs more than the last: loadCase reads
+// the row, describe adds the names, addJournal the history, and addPrivate the personal values.
+
+// loadedCase is one of our own cases, as its row has it.
+type loadedCase struct {
+	*casefile.Case
+	machine *procedure.Machine
+	number  string
+}
+
+// loadCase reads the row of a case, as of the engine's instant.
+func (e *Engine) loadCase(ctx context.Context, k store.Key) (loadedCase, error) {
+	if err := e.project(ctx, k); err != nil {
+		return loadedCase{}, err
+	}
+	row, err := e.node.CaseRow(ctx, k)
+	if err != nil {
+		return loadedCase{}, e.caseNotFound(ctx, k, err)
+	}
+	return e.decodeRow(ctx, &row)
+}
+
+func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (loadedCase, error) {
+	f, m, err := e.node.Read(ctx, row)
+	return loadedCase{f, m, row.Number.String()}, wrap(err)
+}
+
+// caseNotFound explains a missing case. In the past, it says when the case was opened.
+func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
+	err = notFound(err, noCase(k.Case.String()))
+	if e.present == nil || !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	later, laterErr := e.present.loadCase(ctx, k)
+	reg, registerErr := e.present.register(ctx, k.District)
+	if laterErr != nil || registerErr != nil {
+		return err
+	}
+	day := reg.LatestCalendar().Local(later.Opened).Format("02/01/2006 15:04")
+	return newError(ErrNotFound,
+		"lúc đó chưa tiếp nhận hồ sơ «"+later.number+"»: hồ sơ vào sổ "+day,
+		"the case «"+later.number+"» had not been received at that time: it was opened on "+day)
+}
+
+// describe prepares a case for its summary.
+func (c *call) describe(ctx context.Context, l loadedCase) (*describe.Case, error) {
+	district, err := c.district(ctx, l.District)
+	return &describe.Case{District: district, File: l.Case, Machine: l.machine, Number: l.number, Now: c.now}, err
+}
+
+// describeFully is describe with what entries, forms and values need of the procedure.
+func (c *call) describeFully(ctx context.Context, l loadedCase) (*describe.Case, error) {
+	d, err := c.describe(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	return d, c.addProcedure(ctx, d)
+}
+
+// addProcedure adds the definition of a case's procedure, its labels and those of its children.
+func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
+	if d.Definition != nil {
+		return nil
+	}
+	published, err := c.node.Machines.Find(ctx, d.Machine.Name, d.Machine.Version)
+	if err != nil {
+		return wrap(err)
+	}
+	d.Definition, d.Labels, d.ChildLabels = published.Definition, c.labelsOf(d.Machine), map[string]*describe.Labels{}
+	for i := range d.File.Children {
+		name := d.File.Children[i].Procedure
+		if child, err := c.published(ctx, name, 0); err == nil {
+			d.ChildLabels[name] = c.labelsOf(child.Machine)
+		} else if !errors.Is(err, ErrNotFound) { // an unpublished child has no labels
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
+	labels, ok := e.labels.Load(m)
+	if !ok {
+		labels, _ = e.labels.LoadOrStore(m, describe.NewLabels(m))
+	}
+	return labels.(*describe.Labels)
+}
+
+// addJournal adds the entries and the history of a case. The case becomes the fold of these
+// entries, which unlike its row knows whether the last move can be taken back.
+func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
+	if d.Entries, d.File, err = c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID)); err != nil {
+		return wrap(err)
+	}
+	if err := c.addProcedure(ctx, d); err != nil {
+		return err
+	}
+	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At))
+	return wrap(err)
+}
+
+// addPrivate adds the personal values and reasons of a case, if the caller may read them. It is
+// the only way by which they reach a document.
+func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
+	if err := c.addProcedure(ctx, d); err != nil {
+		return err
+	}
+	may, err := c.mayRead(ctx, d.Machine, d.File)
+	if err != nil || !may {
+		return err
+	}
+	if info, err := c.backupInfo(ctx); err != nil || info.ForAudit {
+		return err
+	}
+	k := keyOf(d.File.District, d.File.ID)
+	d.Private, err = c.store.Private(ctx, k.District, k.Case)
+	d.IsReadable = err == nil
+	return wrap(err)
+}
+
+// requirePrivate is addPrivate for a document that is nothing without them.
+func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
+	if err := c.addPrivate(ctx, d); err != nil || d.IsReadable {
+		return err
+	}
+	if may, err := c.mayRead(ctx, d.Machine, d.File); err != nil || !may {
+		return cmp.Or[error](err, newError(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ mới xem được dữ liệu cá nhân và giấy tờ",
+			"only units that have worked on the case can see its personal values and papers"))
+	}
+	return newError(ErrNotFound,
+		"bản sao này để kiểm tra, không kèm dữ liệu cá nhân, giấy tờ", "this is an audit copy, which contains no personal values or documents")
+}
+
+// readCase reads a case with its journal.
+func (c *call) readCase(ctx context.Context, k store.Key) (*describe.Case, error) {
+	l, err := c.loadCase(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	d, err := c.describe(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	return d, c.addJournal(ctx, d)
+}
+
+// findAndRead is readCase for the case that ref names, if the caller may perform op on it.
+func (c *call) findAndRead(ctx context.Context, ref string, op Operation) (*describe.Case, error) {
+	k, err := c.findOwnCase(ctx, ref, op)
+	if err != nil {
+		return nil, err
+	}
+	return c.readCase(ctx, k)
+}
+
+// numbers returns the numbers of the cases that exist, by id.
+func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]string, error) {
+	numbers := map[string]string{}
+	for page := range slices.Chunk(keys, pageSize) {
+		rows, err := e.store.Rows(ctx, page)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		for i := range rows {
+			if rows[i].Seq > 0 {
+				numbers[rows[i].Case.String()] = rows[i].Number.String()
+			}
+		}
+	}
+	return numbers, nil
+}

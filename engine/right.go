@@ -1,0 +1,384 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// Operation is something that a caller may or may not do.
+type Operation string
+
+// The operations.
+const (
+	OpProcedureShow    Operation = "procedure.show"
+	OpProcedureLint    Operation = "procedure.lint"
+	OpProcedurePublish Operation = "procedure.publish"
+	OpDistrictList     Operation = "district.list"
+	OpDistrictShow     Operation = "district.show"
+	OpDistrictHistory  Operation = "district.history"
+	OpDistrictLoad     Operation = "district.load"
+	OpDistrictErase    Operation = "district.erase"
+	OpCaseList         Operation = "case.list"
+	OpCaseShow         Operation = "case.show"
+	OpCasePersonal     Operation = "case.personal"
+	OpCaseOpen         Operation = "case.open"
+	OpCaseDo           Operation = "case.do"
+	OpCaseWatch        Operation = "case.watch"
+	OpFeed             Operation = "feed"
+	OpReport           Operation = "report"
+	OpAudit            Operation = "audit"
+	OpWorkList         Operation = "work.list"
+	OpWorkProducts     Operation = "work.products"
+	OpTokenNew         Operation = "token.new"
+	OpTokenList        Operation = "token.list"
+	OpTokenRevoke      Operation = "token.revoke"
+	OpPasswordChange   Operation = "password.change"
+	OpPasswordReset    Operation = "password.reset"
+)
+
+// Reach is the extent of a right. Reaches are ordered from the narrowest to the widest.
+type Reach uint8
+
+// The reaches.
+const (
+	ReachNothing      Reach = iota
+	ReachOwn                // the officer's own work and tokens
+	ReachUnits              // cases that their units hold or held; officers whom a head leads
+	ReachDistrict           // the whole district in which they have the post
+	ReachAllDistricts       // affects all districts, so it requires the post in each
+	ReachAsProcedure        // in their district, as far as the case's procedure allows
+	ReachEverywhere         // does not depend on a district
+)
+
+// String returns the name of the reach in [view.Right].
+func (r Reach) String() string {
+	return [...]string{"none", "own", "units", "district", "districts", "procedure", "everywhere"}[r]
+}
+
+// Right gives the reach of one operation for each kind of post: working officers, heads of
+// units, and holders of the roles "auditor" and "administrator". Someone with several posts
+// gets the widest of their reaches.
+type Right struct {
+	Operation Operation
+	Title     i18n.Text
+	Officer   Reach
+	Head      Reach
+	Auditor   Reach
+	// Administrators maintain the register and manage access. They see no cases.
+	Administrator Reach
+}
+
+// Rights is the complete table of permissions. In a district where they have no post, an
+// officer may perform only the operations with ReachEverywhere.
+var Rights = []Right{
+	{OpProcedureShow, bilingual("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpProcedureLint, bilingual("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpProcedurePublish, bilingual("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpDistrictList, bilingual("Xem tên các địa phương", "See the names of districts"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpDistrictShow, bilingual("Xem đơn vị, công chức, vai trò, lịch làm việc", "See units, officers, roles and working time"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
+	{OpDistrictHistory, bilingual("Xem các thay đổi về tổ chức", "See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
+	{OpDistrictLoad, bilingual("Nạp tệp địa phương", "Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpDistrictErase, bilingual("Xóa họ tên của một người", "Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpCaseList, bilingual("Tra cứu, xem danh sách hồ sơ", "List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpCaseShow, bilingual("Xem quá trình và thời hạn của hồ sơ", "See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpCasePersonal, bilingual("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and papers"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
+	{OpCaseOpen, bilingual("Tiếp nhận hồ sơ", "Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseDo, bilingual("Xử lý hồ sơ", "Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseWatch, bilingual("Ghi danh sách hồ sơ của hệ thống chính thức", "Record dossier lists from official systems"), ReachDistrict, ReachDistrict, ReachNothing, ReachNothing},
+	{OpFeed, bilingual("Theo dõi nhật ký của địa phương", "Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpReport, bilingual("Xem báo cáo", "See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAudit, bilingual("Kiểm tra lại nhật ký, lấy bản sao để kiểm tra", "Audit the journal and download an audit copy"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpWorkList, bilingual("Xem việc đang chờ một người", "See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpWorkProducts, bilingual("Xem việc một người đã làm", "See a person's completed work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpTokenNew, bilingual("Tạo khóa truy cập cho chương trình", "Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpTokenList, bilingual("Xem khóa truy cập", "List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpTokenRevoke, bilingual("Thu hồi khóa truy cập", "Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpPasswordChange, bilingual("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpPasswordReset, bilingual("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+}
+
+// DescribeRights returns [Rights] as a document.
+func DescribeRights(lang i18n.Lang) (doc view.Rights) {
+	for _, r := range Rights {
+		doc.Rights = append(doc.Rights, view.Right{
+			Operation: string(r.Operation), Title: r.Title.In(lang),
+			Officer: r.Officer.String(), Head: r.Head.String(), Auditor: r.Auditor.String(), Administrator: r.Administrator.String(),
+		})
+	}
+	return doc
+}
+
+// findRight returns the row of Rights for op, or nil.
+func findRight(op Operation) *Right {
+	i := slices.IndexFunc(Rights, func(r Right) bool { return r.Operation == op })
+	if i < 0 {
+		return nil
+	}
+	return &Rights[i]
+}
+
+// Can returns nil if the caller may perform op in the client's district, and otherwise an
+// ErrDenied with the reason. If the client has no one district, the right is needed in all.
+// officer is whose work, token or name it concerns, or "" for the caller's own.
+//
+// Every method checks its own right, so Can is for showing or hiding a link, and for packages
+// that keep data of their own. Whether a move is allowed is the procedure's decision; see
+// [Client.Options].
+func (c *Client) Can(ctx context.Context, op Operation, officer string) error {
+	ctx, q, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
+	return q.check(ctx, op, c.district, officer)
+}
+
+// check is [Client.Can] for any district.
+func (c *call) check(ctx context.Context, op Operation, district, officer string) error {
+	if c.client.isOperator {
+		return nil
+	}
+	r := findRight(op)
+	switch {
+	case r == nil:
+		return errDenied(i18n.Verbatim(string(op)))
+	case (op == OpTokenNew || op == OpPasswordReset) && c.client.who.Channel == WithToken: // the result would outlive the token
+		return newError(ErrDenied, "khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
+			"a token cannot be used to issue tokens or password links; sign in instead")
+	}
+	districts, err := c.districtsConcerned(ctx, r, district, officer)
+	if err != nil {
+		return err
+	}
+	for _, d := range districts {
+		p, err := c.post(ctx, d)
+		if err != nil {
+			return err
+		}
+		if !p.allows(r, officer) {
+			return errDenied(r.Title)
+		}
+	}
+	return nil
+}
+
+// districtsConcerned returns the districts in each of which the caller needs a right.
+func (c *call) districtsConcerned(ctx context.Context, r *Right, district, officer string) ([]string, error) {
+	home := c.client.who.District
+	switch {
+	case r.Officer == ReachEverywhere:
+		return []string{home}, nil
+	case district == "" || r.Administrator == ReachAllDistricts:
+		all, err := c.client.engine.wards(ctx)
+		return append(all, home), err // never none, in which anybody would have every right
+	case (r.Operation == OpPasswordReset || r.Operation == OpDistrictErase) && officer != "": // their sign-in is good in these too
+		others, err := c.client.engine.delegatingDistricts(ctx, district, officer)
+		return append(others, district), err
+	}
+	return []string{district}, nil
+}
+
+// reach returns how far the caller's right to perform op goes in a district.
+func (c *call) reach(ctx context.Context, op Operation, district string) (Reach, error) {
+	if c.client.isOperator {
+		return ReachEverywhere, nil
+	}
+	p, err := c.post(ctx, district)
+	return p.reach(findRight(op)), err
+}
+
+// allowed returns those districts in which the caller may perform op.
+func (c *call) allowed(ctx context.Context, op Operation, districts []string) (allowed []string, err error) {
+	for _, district := range districts {
+		reach, err := c.reach(ctx, op, district)
+		if err != nil {
+			return nil, err
+		}
+		if reach > ReachNothing {
+			allowed = append(allowed, district)
+		}
+	}
+	return allowed, nil
+}
+
+// wardsFor returns the wards that a call is about, if the caller may perform op there: the
+// client's district or, if it has none, all in which they may.
+func (c *call) wardsFor(ctx context.Context, op Operation) ([]string, error) {
+	if district := c.client.district; district != "" {
+		return []string{district}, c.check(ctx, op, district, "")
+	}
+	all, err := c.wards(ctx)
+	if err == nil {
+		all, err = c.allowed(ctx, op, all)
+	}
+	if err == nil && len(all) == 0 {
+		err = c.check(ctx, op, c.client.who.District, "") // for the reason
+	}
+	return all, err
+}
+
+// districtFor returns the one district that a call is about, if the caller may perform op there.
+func (c *call) districtFor(ctx context.Context, op Operation) (string, error) {
+	district, err := c.oneDistrict(ctx)
+	if err != nil {
+		return "", err
+	}
+	return district, c.check(ctx, op, district, "")
+}
+
+// mayRead reports whether the caller may read the personal values, reasons and papers of a
+// case. Anyone who serves in a unit that received, holds or once held it may. A query about the
+// past is judged by the case as it is today, so that a move which was taken back opens nothing.
+func (c *call) mayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
+	if reach, err := c.reach(ctx, OpCasePersonal, f.District); err != nil || reach != ReachUnits {
+		return reach >= ReachDistrict, err
+	}
+	today := c.client.engine
+	if c.present != nil {
+		current, err := today.loadCase(ctx, keyOf(f.District, f.ID))
+		if errors.Is(err, ErrNotFound) { // a child that is only projected
+			return false, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		f = current.Case
+	}
+	reg, err := today.register(ctx, f.District)
+	if err != nil {
+		return false, err
+	}
+	now, err := today.Now(ctx)
+	return err == nil && casefile.MayRead(m, reg.Timeline, f, c.client.who.Officer, calendar.Later(now, f.At)), err
+}
+
+// mayReadDossier is mayRead for a watched dossier. Lists name the units that held it and the
+// officer who holds it. Any officer may upload a list, so a list grants access only if it
+// contains the very values that would be shown.
+func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, error) {
+	district, officer, last := d.Register.District, c.client.who.Officer, d.Last()
+	if reach, err := c.reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {
+		return reach >= ReachDistrict, err
+	}
+	p, err := c.post(ctx, district)
+	return err == nil && (isListed(d, officer) || slices.ContainsFunc(p.org.Units(), func(u organisation.Unit) bool {
+		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s watch.Snapshot) bool {
+			return describe.HasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
+		})
+	})), err
+}
+
+func errImpersonation() error {
+	return newError(ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
+}
+
+func errDenied(what i18n.Text) *Error {
+	return newError(ErrDenied, "không có quyền ở đây: "+what.VI, "you do not have this right here: "+what.EN).
+		withHint("quyền theo vị trí công tác; hỏi quản trị viên", "rights depend on your post; ask an administrator")
+}
+
+// post holds the kinds of post that an officer has in a district.
+type post struct {
+	id                                            string
+	org                                           *organisation.View // nil if the officer belongs to another ward
+	isOfficer, isHead, isAuditor, isAdministrator bool
+}
+
+// post returns the post that the caller has in a district today.
+func (c *call) post(ctx context.Context, district string) (post, error) {
+	p, known := c.posts[district]
+	if known {
+		return p, nil
+	}
+	p, err := c.client.engine.postOf(ctx, c.client.who, district)
+	if errors.Is(err, ErrNotFound) { // nobody has a post in, or from, an unknown district
+		p, err = post{}, nil
+	}
+	if err == nil {
+		c.posts[district] = p
+	}
+	return p, err
+}
+
+// postOf returns the post that an officer has in a district.
+func (e *Engine) postOf(ctx context.Context, who Identity, district string) (post, error) {
+	home, org, err := e.wardOf(ctx, who.District)
+	if err != nil {
+		return post{}, err
+	}
+	ward, wardOrg, err := e.wardOf(ctx, district)
+	if err != nil {
+		return post{}, err
+	}
+	p := post{id: who.Officer}
+	if ward != home {
+		all := delegates(delegatedUnits(wardOrg, append(org.Continues(), home)), org, nil)
+		_, p.isAuditor = all[delegate{who.Officer, organisation.Auditor}]
+		_, p.isAdministrator = all[delegate{who.Officer, organisation.Administrator}]
+		return p, nil
+	}
+	p.org = org
+	for _, u := range org.Units() {
+		p.isHead = p.isHead || u.Head == who.Officer
+		for _, o := range u.Officers {
+			if o.ID != who.Officer {
+				continue
+			}
+			for _, role := range o.Roles {
+				switch role {
+				case organisation.Auditor:
+					p.isAuditor = true
+				case organisation.Administrator:
+					p.isAdministrator = true
+				default:
+					p.isOfficer = true
+				}
+			}
+		}
+	}
+	return p, nil
+}
+
+// reach returns the widest reach that r gives to this post.
+func (p *post) reach(r *Right) Reach {
+	reach := ReachNothing
+	for _, c := range []struct {
+		is    bool
+		reach Reach
+	}{{p.isOfficer, r.Officer}, {p.isHead, r.Head}, {p.isAuditor, r.Auditor}, {p.isAdministrator, r.Administrator}} {
+		if c.is {
+			reach = max(reach, c.reach)
+		}
+	}
+	return reach
+}
+
+// allows reports whether the post has right r for the data of officer.
+func (p *post) allows(r *Right, officer string) bool {
+	reach := p.reach(r)
+	own := p.org != nil && (officer == "" || officer == p.id)
+	return reach >= ReachDistrict || reach >= ReachOwn && own || reach == ReachUnits && p.leads(officer)
+}
+
+// leads reports whether the post's holder heads a unit of officer, or a unit above one.
+func (p *post) leads(officer string) bool {
+	if p.org == nil {
+		return false
+	}
+	units := p.org.Units()
+	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
+		in := u.Head == officer || u.ListsOfficer(officer)
+		return in && (u.Head == p.id || slices.ContainsFunc(units, func(above organisation.Unit) bool {
+			return above.Head == p.id && p.org.IsAbove(above.ID, u.ID)
+		}))
+	})
+}

@@ -1,0 +1,250 @@
+package engine_test
+
+import (
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// In the staffed ward, An heads the desk and Binh works there. Dung heads the office, which is
+// below the desk, and Chi works there. Hoa heads the archive, which holds no case. Em is the
+// auditor and Gam the administrator. Huong of the province is bound to audit the ward; Khoa is not.
+const staffedWard = `language: 1
+district: ward
+calendar: vietnam
+units:
+  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], binh: [desk]}}
+  office: {title: Văn phòng | Office, parent: desk, head: dung, officers: {chi: [boss], dung: [boss]}}
+  archive: {title: Lưu trữ | Archive, head: hoa, officers: {hoa: [desk]}}
+  control: {title: Kiểm soát | Control, officers: {em: [auditor], gam: [administrator]}}
+roles:
+  desk: [desk]
+  boss: [office]
+  police: ["police:hq"]
+  auditor: ["province:inspectors"]
+procedures: {permit: {version: 1}}
+`
+
+const inspectorate = `language: 1
+district: province
+calendar: vietnam
+units:
+  inspectors: {title: Thanh tra | Inspectors, officers: {huong: [auditor]}}
+  treasury: {title: Kho bạc | Treasury, head: khoa, officers: {khoa: [auditor]}}
+roles: {}
+procedures: {}
+`
+
+// staffedCity has the staffed ward and the province. Its clock shows an hour before monday.
+func staffedCity(t *testing.T) *city {
+	c := reopen(t, memory.New(memory.Config{Virtual: true}), nil)
+	must(t, c.Advance(t.Context(), monday.Add(-time.Hour)))
+	c.load(inspectorate)
+	c.load(staffedWard)
+	return c
+}
+
+// as returns the client of an officer, in English.
+func (c *city) as(district, officer string) *engine.Client {
+	return c.As(engine.Identity{District: district, Officer: officer}).In(i18n.EN)
+}
+
+// replaced returns file with old, which must occur in it, replaced by new.
+func replaced(file, old, new string) string {
+	if !strings.Contains(file, old) {
+		panic(old + " is not in the file")
+	}
+	return strings.Replace(file, old, new, 1)
+}
+
+// Everyone tries every operation on themselves, a colleague, a subordinate and another
+// district. Exactly the operations in the table succeed.
+func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
+	c := staffedCity(t)
+	people := []struct {
+		district, officer string
+		reach             func(*engine.Right) engine.Reach
+		led, colleague    string
+	}{
+		{"ward", "chi", func(r *engine.Right) engine.Reach { return r.Officer }, "", "binh"},
+		{"ward", "an", func(r *engine.Right) engine.Reach { return r.Head }, "chi", "em"},
+		{"ward", "em", func(r *engine.Right) engine.Reach { return r.Auditor }, "", "an"},
+		{"ward", "gam", func(r *engine.Right) engine.Reach { return r.Administrator }, "", "an"},
+	}
+	for i := range engine.Rights {
+		r := &engine.Rights[i]
+		try := func(want bool, who engine.Identity, district, officer string) {
+			t.Helper()
+			err := c.As(who).Within(district).Can(t.Context(), r.Operation, officer)
+			if want != (err == nil) || !want && !errors.Is(err, engine.ErrDenied) {
+				t.Errorf("%s, %s, of %q in %q: %v, want %v", r.Operation, who.Officer, officer, district, err, want)
+			}
+		}
+		everywhere := r.Officer == engine.ReachEverywhere
+		for _, p := range people {
+			who, reach := engine.Identity{District: p.district, Officer: p.officer}, p.reach(r)
+			if reach == engine.ReachAllDistricts { // nobody has the post in every district
+				reach = engine.ReachNothing
+			}
+			try(reach >= engine.ReachOwn, who, "ward", "")
+			try(reach >= engine.ReachOwn, who, "ward", p.officer)
+			try(reach >= engine.ReachDistrict, who, "ward", p.colleague)
+			if p.led != "" {
+				try(reach >= engine.ReachUnits, who, "ward", p.led)
+			}
+			for _, elsewhere := range []string{"province", "nowhere", ""} {
+				try(everywhere, who, elsewhere, "")
+				try(everywhere, who, elsewhere, p.officer)
+			}
+		}
+		try(r.Auditor >= engine.ReachDistrict, engine.Identity{District: "province", Officer: "huong"}, "ward", "")
+		try(everywhere, engine.Identity{District: "province", Officer: "khoa"}, "ward", "")
+		try(false, engine.Identity{District: "province", Officer: "an"}, "ward", "") // An has no post there
+		if err := c.As(engine.Identity{}).Within("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+			t.Errorf("%s, nobody: %v", r.Operation, err)
+		}
+	}
+}
+
+// An operation on all districts requires an administrator of each.
+func TestWhatConcernsAllDistricts(t *testing.T) {
+	c := staffedCity(t)
+	gam := c.as("ward", "gam")
+	if err := gam.Can(t.Context(), engine.OpProcedurePublish, ""); !errors.Is(err, engine.ErrDenied) {
+		t.Error("an administrator of one district publishes for all:", err)
+	}
+	c.load(replaced(inspectorate, "roles: {}", `roles: {administrator: ["ward:control"]}`))
+	must(t, gam.Can(t.Context(), engine.OpProcedurePublish, ""))
+}
+
+// Every operation has a row, and every row admits someone.
+func TestEveryOperationHasItsRow(t *testing.T) {
+	var rows []string
+	for _, r := range engine.Rights {
+		rows = append(rows, string(r.Operation))
+		if r.Title.VI == "" || r.Title.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == engine.ReachNothing {
+			t.Errorf("the row of %s is not filled in", r.Operation)
+		}
+		if changes := r.Administrator == engine.ReachAsProcedure || r.Auditor == engine.ReachAsProcedure; changes {
+			t.Errorf("%s: auditors and administrators move no case", r.Operation)
+		}
+	}
+	f, err := parser.ParseFile(token.NewFileSet(), "right.go", nil, 0)
+	must(t, err)
+	n := 0
+	ast.Inspect(f, func(node ast.Node) bool {
+		v, ok := node.(*ast.ValueSpec)
+		if !ok || len(v.Values) != 1 {
+			return true
+		}
+		if kind, ok := v.Type.(*ast.Ident); !ok || kind.Name != "Operation" {
+			return true
+		}
+		name, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
+		if n++; err != nil || !slices.Contains(rows, name) {
+			t.Errorf("%s has no row", name)
+		}
+		return true
+	})
+	if n != len(rows) {
+		t.Errorf("%d operations, %d rows", n, len(rows))
+	}
+}
+
+func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
+	c := staffedCity(t)
+	open := func(name string) string {
+		o := opening("")
+		o.At, o.Applicant, o.Values["name"] = time.Time{}, "", name
+		a, err := c.OpenCase(t.Context(), o)
+		must(t, err)
+		return a.Case
+	}
+	id := open("Nguyễn Văn Út")
+	see := func(want string) {
+		t.Helper()
+		got := ""
+		for _, who := range []string{"ward binh", "ward chi", "ward hoa", "ward em", "ward gam", "province huong", "province khoa"} {
+			from, officer, _ := strings.Cut(who, " ")
+			client := c.as(from, officer).Within("ward")
+			v, err := client.Case(t.Context(), id)
+			found, searchErr := client.Cases(t.Context(), engine.Query{Text: "nguyen van"})
+			if seesNone := officer == "gam" || officer == "khoa"; seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
+				t.Errorf("%s: %v, %v", who, err, searchErr)
+			}
+			if v.IsReadable {
+				got += officer + " "
+			}
+			isFound := slices.ContainsFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == id })
+			if isFound != v.IsReadable || (v.Values["name"] != "") != v.IsReadable {
+				t.Errorf("%s may read it: %v; finds it by name: %v; reads %v", who, v.IsReadable, isFound, v.Values)
+			}
+		}
+		if got != want {
+			t.Errorf("%sread it, want %s", got, want)
+		}
+	}
+	see("binh em huong ")
+	c.do(id, "pass", "an", monday)
+	see("binh chi em huong ") // former holders may still have to explain it
+	for range 501 {           // more than a page of other cases that sort first
+		open("Nguyễn Văn An")
+	}
+	see("binh chi em huong ")
+}
+
+// A move that was taken back opens nothing, not even to a client for the minutes in between.
+func TestAMoveTakenBackOpensNoValues(t *testing.T) {
+	c := staffedCity(t)
+	id := c.open("").Case
+	c.do(id, "pass", "an", monday.Add(time.Minute))
+	c.do(id, engine.TakeBack, "an", monday.Add(5*time.Minute))
+	chi := c.as("ward", "chi")
+	for name, client := range map[string]*engine.Client{"now": chi, "then": chi.At(monday.Add(2 * time.Minute)), "at the move": chi.AtEntry(id, 2)} {
+		if v, err := client.Case(t.Context(), id); err != nil || v.IsReadable || v.Values["name"] != "" {
+			t.Errorf("%s: %v, %v", name, v.Values, err)
+		}
+	}
+}
+
+// The desk prints the receipt of a case that goes straight to another unit.
+func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
+	c := staffedCity(t)
+	direct := replaced(replaced(files["permit"], "version: 1", "version: 2"), "issues: receipt, to: check}", "issues: receipt, to: sign}")
+	direct = replaced(direct, "sends_back: true, ", "")
+	_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(direct)})
+	must(t, err)
+	c.load(replaced(staffedWard, "version: 1", "version: 2"))
+	id := c.open("").Case
+	for officer, want := range map[string]bool{"an": true, "binh": true, "chi": true, "hoa": false} {
+		if v, err := c.as("ward", officer).Case(t.Context(), id); err != nil || v.IsReadable != want {
+			t.Errorf("%s may read it: %v, %v", officer, v.IsReadable, err)
+		}
+	}
+}
+
+func TestWhoOpenedACaseCanBeKeptFromAMove(t *testing.T) {
+	c := staffedCity(t)
+	strict := replaced(replaced(files["permit"], "version: 1", "version: 2"), "Pass, to: sign", "Pass, not_by: [open], to: sign")
+	_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strict)})
+	must(t, err)
+	c.load(replaced(staffedWard, "version: 1", "version: 2"))
+	id := c.open("").Case
+	_, err = c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an"})
+	if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || refused.Detail.Code != casefile.CodeSeparation {
+		t.Fatalf("the officer who opened it: %v", err)
+	}
+	c.do(id, "pass", "binh", monday)
+}

@@ -1,0 +1,145 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// SlipQuery names a printed form of the one-stop offices.
+type SlipQuery struct {
+	Kind view.SlipKind
+	// Case is a ref. Entry is the entry that issued the slip, or 0 for the latest one. The
+	// control sheet needs no Entry, and the register neither.
+	Case  string
+	Entry int64
+	// From and Until select the cases of the register: those that the client's district received
+	// in [From, Until). After and Limit are as in [Query].
+	From, Until calendar.Date
+	After       string
+	Limit       int
+}
+
+// Slip fills in a slip, on the form that was in force when its case was received. The forms are
+// prescribed, so their text is Vietnamese. If the case has no such slip, the error is ErrNotFound.
+//
+// A slip that names the applicant needs the right to read personal values; the control sheet
+// names none. The register names only the applicants whom the caller may read, and leaves out
+// child cases and watched dossiers.
+func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error) {
+	if c = c.In(i18n.VI); sq.Kind == view.SlipRegister {
+		return c.registerSlip(ctx, &sq)
+	}
+	ctx, q, err := c.beginCaseQuery(ctx)
+	if err != nil {
+		return s, err
+	}
+	noSlip := newError(ErrNotFound, "hồ sơ này không có giấy tờ ấy", "this case has no such slip")
+	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
+	if err != nil || found.dossier != nil { // an official system prints its own slips
+		return s, cmp.Or[error](err, noSlip)
+	}
+	d, err := q.readCase(ctx, found.Key)
+	if err == nil && sq.Kind != view.SlipControl {
+		err = q.requirePrivate(ctx, d)
+	}
+	if err != nil {
+		return s, err
+	}
+	s, ok := d.Slip(sq.Kind, sq.Entry)
+	if !ok {
+		return s, noSlip
+	}
+	if sq.Kind == view.SlipReceipt {
+		s.Code, err = q.receiptCode(ctx, found.Key)
+	}
+	return s, err
+}
+
+func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, err error) {
+	ctx, q, err := c.beginQuery(ctx)
+	if err != nil {
+		return s, err
+	}
+	name, err := q.districtFor(ctx, OpCaseList)
+	if err != nil {
+		return s, err
+	}
+	d, err := q.district(ctx, name)
+	if err != nil {
+		return s, err
+	}
+	opened := Span{From: d.Calendar().Midnight(sq.From), Until: d.Calendar().Midnight(sq.Until)}
+	page, next, err := q.page(ctx, name, &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true})
+	s = d.RegisterSlip(sq.From)
+	for _, item := range page {
+		if item.view.Parent == nil {
+			s.Cases = append(s.Cases, item.own.RegisterRow())
+		}
+	}
+	s.Next = next
+	return s, err
+}
+
+// Receipt returns, in a language, what anybody may know of a case who has the number and the
+// code on its receipt. An unknown number and a wrong code both give ErrUnauthenticated. A door
+// that is open to the public must limit the attempts, as package access does.
+func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
+	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	if err != nil {
+		return view.Progress{}, err
+	}
+	found, err := q.visibleMatches(ctx, q.casesByNumber, strings.TrimSpace(number), "")
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return view.Progress{}, err
+	}
+	code = strings.ToUpper(strings.Join(strings.Fields(code), ""))
+	for _, f := range found {
+		want, err := q.receiptCode(ctx, f.Key)
+		if err != nil {
+			return view.Progress{}, err
+		}
+		if !hmac.Equal([]byte(want), []byte(code)) {
+			continue
+		}
+		d, err := q.readCase(ctx, f.Key)
+		if err != nil {
+			return view.Progress{}, err
+		}
+		return d.Progress(), nil
+	}
+	return view.Progress{}, newError(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
+		withHint("xem lại trên giấy hẹn", "check the receipt")
+}
+
+// receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks
+// like a digit or another letter.
+const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
+
+// receiptCode returns the eight letters that are printed with a case's number on its
+// receipt. With both, anyone may look up the case without signing in. The code is derived
+// from the district's secret, so one receipt does not reveal the code of another.
+func (e *Engine) receiptCode(ctx context.Context, k store.Key) (string, error) {
+	secret, err := e.secret(ctx, k.District)
+	if err != nil {
+		return "", wrap(err)
+	}
+	mac := hmac.New(sha256.New, secret)
+	mac.Write([]byte("receipt " + k.Case.String()))
+	n := binary.BigEndian.Uint64(mac.Sum(nil))
+	letters := make([]byte, 8)
+	for i := range letters {
+		letters[i] = receiptAlphabet[n%uint64(len(receiptAlphabet))]
+		n /= uint64(len(receiptAlphabet))
+	}
+	return string(letters), nil
+}

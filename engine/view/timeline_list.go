@@ -1,0 +1,66 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// ListTimeline builds the timeline of a dossier from daily lists, which show who held it
+// on each day but not what happened in between. hasGaps reports whether the dossier was
+// overdue on days without a list.
+func ListTimeline(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now time.Time) (t Timeline, hasGaps bool) {
+	lanes := map[string]int{}
+	add := func(next TimelineSegment) {
+		if gap, ok := gapBefore(cal, t.Segments, next); ok {
+			t.Segments = append(t.Segments, gap)
+			hasGaps = true
+		}
+		t.Segments = append(t.Segments, next)
+	}
+	for _, s := range snapshots {
+		if !s.Condition.IsOpen() {
+			continue
+		}
+		lane, known := lanes[s.Unit]
+		if !known {
+			lane = len(t.Lanes)
+			lanes[s.Unit] = lane
+			t.Lanes = append(t.Lanes, TimelineLane{Title: s.Unit})
+		}
+		add(TimelineSegment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: segmentKind(s.Dossier), Due: due})
+	}
+	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is older than today
+		last := t.Segments[n-1]
+		last.From, last.To, last.Kind = now, now, max(last.Kind, SegmentUnknown)
+		add(last)
+	}
+	return t, hasGaps
+}
+
+// gapBefore returns a segment for the overdue time before next that no list covers. The
+// delay is known for that time, but the holder is not.
+func gapBefore(cal *calendar.Calendar, segments []TimelineSegment, next TimelineSegment) (TimelineSegment, bool) {
+	if next.Kind > SegmentUnknown || next.Due.IsZero() || !next.Due.Before(next.From) {
+		return TimelineSegment{}, false
+	}
+	from := next.Due
+	if n := len(segments); n > 0 && segments[n-1].To.After(from) {
+		from = segments[n-1].To
+	}
+	gap := TimelineSegment{Lane: next.Lane, From: from, To: next.From, Kind: SegmentUnknown, Due: next.Due}
+	return gap, cal.Between(from, next.From) > 0
+}
+
+func segmentKind(d *watch.Dossier) SegmentKind {
+	switch {
+	case d.Condition.IsWaiting():
+		return SegmentWaitsForApplicant
+	case d.Condition == watch.Suspended:
+		return SegmentSuspended
+	case d.Officer == "":
+		return SegmentUnclaimed
+	}
+	return SegmentClaimed
+}

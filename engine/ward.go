@@ -1,0 +1,165 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// register returns the current register of a district for a query.
+func (e *Engine) register(ctx context.Context, district string) (*register.State, error) {
+	state, err := e.node.Districts.Recent(ctx, district)
+	if err != nil {
+		return nil, notFound(err, noDistrict(district))
+	}
+	return state, nil
+}
+
+// wards returns the sorted names of the districts that no other district continues.
+func (e *Engine) wards(ctx context.Context) ([]string, error) {
+	all, err := e.logs(ctx, "")
+	return slices.DeleteFunc(all, func(name string) bool {
+		state, readErr := e.node.Districts.Get(ctx, name)
+		if readErr != nil && !errors.Is(readErr, node.ErrNoDistrict) {
+			err = errors.Join(err, wrap(readErr))
+		}
+		return readErr == nil && state.Timeline.Latest().ContinuedBy() != ""
+	}), err
+}
+
+// logs returns the districts whose logs hold the cases of a ward: the district itself,
+// then those that it continues. For "" it returns all districts. A case never changes its
+// log, because its opening names the district. As of an instant before a district existed,
+// its logs are those of the districts that it has continued since.
+func (e *Engine) logs(ctx context.Context, district string) ([]string, error) {
+	if district == "" {
+		all, err := e.node.Districts.All(ctx, e.store)
+		names := make([]string, len(all))
+		for i := range all {
+			names[i] = all[i].Name
+		}
+		return e.existingDistricts(ctx, names), wrap(err)
+	}
+	state, err := e.node.Districts.Recent(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		if e.present != nil {
+			continued, err := e.present.logs(ctx, district)
+			if continued = e.existingDistricts(ctx, continued); err != nil || len(continued) > 0 {
+				return continued, err
+			}
+		}
+		return []string{district}, nil
+	}
+	if err != nil {
+		return nil, wrap(err)
+	}
+	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
+}
+
+// existingDistricts removes the districts that did not exist yet at the engine's instant.
+func (e *Engine) existingDistricts(ctx context.Context, districts []string) []string {
+	if e.present == nil {
+		return districts
+	}
+	return slices.DeleteFunc(districts, func(name string) bool {
+		_, err := e.node.Districts.Get(ctx, name)
+		return errors.Is(err, node.ErrNoDistrict)
+	})
+}
+
+// isContinued reports whether another district has taken over a district's cases.
+func (e *Engine) isContinued(ctx context.Context, district string) bool {
+	state, err := e.node.Districts.Get(ctx, district)
+	return err == nil && state.Timeline.Latest().ContinuedBy() != ""
+}
+
+// wardLogs returns the logs of the ward that a district is part of now.
+func (e *Engine) wardLogs(ctx context.Context, district string) ([]string, error) {
+	state, err := e.node.Districts.Recent(ctx, district)
+	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
+		district = state.Timeline.Latest().ContinuedBy()
+	}
+	return e.logs(ctx, district)
+}
+
+// home returns the district of the ward whose log holds a case. If none does, it returns district.
+func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (string, error) {
+	state, err := e.node.Districts.Get(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		return district, nil
+	}
+	if err != nil {
+		return "", wrap(err)
+	}
+	continued := state.Timeline.Latest().Continues()
+	if len(continued) == 0 {
+		return district, nil
+	}
+	keys := []store.Key{{District: district, Case: id}}
+	for _, name := range continued {
+		keys = append(keys, store.Key{District: name, Case: id})
+	}
+	rows, err := e.store.Rows(ctx, keys)
+	if err != nil {
+		return "", wrap(err)
+	}
+	if i := slices.IndexFunc(rows, func(r store.Row) bool { return r.Seq > 0 }); i >= 0 {
+		return keys[i].District, nil
+	}
+	return district, nil
+}
+
+// wardOf returns the district that continues a district, or else the district itself, with its
+// organisation. Officers have the same id in both.
+func (e *Engine) wardOf(ctx context.Context, district string) (string, *organisation.View, error) {
+	state, err := e.register(ctx, district)
+	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
+		district = state.Timeline.Latest().ContinuedBy()
+		state, err = e.register(ctx, district)
+	}
+	if err != nil {
+		return "", nil, err
+	}
+	return district, state.Timeline.Latest(), nil
+}
+
+// oneDistrict returns the district of a call that needs exactly one: the client's, or else the
+// caller's own, or else the only one of the store.
+func (c *call) oneDistrict(ctx context.Context) (string, error) {
+	if district := cmp.Or(c.client.district, c.client.who.District); district != "" {
+		return district, nil
+	}
+	all, err := c.wards(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(all) == 1:
+		return all[0], nil
+	case len(all) == 0:
+		return "", newError(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").about(NounDistrict)
+	}
+	var titles []i18n.Text
+	for _, name := range all[:min(len(all), maxSuggestions)] {
+		title := c.districtTitle(ctx, name)
+		if title.VI != name {
+			title = i18n.Textf("%s: %v", "%s: %v", name, title)
+		}
+		titles = append(titles, title)
+	}
+	if len(all) > maxSuggestions {
+		titles = append(titles, i18n.Verbatim("…"))
+	}
+	return "", &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
+		Hint: bilingual("nêu địa phương", "name the district"), Noun: NounDistrict,
+	}
+}
