@@ -1,0 +1,152 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+)
+
+// repository is the top folder, as seen from this package.
+const repository = "../.."
+
+// guides returns every README.md of the repository, and the pages in .github.
+func guides(t *testing.T) (files []string) {
+	must(t, filepath.WalkDir(repository, func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.Name() == ".git" && d.IsDir() {
+			return fs.SkipDir
+		}
+		if err == nil && (d.Name() == "README.md" || filepath.Base(filepath.Dir(name)) == ".github" && filepath.Ext(name) == ".md") {
+			files = append(files, name)
+		}
+		return err
+	}))
+	return files
+}
+
+// The commands of every guide work as they are pasted, in an empty folder, and print what the guide shows.
+func TestGuides(t *testing.T) {
+	for _, tool := range []string{"bash", "curl", "jq"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skipf("SKIPPED: the guides are not tested: there is no %s", tool)
+		}
+	}
+	for _, file := range guides(t) {
+		t.Run(strings.TrimPrefix(filepath.ToSlash(file), repository+"/"), func(t *testing.T) {
+			t.Parallel()
+			text, err := os.ReadFile(file)
+			must(t, err)
+			for _, fault := range followGuide(t, string(text)) {
+				t.Error(fault)
+			}
+		})
+	}
+	t.Run("a guide that lies is caught", func(t *testing.T) {
+		for _, guide := range []string{
+			"```sh\nmotcua case lsit\ntrue\n```\n",
+			"```sh\nmotcua --lang en procedure lint certified-copy\n```\n```text\n1 file, … 7 warnings\n```\n",
+		} {
+			if len(followGuide(t, guide)) == 0 {
+				t.Errorf("no fault in\n%s", guide)
+			}
+		}
+	})
+}
+
+// A step is a block of commands, with the lines that it must print. … stands for any text.
+type step struct {
+	commands string
+	prints   []string
+}
+
+var fencedBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
+
+// steps returns the blocks marked sh, each with the block marked text that follows it.
+func steps(guide string) (all []step) {
+	previous := ""
+	for _, block := range fencedBlock.FindAllStringSubmatch(guide, -1) {
+		switch kind, text := block[1], block[2]; {
+		case kind == "sh":
+			all = append(all, step{commands: text})
+		case kind == "text" && previous == "sh":
+			all[len(all)-1].prints = strings.Split(strings.TrimSpace(text), "\n")
+		}
+		previous = block[1]
+	}
+	return all
+}
+
+// guideDatabase is the PostgreSQL database that guides name.
+const guideDatabase = "postgres://motcua@db.example/motcua"
+
+// followGuide runs the steps of a guide in one shell, and returns what went wrong. Steps that need
+// PostgreSQL must come last; they are left out if the tests have no server.
+func followGuide(t *testing.T, guide string) (faults []string) {
+	all := steps(guide)
+	port, err := pgtest.FreePort()
+	must(t, err)
+	address := fmt.Sprintf("127.0.0.1:%d", port)
+	replacements := []string{"localhost:8080", address}
+	if i := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.commands, guideDatabase) }); i >= 0 {
+		if os.Getenv(pgtest.EnvEnable)+os.Getenv(pgtest.EnvDSN) == "" {
+			t.Log("SKIPPED: the steps on PostgreSQL are not tested; ./test.sh tests them")
+			all = all[:i]
+		} else {
+			replacements = append(replacements, guideDatabase, pgtest.Start(t))
+		}
+	}
+	local := strings.NewReplacer(replacements...)
+	const endOfStep = "\n-- end of step --\n"
+	script := "set -e\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n"
+	for _, s := range all {
+		script += local.Replace(s.commands) + "printf '" + endOfStep + "'\n"
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	shell := exec.CommandContext(ctx, "bash", "-c", script)
+	shell.WaitDelay = time.Second // what it started may outlive it
+	shell.Dir = t.TempDir()
+	shell.Env = append(os.Environ(), "MOTCUA_LANG=vi", "MOTCUA_DB=motcua.db", "MOTCUA_LISTEN="+address)
+	out, err := shell.CombinedOutput()
+	printed := strings.Split(string(out), endOfStep)
+	for i, s := range all {
+		if i == len(printed)-1 {
+			return append(faults, fmt.Sprintf("%v in\n%s\nwhich printed\n%s", err, s.commands, printed[i]))
+		}
+		for _, line := range s.prints {
+			if !shows(printed[i], local.Replace(line)) {
+				faults = append(faults, fmt.Sprintf("%q is missing after\n%s\nwhich printed\n%s", line, s.commands, printed[i]))
+			}
+		}
+	}
+	return faults
+}
+
+// shows reports whether a line of a guide stands in some line of the output, however it is spaced.
+func shows(output, line string) bool {
+	pattern := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
+	return regexp.MustCompile(strings.NewReplacer(" ", " +", "…", ".*").Replace(pattern)).MatchString(output)
+}
+
+var markdownLink = regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`)
+
+func TestGuidesLinkToWhatExists(t *testing.T) {
+	for _, file := range guides(t) {
+		text, err := os.ReadFile(file)
+		must(t, err)
+		for _, link := range markdownLink.FindAllStringSubmatch(fencedBlock.ReplaceAllString(string(text), ""), -1) {
+			if _, err := os.Stat(filepath.Join(filepath.Dir(file), link[1])); err != nil {
+				t.Errorf("%s: %v", file, err)
+			}
+		}
+	}
+}
