@@ -3,11 +3,13 @@ package engine_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -58,8 +60,6 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		cmd := engine.Command{Actor: "an", Event: n.Event, Values: map[string]string{}}
 		for _, f := range n.Fields {
 			switch f.Kind {
-			case casefile.FindingField:
-				cmd.Finding = f.Choices[0].Value
 			case casefile.ReasonField:
 				cmd.Values[f.Name] = "the scanner was broken"
 			default:
@@ -72,8 +72,8 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		answered++
 	}
 	found := c.caseOf("ward", id).Findings
-	if answered == 0 || answered != len(found) {
-		t.Fatalf("%d of %d findings were answered", answered, len(found))
+	if answered != 1 || len(found) < 2 || slices.ContainsFunc(found, func(f view.Finding) bool { return len(f.Answers) != 1 }) {
+		t.Fatalf("%d answers to %+v", answered, found)
 	}
 	if why, asked := mine("an"); why != "" || asked {
 		t.Errorf("everything is answered: %s, asked %v", why, asked)
@@ -111,6 +111,47 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 	for days, want := range map[int]bool{2: false, 7: true} {
 		if f := c.asOf(first.Since.AddDate(0, 0, days)).report(view.ReportQuery{}).Findings[0]; f.ID != first.ID || f.Ready != want {
 			t.Errorf("after %d days: %+v", days, f)
+		}
+	}
+}
+
+// One delay is one item with one answer. What is found later, or about somebody else, opens it again.
+func TestOneDelayIsOneItem(t *testing.T) {
+	c := virtualCity(t)
+	id := c.open("").Case
+	friday := monday.AddDate(0, 0, 4)
+	must(t, c.Advance(t.Context(), friday))
+	answer := func(actor string) error {
+		_, err := c.Do(t.Context(), id, engine.Command{Actor: actor, Event: engine.AnswerFinding, Values: map[string]string{"reason": "x"}})
+		return err
+	}
+	doc := c.caseOf("ward", id)
+	if item := doc.Item; len(doc.Findings) < 2 || len(item.Findings) != len(doc.Findings) || len(item.Also) == 0 || len(item.Further) > 0 {
+		t.Fatalf("%+v of %+v", item, doc.Findings)
+	}
+	report, err := c.Report(t.Context(), view.ReportQuery{All: true, Top: 9})
+	must(t, err)
+	for _, text := range []string{doc.Text(i18n.EN), report.Text(i18n.EN)} {
+		if strings.Count(text, "awaiting an answer") != 1 {
+			t.Errorf("not asked once:\n%s", text)
+		}
+	}
+	must(t, answer("an"))
+	if item := c.caseOf("ward", id).Item; len(item.Asked) > 0 || len(item.Answers) != 1 {
+		t.Errorf("answered: %+v", item)
+	}
+
+	c.do(id, "pass", "an", friday)
+	must(t, c.Advance(t.Context(), friday.AddDate(0, 0, 21)))
+	if item := c.caseOf("ward", id).Item; len(item.Asked) == 0 || len(item.Answers) != 1 {
+		t.Errorf("late at the next unit too: %+v", item)
+	}
+	must(t, answer("chi"))
+	for _, f := range c.caseOf("ward", id).Findings {
+		for _, e := range f.Answers {
+			if isTheirs := f.Parties[0].Unit == "office"; isTheirs != (e.At.After(friday)) {
+				t.Errorf("%s about %v is answered by %s", f.ID, f.Parties, e.By)
+			}
 		}
 	}
 }

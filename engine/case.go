@@ -5,6 +5,8 @@ import (
 	"errors"
 	"iter"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -117,6 +119,9 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 	var keys []store.Key
 	for _, log := range logs {
 		ids, err := c.store.Followers(ctx, log, k.Case)
+		if err == nil {
+			ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
+		}
 		if err != nil {
 			return wrap(err)
 		}
@@ -126,6 +131,9 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 		if doc.Follows != nil {
 			keys = append(keys, keyOf(log, *doc.Follows))
 		}
+	}
+	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil {
+		return err
 	}
 	doc.Numbers, err = c.numbers(ctx, keys)
 	return err

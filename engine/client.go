@@ -30,7 +30,8 @@ type Identity struct {
 // document of package view. A Client is immutable, cheap to make and safe for concurrent use.
 //
 // Rights follow the caller's posts at the time of the call; see [Rights]. A caller without
-// the right gets ErrDenied, but a case that they may not see at all is ErrNotFound.
+// the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
+// confidential procedure exists only for those who work on it and for auditors; totals count it.
 //
 // A parameter named ref is a case: its id, its number, the code of a watched dossier, or the
 // end of its number, tried in that order. If several cases fit, the error is ErrInvalid and
@@ -134,6 +135,15 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 
 // beginChange starts a call that writes.
 func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error) {
+	ctx, q, err := c.beginUnheld(ctx)
+	if err == nil {
+		err = q.checkClock(ctx)
+	}
+	return ctx, q, err
+}
+
+// beginUnheld is beginChange for a call that may write while the engine holds.
+func (c *Client) beginUnheld(ctx context.Context) (context.Context, *call, error) {
 	if c.isRewound() {
 		return ctx, nil, newError(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another instant can only read")
 	}
@@ -259,6 +269,9 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 		return view.AsOf{}, err
 	}
 	doc := view.AsOf{At: c.now, Positions: map[string]int64{}, ForAudit: info.ForAudit}
+	if doc.Hold, err = c.client.engine.Hold(ctx); err != nil {
+		return doc, err
+	}
 	all, err := c.store.Districts(ctx)
 	if err != nil {
 		return doc, wrap(err)

@@ -63,8 +63,9 @@ var probeTime = monday.AddDate(0, 0, 14)
 // probed is a city to put questions to.
 type probed struct {
 	*city
-	papers *memory.Papers
-	file   string // of the ward
+	papers     *memory.Papers
+	file       string // of the ward
+	procedures func(name string) ([]byte, error)
 	// id and number are those of a case of the ward that has all markers. refs are all the ways to
 	// name it, its child and a dossier, and some that come near.
 	id, number string
@@ -74,7 +75,12 @@ type probed struct {
 // newProbed returns the staffed ward, from which Khanh has left, with the police, the province and
 // the other ward. Binh has the given name. Unless withCases is set, there is no case and no list.
 func newProbed(t *testing.T, binh string, withCases bool) *probed {
-	p := &probed{papers: &memory.Papers{}, file: replaced(staffedWard, "binh: [desk]", "binh: {name: "+binh+", roles: [desk]}")}
+	return probedWith(t, replaced(staffedWard, "binh: [desk]", "binh: {name: "+binh+", roles: [desk]}"), file, withCases)
+}
+
+// probedWith is newProbed for any file of the ward and any procedures.
+func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, error), withCases bool) *probed {
+	p := &probed{papers: &memory.Papers{}, file: ward, procedures: procedures}
 	p.reopen(t, memory.New(memory.Config{Virtual: true}), 1)
 	must(t, p.Advance(t.Context(), monday.Add(-time.Hour)))
 	for _, text := range []string{inspectorate, police, otherWard, replaced(p.file, "an: [desk],", "an: [desk], khanh: [desk],")} {
@@ -93,7 +99,7 @@ func newProbed(t *testing.T, binh string, withCases bool) *probed {
 
 func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
 	p.city = openCity(t, engine.Config{
-		Store: s, Papers: p.papers, Procedures: file, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
+		Store: s, Papers: p.papers, Procedures: p.procedures, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
 	})
 }
 
@@ -116,9 +122,7 @@ func (p *probed) plant() {
 	do(engine.Command{Event: "consult", Actor: "an"}, "", 0)
 	do(engine.Command{Event: "back", Actor: "chi"}, markedReason, 7)
 	must(t, p.Advance(t.Context(), monday.AddDate(0, 0, 10)))
-	may, err := p.as("ward", "an").Options(t.Context(), p.id, engine.Opening{Command: engine.Command{Event: engine.AnswerFinding}})
-	must(t, err)
-	do(engine.Command{Event: engine.AnswerFinding, Actor: "an", Finding: may.Options[0].Fields[0].Choices[0].Value}, markedAnswer, 10)
+	do(engine.Command{Event: engine.AnswerFinding, Actor: "an"}, markedAnswer, 10)
 
 	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, p.receive(markedPaper).ID
 	_, err = p.OpenCase(t.Context(), o)
@@ -289,6 +293,9 @@ func (p *probed) questions() []question {
 		{"District", 0, func(ctx ctx, c client, _ string) (any, error) { return c.District(ctx) }},
 		{"DistrictHistory", 0, func(ctx ctx, c client, _ string) (any, error) { return c.DistrictHistory(ctx) }},
 		{"Districts", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Districts(ctx) }},
+		{"Duplicates", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Duplicates(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": markedName}}})
+		}},
 		{"Dues", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Dues(ctx, ref, "") }},
 		{"Feed", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Feed(ctx, -1, 100) }},
 		{"Journal", ofCase, func(ctx ctx, c client, ref string) (any, error) {
@@ -361,6 +368,7 @@ func (p *probed) questions() []question {
 		{"LoadDistrict", changing, load(p.file, engine.LoadOptions{})},
 		{"LoadDistrict, for a date", changing, load(p.file, engine.LoadOptions{On: april})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},
+		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.ConfirmClock(ctx, probeTime, nil) }},
 		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, c.ForgetOfficer(ctx, "binh") }},
 		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Publish(ctx, national) }},
 	}

@@ -14,7 +14,7 @@ const Applicant = casefile.Applicant
 const (
 	Claim   = casefile.EventClaim   // an officer of the holding unit takes the case
 	Release = casefile.EventRelease // returns the case to the unit's pool
-	Assign  = casefile.EventAssign  // the head gives the case to Command.Officer
+	Assign  = casefile.EventAssign  // the head, or a head above, gives the case to Command.Officer
 	Forward = casefile.EventForward // sends the case to Command.Unit, with a reason
 	Note    = casefile.EventNote    // adds a remark
 	Resume  = casefile.EventResume  // ends a suspension
@@ -23,15 +23,49 @@ const (
 	// TakeBack undoes the last move. Its actor may do so within ten minutes, unless someone
 	// has acted since.
 	TakeBack = casefile.EventTakeBack
-	// AnswerFinding explains Command.Finding, with the explanation as the Reason. An officer
-	// whom the finding concerns or the head of a unit may do so, even after the case has ended.
+	// AnswerFinding explains, in its Reason, all unanswered findings that name the officer or a
+	// unit that they head. It is possible even after the case has ended.
 	AnswerFinding = casefile.EventAnswer
+	// Remind reminds the holder, who sees it in their work list until they act. It is for a leader:
+	// the head of a unit that holds or held the case, or of any unit above. What a leader does
+	// moves no clock, is no work and removes no finding.
+	Remind = casefile.EventRemind
+	// AskExplanation is a leader's question, in the Reason, to Command.Officer; by default to the
+	// holder. The case is in that officer's work list until they Explain, even if it has ended.
+	AskExplanation = casefile.EventAsk
+	// Explain gives the explanation that the actor was asked for, as the Reason.
+	Explain = casefile.EventExplain
+	// AcceptAnswer and ReturnAnswer are a leader's review of Command.Answer. A returned answer must
+	// be given again. Nobody reviews their own answer, or one on a finding that names them.
+	AcceptAnswer = casefile.EventAcceptAnswer
+	ReturnAnswer = casefile.EventReturnAnswer
+	// Exclude closes a case of a confidential procedure to Command.Officer for good. Whoever
+	// received or holds the case may do so, with a Reason.
+	Exclude = casefile.EventExclude
 	// Erase removes the personal value Command.Field from a case, and from the relatives that
 	// were given it. The head of the unit that holds or last held the case may erase, even after
 	// the case has ended. The journal records that the value existed and who erased it. The
 	// command's own Reason is never erased, so it must not name anyone. Earlier backups still
 	// have the value.
 	Erase = casefile.EventErase
+	// Correct replaces the Values and Documents that the command gives, with a Reason. Like every
+	// correction it may become a request that waits for a head; [Client.Options] says so
+	// beforehand, and what it does to the deadlines.
+	Correct = casefile.EventCorrect
+	// Void ends a case that was opened by mistake, with a Reason. If it was entered twice, the
+	// value [Twin] names the earlier case.
+	Void = casefile.EventVoid
+	// Reopen restores a case that was ended by mistake, within ten working days and with a Reason.
+	// Its number and its dues stay. If it lapsed although the applicant had come, the value
+	// [Stated] says when, and Documents are the papers that were requested.
+	Reopen = casefile.EventReopen
+	// ReceivedEarlier counts the clocks that reception started from the value [Stated], with a
+	// Reason. It is for a dossier that was taken on paper; see also Opening.Received.
+	ReceivedEarlier = casefile.EventReceivedEarlier
+	// Confirm carries out the correction that waits for the actor, who is a head.
+	Confirm = casefile.EventConfirm
+	// Decline drops that correction, with a Reason. Whoever asked for it may do so too.
+	Decline = casefile.EventDecline
 	// Extend stands for the move of the current state that extends the clock Command.Field,
 	// whatever the procedure calls it. Without a Field it is the procedure's own move of that name.
 	Extend = "extend"
@@ -50,6 +84,12 @@ const (
 // Reason is the key in Command.Values of the free text that says why. It is always
 // personal, so the journal holds only a commitment to it.
 const Reason = "reason"
+
+// Keys in Command.Values that only corrections take.
+const (
+	Twin   = casefile.TwinName   // for Void: the ref of the earlier case that this one duplicates
+	Stated = casefile.StatedName // an instant in the past that the actor vouches for
+)
 
 // Command is a request to change a case.
 //
@@ -73,21 +113,34 @@ type Command struct {
 	Expect int64
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.
 	Unit string
-	// Officer is the receiver of Assign.
+	// Officer is the receiver of Assign or of AskExplanation, or whom Exclude excludes.
 	Officer string
+	// Answer is the sequence of the Explain or AnswerFinding that AcceptAnswer or ReturnAnswer
+	// reviews. It may be 0 if the actor has only one to review.
+	Answer int64
 	// ChildUnits chooses the unit of each requested child case, by the child's name.
 	ChildUnits map[string]string
-	// Values are the fields and the Reason as text: whole numbers in digits, "true" or
-	// "false", dates as "2026-03-01", instants in RFC 3339 (in the district's local time if
-	// they have no offset). A blank value counts as absent. A value that is named like a
-	// clock is taken as one of Amounts.
+	// Values are the fields and the Reason as text: whole numbers in digits, decimals as
+	// "1250.5", "true" or "false", dates as "2026-03-01", instants in RFC 3339 (in the
+	// district's local time if they have no offset). A blank value counts as absent. A value
+	// that is named like a clock is taken as one of Amounts.
 	Values map[string]string
-	// Documents maps the name of a document to the ID of a paper that [Client.Receive]
-	// returned within the last day. A paper can be handed in only once.
+	// Typed says that a person typed Values. Numbers are then read as the client's language
+	// writes them, "1.250,5" or "1,250.5", and dates may have the day first, "9/3/26". What
+	// cannot be read for certain is refused.
+	Typed bool
+	// Documents maps the name of a document to the ID of a file that [Client.Receive] returned
+	// within the last day, to up to 60 such IDs in order with commas between them, or to
+	// [OnPaper]. A file can be handed in only once.
 	Documents map[string]string
 	// Lacks are the declared documents that a supplement request asks for.
 	Lacks []string
-	// Finding is the Finding.ID that AnswerFinding answers.
+	// Items are further papers that it asks for, each in free words: at most 20, of up to 300
+	// characters. The words are personal. The case calls them "item-1", "item-2" and so on, and
+	// they are supplied under those names in Documents.
+	Items []string
+	// Finding is optional: the Finding.ID of one that AnswerFinding must cover, even if it has an
+	// answer already.
 	Finding string
 	// Field is what Erase erases: the name or title of a field or document; Reason for all
 	// reasons, notes and answers; or Applicant for the applicant's name and the handle by which
@@ -113,6 +166,10 @@ type Opening struct {
 	// number that only this person has. The engine recognises their earlier cases by it. It
 	// is personal, so the journal holds only a commitment to it. It may be empty.
 	Applicant string
+	// Received is when the dossier was taken on paper, written like an instant in Values, or "" for
+	// now. The opening is then followed by [ReceivedEarlier], with the Reason in Values. If that
+	// would be refused, no case is opened.
+	Received string
 }
 
 // Result is what an accepted command did. The same command sent again gets the same result.
@@ -132,4 +189,5 @@ type Result struct {
 
 	after   *casefile.Case // the case after the decision; nil for a replay
 	machine *procedure.Machine
+	opened  map[string]string // the values of an opening
 }

@@ -22,7 +22,7 @@ import (
 // Do executes a command on a case. Whatever fell due before the command is settled first,
 // and stays committed even if the command is refused. When Do returns without an error,
 // the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
-func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
+func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err error) {
 	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
 		return Result{}, err
@@ -37,6 +37,7 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 		}
 		return Result{}, err
 	}
+	defer func() { err = q.unlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
 		if err := q.node.SettleFamily(ctx, r.key, r.now); err != nil {
 			return Result{}, wrap(err)
@@ -47,10 +48,14 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 		return q.erase(ctx, r)
 	case cmd.Event == Extend && cmd.Field != "":
 		r.cmd.Event, err = q.extensionEvent(ctx, r)
+	case cmd.Event == Reopen || cmd.Event == Confirm:
+		r.isFollowed, err = q.isFollowed(ctx, r.key)
+	case cmd.Event == Void:
+		err = q.findTwin(ctx, r)
 	case cmd.Event == AnswerFinding:
 		var d *describe.Case
 		if d, err = q.readCase(ctx, r.key); err == nil {
-			r.question = questionFor(d, cmd.Finding)
+			r.questions = r.questionsIn(d)
 		}
 	}
 	if err != nil {
@@ -83,9 +88,12 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, c.requestError(ctx, r, err)
 	}
 	defer tx.Close()
+	if isHidden, err := c.isHidden(ctx, tx.Loaded.Machine, tx.Loaded.Case); r.newCase == nil && (err != nil || isHidden) {
+		return Result{}, cmp.Or[error](err, noCase(r.key.Case.String()))
+	}
 
 	// Prepare the command: parse its values and replace personal ones with commitments.
-	cmd, err := r.prepare(tx.Loaded.Machine, tx.Loaded.Calendar)
+	cmd, err := r.prepare(tx.Loaded.Case, tx.Loaded.Machine, tx.Loaded.Calendar)
 	if err != nil {
 		return Result{}, wrap(err)
 	}
@@ -148,7 +156,12 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 			return Result{}, wrap(err)
 		}
 	}
-	return q.execute(ctx, r)
+	if o.Received != "" {
+		return q.openReceivedEarlier(ctx, r)
+	}
+	result, err := q.execute(ctx, r)
+	result.opened = r.cmd.Values
+	return result, err
 }
 
 // follow makes a new case follow the one that its opening names, which must be in the same ward.
@@ -162,6 +175,14 @@ func (c *call) follow(ctx context.Context, r *request) error {
 	if logs, err := c.logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
 		return cmp.Or[error](err, noCase(r.opening.Follows))
 	}
+	earlier, err := c.loadCase(ctx, k)
+	if err != nil {
+		return err
+	}
+	if earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure { // the new case would name it to everybody
+		return newError(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
+			"a confidential case can only be followed by a case of the same procedure")
+	}
 	r.opening.Follows, r.newCase.Follows = k.Case.String(), k.Case.String()
 	r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now)
 	return wrap(err)
@@ -169,7 +190,8 @@ func (c *call) follow(ctx context.Context, r *request) error {
 
 // Answer returns the document of a result: its entry, and the case as it was after that entry
 // and those that the engine added at once. It is apart from [Client.Do], so that a program
-// which shows nothing pays nothing. Unless the result is a replay, it reads no case.
+// which shows nothing pays nothing. It reads no case unless the result is a replay, is overdue, or
+// is an opening, whose notice names likely duplicates.
 func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err error) {
 	ctx, q, err := c.begin(ctx)
 	if err != nil {
@@ -189,7 +211,14 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 	if err != nil {
 		return doc, err
 	}
-	return view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}, nil
+	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}
+	if r.opened != nil {
+		doc.Notice = q.duplicateNotice(ctx, d, r.opened[d.ApplicantField()], doc.Notice)
+	}
+	if doc.Overdue {
+		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
+	}
+	return doc, nil
 }
 
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
@@ -197,6 +226,9 @@ func (c *call) caseAfter(ctx context.Context, r *Result) (loadedCase, error) {
 	k := keyOf(r.District, r.Case)
 	if err := c.check(ctx, OpCaseShow, k.District, ""); err != nil {
 		return loadedCase{}, err
+	}
+	if isHidden, err := c.hides(ctx, k); err != nil || isHidden {
+		return loadedCase{}, cmp.Or[error](err, noCase(r.Case))
 	}
 	last := r.Entry.Seq
 	for entry, err := range c.journal(ctx, k, last) {

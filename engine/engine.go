@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Engine runs the cases of every district in one store. It keeps the clock and does the
@@ -64,9 +65,10 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 // Now returns the instant at which a command would be decided, in UTC and truncated to
 // microseconds. It comes from the wall clock, from the store's clock if the store is on
 // another machine, or from the store's virtual clock. It returns ErrUnavailable if the
-// clocks of this machine and the store differ by more than Config.Skew.
+// clocks of this machine and the store differ by more than Config.Skew. While the engine
+// holds, it is the trusted instant; see [Engine.Hold].
 func (e *Engine) Now(ctx context.Context) (time.Time, error) {
-	now, err := e.node.Now(ctx)
+	now, err := e.node.Trusted(ctx)
 	return now, wrap(err)
 }
 
@@ -93,6 +95,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
 	background.Go(func() { e.watchPlans(ctx) })
+	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
 	e.node.Loop(ctx, e.config.Poll)
 	return nil
 }
@@ -101,10 +104,11 @@ func (e *Engine) Run(ctx context.Context) error {
 // called affects only when entries are written, never the dues that they state. It
 // continues after an error and returns all errors together.
 func (e *Engine) Settle(ctx context.Context) error {
-	now, err := e.Now(ctx)
-	if err == nil {
-		_, err = e.applyPlans(ctx, now)
+	now, err := e.node.Now(ctx)
+	if err != nil {
+		return wrap(err)
 	}
+	_, err = e.applyPlans(ctx, now)
 	return errors.Join(err, e.settle(ctx, 0))
 }
 
@@ -135,6 +139,8 @@ type Health struct {
 	// only through [Engine.Advance] and commands that carry an instant.
 	Now       time.Time
 	IsVirtual bool
+	// Hold is [Engine.Hold].
+	Hold *view.ClockHold
 	// Positions are the ends of the logs, by district.
 	Positions map[string]int64
 	Lags      []Lag
@@ -156,6 +162,9 @@ type Lag struct {
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	h = Health{IsVirtual: e.virtual, Positions: map[string]int64{}}
 	if h.Now, err = e.Now(ctx); err != nil {
+		return h, err
+	}
+	if h.Hold, err = e.Hold(ctx); err != nil {
 		return h, err
 	}
 	if h.Backup, err = copyInfo(ctx, e.store); err != nil {
@@ -239,7 +248,8 @@ type Config struct {
 	// decides and is only compared with Now.
 	Now func() time.Time
 	// Skew is how far those two clocks may differ before the engine refuses to decide; the
-	// default is DefaultSkew. If it is negative, the store's clock is ignored and Now decides.
+	// default is DefaultSkew. If it is negative, Now decides and is always believed: the store's
+	// clock is ignored, and the engine never holds.
 	Skew time.Duration
 	// Log receives the failures that no caller sees, such as those of Run, without personal
 	// data. If it is nil, they are discarded.

@@ -30,7 +30,7 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 20)); err != nil {
 		t.Fatal(err)
 	}
-	if v = c.caseOf("ward", id); deref(v.Outcome) != "lapsed" || v.Holder != nil || slices.ContainsFunc(v.Next, func(o view.Option) bool { return o.Event != engine.AnswerFinding }) {
+	if v = c.caseOf("ward", id); deref(v.Outcome) != "lapsed" || v.Holder != nil || slices.ContainsFunc(v.Next, func(o view.Option) bool { return o.Event != engine.AnswerFinding && !casefile.IsCorrection(o.Event) }) {
 		t.Fatalf("after its wait: %+v", v)
 	}
 	if got := kinds(c.journal("ward", id)); got != "opened moved moved expired moved" {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -60,14 +61,24 @@ func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (
 	if id, err := erasable.find("", field); err == nil {
 		field = id
 	}
+	_, isItem := casefile.ItemTitle(field)
 	r.erase = []casefile.Document{}
 	for _, p := range private {
-		isSelected := p.Name == field || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField)
+		isSelected := p.Name == field || isItem && p.Name == record.ItemWords(field) || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField)
 		if isSelected && len(p.Value) > 0 {
-			r.erase = append(r.erase, casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)})
+			r.erase = append(r.erase, erasedValue(d.Machine, p))
 		}
 	}
 	return erasable, nil
+}
+
+// erasedValue returns what an erasure records of a private value. That of a paper names its files.
+func erasedValue(m *procedure.Machine, p store.PrivateValue) casefile.Document {
+	erased := casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)}
+	if _, isItem := casefile.ItemTitle(p.Name); isItem || m.Document(p.Name) != nil {
+		_, erased.Files, _ = record.DecodeFiles(p.Value)
+	}
+	return erased
 }
 
 // erasableValues returns the remaining personal values of a case as candidates. nameField
@@ -89,6 +100,8 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 			add(p.Name, f.Title)
 		} else if d := m.Document(p.Name); d != nil {
 			add(p.Name, d.Title)
+		} else if title, isItem := casefile.ItemTitle(strings.TrimPrefix(p.Name, "@")); isItem {
+			add(strings.TrimPrefix(p.Name, "@"), title)
 		} else if p.Name == Reason {
 			add(Reason, bilingual("Lý do", "Reason"))
 		}

@@ -146,9 +146,12 @@ func wrap(err error) error {
 	_, isError := errors.AsType[*Error](err)
 	_, isRefusal := errors.AsType[*RefusedError](err)
 	skew, isSkew := errors.AsType[*node.SkewError](err)
+	hold, isHeld := errors.AsType[*node.HoldError](err)
 	switch {
 	case isError || isRefusal:
 		return err
+	case isHeld:
+		return errHeld(hold)
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
 		return newError(ErrUnavailable,

@@ -15,7 +15,7 @@ import (
 // Feed returns at most limit entries of the log of the client's district, after a position (0
 // for the beginning), in order. Positions count from 1 in commit order and without gaps, so a
 // caller that continues from the last one misses nothing. Events have no personal values. A limit
-// below 1 is an ErrInvalid.
+// below 1 is an ErrInvalid. The entries of confidential cases that are closed to the caller are left out.
 //
 // A position belongs to one log: after a merger, follow each district that the ward continues.
 func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []view.Event, err error) {
@@ -30,7 +30,7 @@ func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []vie
 	if limit < 1 {
 		return nil, newError(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
 	}
-	cases := map[uuid.UUID]*describe.Case{}
+	cases := map[uuid.UUID]*describe.Case{} // nil for a hidden case
 	for rec, err := range q.store.Log(ctx, district, after) {
 		var entry casefile.Entry
 		if err == nil {
@@ -39,19 +39,26 @@ func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []vie
 		if err != nil {
 			return events, wrap(err)
 		}
-		d := cases[rec.Case]
-		if d == nil {
+		d, isKnown := cases[rec.Case]
+		if !isKnown {
+			isHidden := false
 			l, err := q.loadCase(ctx, store.Key{District: district, Case: rec.Case})
 			if err == nil {
+				isHidden, err = q.isHidden(ctx, l.machine, l.Case)
+			}
+			if err == nil && !isHidden {
 				d, err = q.describeFully(ctx, l)
 			}
 			if cases[rec.Case] = d; err != nil {
 				return events, err
 			}
 		}
+		if d == nil {
+			continue
+		}
 		events = append(events, view.Event{
 			Position: rec.Position, District: district, Case: d.File.ID, Number: d.Number, Procedure: d.Machine.Name,
-			Title: d.Machine.Title.In(c.lang), Entry: d.Entry(&entry),
+			Title: d.Machine.Title.In(c.lang), Entry: d.Entry(&entry), IsConfidential: d.Machine.Confidential,
 		})
 		if len(events) == limit {
 			break

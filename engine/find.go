@@ -79,7 +79,13 @@ func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward st
 		if err != nil {
 			return nil, err
 		}
-		if reach > ReachNothing {
+		isHidden := reach == ReachNothing
+		if !isHidden && m.dossier == nil {
+			if isHidden, err = c.hides(ctx, m.Key); err != nil {
+				return nil, err
+			}
+		}
+		if !isHidden {
 			visible = append(visible, m)
 		}
 	}

@@ -367,10 +367,13 @@ func (l *lister) add(item listItem) {
 	l.loaded = append(l.loaded, item)
 }
 
-// decode returns the item for a row, without its position.
+// decode returns the item for a row, without its position. That of a hidden case has a nil view.
 func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 	loaded, err := l.decodeRow(ctx, row)
 	if err != nil {
+		return listItem{}, err
+	}
+	if isHidden, err := l.isHidden(ctx, loaded.machine, loaded.Case); err != nil || isHidden {
 		return listItem{}, err
 	}
 	d, err := l.describe(ctx, loaded)
@@ -380,7 +383,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 	return listItem{view: &view.ListedCase{Case: d.Summary()}, own: d}, nil
 }
 
-// loadItems loads cases. The item of a missing case has a nil view.
+// loadItems loads cases. The item of a missing or hidden case has a nil view.
 func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
 	rows, err := l.store.Rows(ctx, keys)
 	if err != nil {

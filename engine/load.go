@@ -38,8 +38,8 @@ type loaded struct {
 	Continued []registerUpdate
 	// Calendar is the version of the calendar that is now in force.
 	Calendar string
-	// Reassigned are the open cases that got another holder.
-	Reassigned []node.Reassignment
+	// Adjusted are the open cases that got another holder or other dues.
+	Adjusted []node.Adjustment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
 }
@@ -93,6 +93,9 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 	}
 	l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return slices.Contains(o.Alongside, w.MissingDistrict()) })
 	doc, err := q.describeLoad(ctx, &l, o.On)
+	if err == nil {
+		doc.Reorganised, err = q.withoutHiddenMoves(ctx, doc.District, doc.Reorganised)
+	}
 	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
 }
 
@@ -132,10 +135,19 @@ func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error)
 			return "", err
 		}
 	}
-	if p, err := c.post(ctx, district); err != nil || p.org != nil {
-		return client.who.Officer, err
+	return c.authorIn(ctx, district)
+}
+
+// authorIn returns the caller as the register of a district names them.
+func (c *call) authorIn(ctx context.Context, district string) (string, error) {
+	who := c.client.who
+	if c.client.isOperator {
+		return register.CommandLine, nil
 	}
-	return client.who.District + ":" + client.who.Officer, nil // their plain id could name someone else there
+	if p, err := c.post(ctx, district); err != nil || p.org != nil {
+		return who.Officer, err
+	}
+	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
 }
 
 // loadNow records a file, after the planned ones whose date has come.
@@ -156,7 +168,7 @@ func (c *call) describeLoad(ctx context.Context, l *loaded, on calendar.Date) (d
 	lang := c.client.lang
 	doc = view.LoadedDistrict{
 		District: l.District, Title: c.districtTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
-		Reorganised: []view.ReorganisedCase{}, Warnings: faultTexts(l.Warnings, lang),
+		Reorganised: []view.ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
 		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
 	}
 	if on != 0 {
@@ -167,12 +179,17 @@ func (c *call) describeLoad(ctx context.Context, l *loaded, on calendar.Date) (d
 			District: r.District, Title: c.districtTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
 		})
 	}
-	for _, r := range l.Reassigned {
+	for _, r := range l.Adjusted {
 		d, err := c.district(ctx, l.District)
 		if err != nil {
 			return doc, err
 		}
-		doc.Reorganised = append(doc.Reorganised, view.ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
+		if r.From != r.To {
+			doc.Reorganised = append(doc.Reorganised, view.ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
+		}
+		for _, due := range r.Dues {
+			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
+		}
 	}
 	doc.Planned, err = c.plannedDates(ctx, l.District)
 	return doc, err
@@ -292,9 +309,9 @@ func (e *Engine) correctOpenCases(ctx context.Context, l *loaded) error {
 		if err != nil {
 			break
 		}
-		var moved []node.Reassignment
+		var moved []node.Adjustment
 		moved, err = e.node.Correct(ctx, r.District, now)
-		l.Reassigned = append(l.Reassigned, moved...)
+		l.Adjusted = append(l.Adjusted, moved...)
 	}
 	return wrap(err)
 }
@@ -410,14 +427,21 @@ func (e *Engine) recordFile(
 func (e *Engine) appendToRegister(
 	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
-	out := registerUpdate{District: district}
 	now, err := e.Now(ctx)
 	if err != nil {
-		return out, err
+		return registerUpdate{District: district}, err
 	}
 	if now.IsZero() {
 		now = virtualEpoch
 	}
+	return e.appendAt(ctx, district, now, changes)
+}
+
+// appendAt is appendToRegister at an instant, or as soon after it as the store allows.
+func (e *Engine) appendAt(
+	ctx context.Context, district string, now time.Time, changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	out := registerUpdate{District: district}
 	for range 1 + node.Retries {
 		state, err := e.node.Districts.Refresh(ctx, district)
 		if errors.Is(err, node.ErrNoDistrict) {

@@ -9,7 +9,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -48,6 +50,9 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	if err := l.collectByID(ctx, district, slices.Collect(maps.Keys(loaded))); err != nil {
 		return err
 	}
+	for _, item := range l.loaded {
+		item.view.Confirms = item.own != nil && w.confirms(item.own)
+	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(item.view) })
 	for _, unit := range w.units {
 		if l.q.Limit > 0 {
@@ -65,9 +70,9 @@ type workload struct {
 	org    *organisation.View
 	names  *describe.Names
 	now    time.Time
-	people []string // the officer, then those they stand in for
-	units  []string // where any of these people has a post
-	asked  map[uuid.UUID]bool
+	people []string           // the officer, then those they stand in for
+	units  []string           // where any of these people has a post
+	asked  map[uuid.UUID]bool // false for a case that is there only because it awaits some head
 }
 
 // mayInclude reports whether a case that officer has claimed ("" for nobody) can be part of the work.
@@ -77,7 +82,13 @@ func (w *workload) mayInclude(officer string) bool {
 
 // leads reports whether any of the people assigns the work of a unit.
 func (w *workload) leads(unit string) bool {
-	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.MayAssign(p, unit, w.now) })
+	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.IsInCharge(p, unit, w.now) })
+}
+
+// confirms reports whether a correction of the case waits for any of the people.
+func (w *workload) confirms(c *describe.Case) bool {
+	heads := casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, w.now)
+	return slices.ContainsFunc(w.people, func(p string) bool { return slices.Contains(heads, p) })
 }
 
 // includes reports whether a case is part of the work, and sets its Why, For and Asked.
@@ -96,6 +107,8 @@ func (w *workload) includes(c *view.ListedCase) bool {
 		why = view.WhyVacant
 	case owner < 0 && c.Outcome == nil && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
 		why = view.WhyAbsent
+	case owner < 0 && c.Outcome == nil && officer == "" && c.WaitsFor == nil && !c.Suspended && w.leads(holder.Unit):
+		why = view.WhyUnclaimed
 	case owner < 0:
 		why = view.WhyAsked
 	case c.WaitsFor != nil || c.Suspended:
@@ -108,11 +121,11 @@ func (w *workload) includes(c *view.ListedCase) bool {
 	if c.Why = &why; owner > 0 {
 		c.For, c.ForName = new(w.people[owner]), w.names.Officer(w.people[owner])
 	}
-	return why != view.WhyAsked || c.Asked
+	return why != view.WhyAsked || c.Asked || c.Confirms
 }
 
-// casesAwaitingAnswer returns the cases with a finding that the officer must answer. For
-// the changed cases it reads the journal instead of the summary.
+// casesAwaitingAnswer returns the cases with a finding or a leader's question that the officer
+// must answer. For the changed cases it reads the journal instead of the summary.
 func (l *lister) casesAwaitingAnswer(
 	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
@@ -122,6 +135,9 @@ func (l *lister) casesAwaitingAnswer(
 	}
 	asked := map[uuid.UUID]bool{}
 	for id, who := range all {
+		if strings.HasPrefix(who, node.AwaitsHead) {
+			asked[id] = false
+		}
 		if slices.ContainsFunc(strings.Fields(who), func(who string) bool {
 			unit, isUnit := strings.CutSuffix(who, "/")
 			return who == l.q.Mine || isUnit && org.Leads(l.q.Mine, unit)
@@ -135,7 +151,7 @@ func (l *lister) casesAwaitingAnswer(
 		if err != nil {
 			return nil, err
 		}
-		if len(unansweredFindings(d, l.q.Mine, "", l.now)) > 0 {
+		if d.File.IsAsked(l.q.Mine) || slices.ContainsFunc(openQuestions(d), mayAnswer(d, l.q.Mine, "", l.now)) {
 			asked[id] = true
 		}
 	}
@@ -155,7 +171,7 @@ func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.U
 		if err != nil {
 			return err
 		}
-		if w.includes(item.view) {
+		if item.view != nil && w.includes(item.view) {
 			l.add(item)
 		}
 	}

@@ -229,6 +229,8 @@ type remoteStore struct {
 	gone  atomic.Bool
 }
 
+func (r *remoteStore) IsElsewhere(context.Context) (bool, error) { return true, nil }
+
 func (r *remoteStore) WallTime(context.Context) (time.Time, error) {
 	if r.gone.Load() {
 		return time.Time{}, store.ErrUnavailable

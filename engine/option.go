@@ -42,11 +42,20 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if err != nil {
 		return doc, err
 	}
+	if d.File.Items > 0 { // their words are the labels of their fields
+		if err := q.addPrivate(ctx, d); err != nil {
+			return doc, err
+		}
+	}
 	if doc.Options, err = q.options(ctx, r, d); err != nil {
 		return doc, err
 	}
 	if ref != "" {
-		doc.Case = d.File.ID
+		doc.Case, doc.IsEnded = d.File.ID, d.File.Ended()
+	} else if o.Received != "" && doc.Options[0].Possible {
+		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
+			return doc, err
+		}
 	}
 	doc.AsOf, err = q.asOf(ctx, d.File.District)
 	return doc, err
@@ -93,6 +102,16 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 			return nil, err
 		}
 	}
+	if r.cmd.Event == Void && d.File.Started() {
+		if err := c.findTwin(ctx, r); err != nil {
+			return nil, err
+		}
+	}
+	if d.File.Ended() {
+		if r.isFollowed, err = c.isFollowed(ctx, r.key); err != nil {
+			return nil, err
+		}
+	}
 	event := r.cmd.Event
 	options, err := r.forms(d)
 	if err == nil && d.File.Started() && (event == "" || event == AnswerFinding) {
@@ -118,65 +137,73 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 
 // forms returns the options of a case, given what the request has filled in so far.
 func (r *request) forms(d *describe.Case) ([]casefile.Option, error) {
-	cmd, err := r.prepare(d.Machine, cmp.Or(d.Register.Calendar(d.File.Calendar), d.Calendar()))
+	cmd, err := r.prepare(d.File, d.Machine, cmp.Or(d.Register.Calendar(d.File.Calendar), d.Calendar()))
 	if err != nil {
 		return nil, err
 	}
 	return casefile.Forms(d.Machine, d.Register, d.Register.Timeline, d.File, cmd, node.AfterLastRecord(d.Register, r.now))
 }
 
-// addAnswerOption adds the option to answer a finding, with its form, if a finding waits for the
-// actor or the request names one.
+// addAnswerOption adds the option to answer, with its form, if a finding waits for the actor or
+// the request names one.
 func (r *request) addAnswerOption(d *describe.Case, options []casefile.Option) ([]casefile.Option, error) {
-	choices, isChosen := unansweredFindings(d, r.cmd.Actor, r.cmd.For, r.now), r.cmd.Finding != ""
-	if len(choices) == 0 && !isChosen {
+	r.questions = r.questionsIn(d)
+	if r.cmd.Finding == "" && !slices.ContainsFunc(r.questions, mayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)) {
 		return options, nil
 	}
 	r.cmd.Event = AnswerFinding
-	if !isChosen {
-		r.cmd.Finding = choices[0].Value // any finding that they may answer yields the form
-	}
-	r.question = questionFor(d, r.cmd.Finding)
 	form, err := r.forms(d)
 	if err != nil {
 		return nil, err
 	}
 	form[0].By = []string{casefile.ByRespondent}
-	form[0].Fields = slices.Insert(slices.Clip(form[0].Fields), 0, casefile.Field{
-		Name: "finding", Title: bilingual("Dấu hiệu cần kiểm tra", "Finding"),
-		Kind: casefile.FindingField, Need: casefile.Required, Filled: isChosen, Choices: choices,
-	})
 	return append(slices.DeleteFunc(options, func(o casefile.Option) bool { return o.Event == AnswerFinding }), form...), nil
 }
 
-// unansweredFindings returns the findings of a case that wait for an answer from person, who
-// acts for whom. The person casefile.Engine means anybody.
-func unansweredFindings(d *describe.Case, person, whom string, now time.Time) (list []casefile.Choice) {
+// questionsIn returns the open questions of a case, led by the finding that the request names or
+// else by one that its actor may answer. If the case does not show the named finding there are
+// none, so Decide refuses the command but a retry still gets its first answer.
+func (r *request) questionsIn(d *describe.Case) []casefile.Question {
+	open := openQuestions(d)
+	var first casefile.Question
+	if r.cmd.Finding != "" {
+		i := finding.IndexByID(d.Found(), r.cmd.Finding)
+		if i < 0 {
+			return nil
+		}
+		first = questionOf(&d.Found()[i])
+	} else if i := slices.IndexFunc(open, mayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)); i >= 0 {
+		first = open[i]
+	} else {
+		return open
+	}
+	return slices.Insert(slices.DeleteFunc(open, func(q casefile.Question) bool {
+		return q.Indicator == first.Indicator && slices.Equal(q.Cites, first.Cites) && slices.Equal(q.Parties, first.Parties)
+	}), 0, first)
+}
+
+// openQuestions returns the findings of a case that wait for an answer.
+func openQuestions(d *describe.Case) (list []casefile.Question) {
 	found := d.Found()
 	for _, i := range finding.Unanswered(d.Register, found, finding.AnswerEntries(d.History)) {
-		f := &found[i]
-		if person == casefile.Engine || casefile.MayAnswer(d.Machine, d.Register.Timeline, d.File, questionOf(f, f.Answerable()), person, whom, now) {
-			list = append(list, casefile.Choice{Value: finding.ID(found, i), Title: d.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator).Title})
-		}
+		list = append(list, questionOf(&found[i]))
 	}
 	return list
 }
 
-// questionFor returns the question that answers the finding with an id. If the case does not
-// show that finding, the question is empty, so Decide refuses the command but a retry still
-// gets its first answer.
-func questionFor(d *describe.Case, id string) *casefile.Question {
-	found := d.Found()
-	if i := finding.IndexByID(found, id); i >= 0 {
-		return questionOf(&found[i], found[i].Parties)
+// mayAnswer returns a test of whether person, who acts for whom, may answer a question. The
+// person casefile.Engine means anybody.
+func mayAnswer(d *describe.Case, person, whom string, now time.Time) func(casefile.Question) bool {
+	return func(q casefile.Question) bool {
+		return person == casefile.Engine || casefile.MayAnswer(d.Machine, d.Register.Timeline, d.File, q, person, whom, now)
 	}
-	return &casefile.Question{}
 }
 
-// questionOf addresses a finding to some of its parties.
-func questionOf(f *finding.Finding, parties []finding.Party) *casefile.Question {
-	q := &casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
-	for _, p := range parties {
+// questionOf addresses a finding to the parties that answer for it. Whoever only received the
+// case cannot answer in their place.
+func questionOf(f *finding.Finding) casefile.Question {
+	q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
+	for _, p := range f.Answerable() {
 		q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
 	}
 	return q

@@ -327,6 +327,12 @@ func (o *overview) addComparison(ctx context.Context) error {
 		circulating, early = append(circulating, w.Activity.Circulating...), append(early, w.Activity.Early...)
 	}
 	o.doc.Procedures, o.doc.Pairs = describe.Progress(wards), firstN(describe.Pairs(wards), maxUnitPairs)
+	if circulating, err = withoutHidden(ctx, o.call, circulating, func(k *store.Key) store.Key { return *k }); err != nil {
+		return err
+	}
+	if early, err = withoutHidden(ctx, o.call, early, func(r *describe.EarlyResult) store.Key { return r.Key }); err != nil {
+		return err
+	}
 	if err := o.addCirculating(ctx, circulating); err != nil {
 		return err
 	}

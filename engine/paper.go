@@ -1,13 +1,22 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
+	"iter"
+	"path"
 	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -17,17 +26,63 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// OnPaper, as a value of Command.Documents, is an officer's word that the document was received
+// on paper. It satisfies a move's needs as a file does.
+const OnPaper = "on_paper"
+
 // Paper is an uploaded file.
 type Paper struct {
 	// ID is the value for Command.Documents. Anyone who has it can hand the paper in and
 	// prove its content, so it must not appear in URLs or logs.
 	ID string
-	// Type is the media type that its first bytes show, if it is a picture or PDF, which
-	// browsers display without running anything. Otherwise it is "application/octet-stream".
+	// Name is the name that it was given with [Paper.Named], or "". It is personal.
+	Name string
+	// Type is the media type that its first bytes show, if it is a picture or PDF, which browsers
+	// display without running anything, or that of an office document if its name says so.
+	// Otherwise it is "application/octet-stream".
 	Type string
 	Size int64 // in bytes
 	// Inline is set if a browser may display it. Otherwise it must be offered as a download.
 	Inline bool
+}
+
+// Named returns the paper with the name of its file, which the new ID carries into the command.
+// Folders and control characters are dropped, and only the last 200 characters are kept.
+func (p Paper) Named(name string) Paper {
+	p.ID, _, _ = strings.Cut(p.ID, ".")
+	if p.Name = cleanFileName(name); p.Name != "" {
+		p.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(p.Name))
+	}
+	if !p.Inline {
+		p.Type = cmp.Or(officeTypes[extension(p.Name)], unknownType)
+	}
+	return p
+}
+
+func cleanFileName(name string) string {
+	name = norm.NFC.String(strings.TrimSpace(name[strings.LastIndexAny(name, `/\`)+1:]))
+	letters := slices.DeleteFunc([]rune(name), func(r rune) bool { return !unicode.IsGraphic(r) })
+	return string(letters[max(0, len(letters)-200):])
+}
+
+// extension returns the end of a file's name, such as ".docx", or "" if it has no plain one.
+func extension(name string) string {
+	ext := strings.ToLower(path.Ext(name))
+	if len(ext) < 2 || len(ext) > 9 || strings.Trim(ext[1:], "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
+		return ""
+	}
+	return ext
+}
+
+const unknownType = "application/octet-stream"
+
+// officeTypes are the types of documents that a browser saves and never displays, by extension.
+var officeTypes = map[string]string{
+	".doc":  "application/msword",
+	".docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+	".odt":  "application/vnd.oasis.opendocument.text",
+	".xls":  "application/vnd.ms-excel",
+	".xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 }
 
 // PaperFile is an open paper. The caller must close it.
@@ -36,6 +91,9 @@ type PaperFile struct {
 	io.ReadSeekCloser
 	// Case is the id of its case.
 	Case string
+	// SaveAs is the name under which to save it, such as "H29-261201-0001-form.docx", or
+	// "…-card-2.jpg" for the second of several files. It names no person.
+	SaveAs string
 }
 
 // Receive uploads a paper, whose ID a command then hands in. It reads r to its end, so the
@@ -60,8 +118,8 @@ func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 
 // receive writes a paper to a store of papers, or nowhere if that is nil.
 func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Reader) (Paper, error) {
-	var p paperID
-	if _, err := io.ReadFull(random, p.salt[:]); err != nil {
+	p := record.File{Salt: make([]byte, sha256.Size)}
+	if _, err := io.ReadFull(random, p.Salt); err != nil {
 		return Paper{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
 	source := &errorReader{Reader: r}
@@ -75,8 +133,8 @@ func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Re
 		if size == 0 {
 			return "", newError(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty")
 		}
-		sum.Sum(p.digest[:0])
-		return p.name(), nil
+		p.Digest = sum.Sum(nil)
+		return node.PaperName(p.Commitment()), nil
 	}
 	var err error
 	if papers == nil {
@@ -87,7 +145,7 @@ func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Re
 	if source.err != nil {
 		return Paper{}, source.err
 	}
-	out := Paper{ID: p.String(), Size: size}
+	out := Paper{ID: base64.RawURLEncoding.EncodeToString(slices.Concat(p.Salt, p.Digest)), Size: size}
 	out.Type, out.Inline = head.contentType()
 	return out, paperStoreError(err)
 }
@@ -148,28 +206,92 @@ func (h *fileHead) contentType() (name string, inline bool) {
 			return s.name, true
 		}
 	}
-	return "application/octet-stream", false
+	return unknownType, false
 }
 
-// paperID is the salt and digest from which the journal's commitment to a paper is made.
-type paperID struct{ salt, digest [sha256.Size]byte }
-
-// String encodes it for Paper.ID.
-func (p *paperID) String() string {
-	return base64.RawURLEncoding.EncodeToString(append(p.salt[:], p.digest[:]...))
-}
-
-func parsePaperID(text string) (p paperID, ok bool) {
-	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
-	if err != nil || len(b) != len(p.salt)+len(p.digest) {
-		return p, false
+// parsePaper returns the files in a value of Command.Documents; OnPaper has none. The ID of a file
+// holds its salt and digest and, after a dot, its name.
+func parsePaper(text string) (files []record.File, ok bool) {
+	if text == OnPaper {
+		return []record.File{}, true
 	}
-	copy(p.digest[:], b[copy(p.salt[:], b):])
-	return p, true
+	for id := range strings.SplitSeq(text, ",") {
+		id, encodedName, _ := strings.Cut(strings.TrimSpace(id), ".")
+		b, err := base64.RawURLEncoding.Strict().DecodeString(id)
+		name, nameErr := base64.RawURLEncoding.Strict().DecodeString(encodedName)
+		if err != nil || nameErr != nil || len(b) != 2*sha256.Size {
+			return nil, false
+		}
+		files = append(files, record.File{Salt: b[:sha256.Size], Digest: b[sha256.Size:], Name: cleanFileName(string(name))})
+	}
+	return files, true
 }
 
-// name returns the name under which the paper is stored.
-func (p *paperID) name() string { return node.PaperName(record.Commitment(p.salt[:], p.digest[:])) }
+// files yields every file of the command with the name of its document. It skips a malformed
+// document, which prepare reports.
+func (r *request) files() iter.Seq2[string, record.File] {
+	return func(yield func(string, record.File) bool) {
+		for _, name := range sortedKeys(r.cmd.Documents) {
+			files, _ := parsePaper(r.cmd.Documents[name])
+			for _, file := range files {
+				if !yield(name, file) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// paper converts one of Command.Documents, and adds the list of its files to r.private.
+func (r *request) paper(name string) (paper casefile.Document, err error) {
+	files, ok := parsePaper(r.cmd.Documents[name])
+	switch {
+	case !ok:
+		return paper, newError(ErrInvalid,
+			"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
+			withHint("gửi tệp lên trước", "upload the file first")
+	case len(files) > record.MaxFiles:
+		most := strconv.Itoa(record.MaxFiles)
+		return paper, newError(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
+			withHint("gộp các trang vào một tệp PDF", "join its pages into one PDF")
+	case len(files) == 0 && r.cmd.Actor == Applicant:
+		return paper, newError(ErrInvalid,
+			"chỉ công chức mới ghi được là đã nhận bản giấy của «"+name+"»", "only an officer can mark «"+name+"» as received on paper").
+			withHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the paper to the desk")
+	}
+	value, public := record.EncodeFiles(files)
+	paper = casefile.Document{Name: name, Files: public}
+	if len(files) == 0 {
+		paper.Commitment, err = r.conceal(name, value)
+		return paper, err
+	}
+	salt := files[0].Salt // it is secret already, and is erased with the list
+	paper.Commitment = record.Commitment(salt, value)
+	r.private = append(append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value}), record.FileSearchValues(paper)...)
+	return paper, nil
+}
+
+// addItems adds Command.Items to what a command asks for, and their words to r.private. The case
+// has had some items before.
+func (r *request) addItems(cmd *casefile.Command, before int) error {
+	for _, words := range r.cmd.Items {
+		if words = norm.NFC.String(strings.TrimSpace(words)); words == "" {
+			continue // it counts as absent, like a blank value
+		}
+		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
+			return newError(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other papers, each in up to 300 characters").
+				withHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each paper, and explain in the reason")
+		}
+		name := casefile.ItemName(before + len(cmd.Items) + 1)
+		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
+		if err != nil {
+			return err
+		}
+		cmd.Items = append(cmd.Items, casefile.Document{Name: name, Commitment: commitment})
+		cmd.Lacks = append(slices.Clip(cmd.Lacks), name)
+	}
+	return nil
+}
 
 // checkPapers rejects a command with a paper that was not uploaded, was handed in before,
 // or is about to be removed. The retry of an accepted command passes.
@@ -177,14 +299,10 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 	if e.node.Papers == nil {
 		return nil
 	}
-	for _, name := range sortedKeys(r.cmd.Documents) {
-		id, ok := parsePaperID(r.cmd.Documents[name])
-		if !ok {
-			continue // prepare reports that
-		}
+	for name, file := range r.files() {
 		message := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
 			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
-		p, err := e.node.Papers.Open(ctx, id.name())
+		p, err := e.node.Papers.Open(ctx, node.PaperName(file.Commitment()))
 		if err == nil {
 			err = p.Close()
 			if !p.Attached && e.config.Now().Sub(p.Stored) < node.PaperLife {
@@ -208,9 +326,9 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 	return nil
 }
 
-// Paper opens a paper of a case by the name of its document. It needs the right to read personal
-// values. It returns ErrNotFound if there is none, if it was erased, or if its file is not here,
-// as in any audit copy.
+// Paper opens a file of a case. name is that of its document, such as "card", for the first file,
+// and "card.2" for the second. It needs the right to read personal values. It returns ErrNotFound
+// if there is no such file, if it was erased, or if it is not here, as in any audit copy.
 func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error) {
 	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {
@@ -231,25 +349,45 @@ func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error
 	if err != nil {
 		return nil, err
 	}
+	name, place, isLater := strings.Cut(name, ".")
 	i := slices.IndexFunc(current.Documents, func(doc casefile.Document) bool { return doc.Name == name })
 	if i < 0 {
 		return nil, newError(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
 	}
-	if isErased(d.Private, current.Documents[i]) {
-		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+	files, _, isKept := record.DecodeFiles(record.Find(d.Private, current.Documents[i].Commitment))
+	nth := 1
+	if isLater {
+		nth, _ = strconv.Atoi(place)
 	}
-	file, err := q.openPaperFile(ctx, current.Documents[i].Commitment)
+	switch count := strconv.Itoa(len(files)); {
+	case !isKept:
+		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+	case len(files) == 0:
+		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» nhận bản giấy, không có tệp", "the document «"+name+"» was received on paper and has no file")
+	case nth < 1 || nth > len(files):
+		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» chỉ có tệp từ 1 đến "+count, "the document «"+name+"» has only the files 1 to "+count)
+	}
+	file, err := q.openPaperFile(ctx, files[nth-1].Commitment(), files[nth-1].Name)
 	if err != nil {
 		return nil, err
 	}
 	if file == nil {
 		return nil, newError(ErrNotFound, "tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
 	}
-	file.Case = current.ID
+	file.Case, file.SaveAs = current.ID, d.Number+"-"+name
+	if len(files) > 1 {
+		file.SaveAs += "-" + strconv.Itoa(nth)
+	}
+	if _, shown, _ := strings.Cut(file.Type, "/"); file.Inline {
+		file.SaveAs += "." + strings.Replace(shown, "jpeg", "jpg", 1)
+	} else {
+		file.SaveAs += extension(file.Name)
+	}
 	return file, nil
 }
 
-// papers lists the papers of a case. Whether one was erased, its type and its size are not personal.
+// papers lists the papers of a case. Whether one was erased and the sizes of its files are not
+// personal; their names and types are.
 func (c *call) papers(ctx context.Context, d *describe.Case) ([]view.CasePaper, error) {
 	info, err := c.backupInfo(ctx)
 	private := d.Private
@@ -263,30 +401,35 @@ func (c *call) papers(ctx context.Context, d *describe.Case) ([]view.CasePaper, 
 	papers := make([]view.CasePaper, len(d.File.Documents))
 	for i, doc := range d.File.Documents {
 		p := &papers[i]
-		p.Name, p.Title = doc.Name, d.Labels.Documents[doc.Name].In(d.Lang)
-		if p.Erased = !info.ForAudit && isErased(private, doc); p.Erased || info.ForAudit {
-			continue
+		p.Name, p.Title = doc.Name, d.PaperTitle(doc.Name)
+		files, _, isKept := record.DecodeFiles(record.Find(private, doc.Commitment))
+		p.OnPaper, p.Erased, p.Files = doc.Files == "", !info.ForAudit && !isKept, []view.CaseFile{}
+		for j, f := range files {
+			shown := view.CaseFile{Ref: describe.FileRef(doc.Name, j)}
+			file, err := c.openPaperFile(ctx, f.Commitment(), f.Name)
+			if d.IsReadable && f.Name != "" {
+				shown.Name = &f.Name
+			}
+			if file != nil {
+				shown.Size, err = &file.Size, paperStoreError(file.Close())
+			}
+			if file != nil && d.IsReadable {
+				shown.Type = &file.Type
+			}
+			if err != nil {
+				return nil, err
+			}
+			p.Files = append(p.Files, shown)
 		}
-		file, err := c.openPaperFile(ctx, doc.Commitment)
-		if file != nil {
-			p.Type, p.Size, err = &file.Type, &file.Size, paperStoreError(file.Close())
-		}
-		if err != nil {
-			return nil, err
+		if len(p.Files) > 0 {
+			p.Type, p.Size = p.Files[0].Type, p.Files[0].Size
 		}
 	}
 	return papers, nil
 }
 
-// isErased reports whether the private values of a case no longer name a paper.
-func isErased(private []store.PrivateValue, doc casefile.Document) bool {
-	return !slices.ContainsFunc(private, func(p store.PrivateValue) bool {
-		return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment
-	})
-}
-
-// openPaperFile opens the paper with a commitment. It returns nil if the file is not here.
-func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitment) (*PaperFile, error) {
+// openPaperFile opens the file with a commitment and a name. It returns nil if the file is not here.
+func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitment, name string) (*PaperFile, error) {
 	if e.config.Papers == nil {
 		return nil, nil
 	}
@@ -307,5 +450,7 @@ func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitme
 	}
 	c := &PaperFile{Paper: Paper{Size: p.Size}, ReadSeekCloser: p}
 	c.Type, c.Inline = h.contentType()
+	c.Paper = c.Named(name)
+	c.ID = "" // it has been handed in
 	return c, nil
 }

@@ -237,3 +237,85 @@ func TestAPaperOfTwoCasesGoesWithTheLast(t *testing.T) {
 		t.Error(left, err)
 	}
 }
+
+// The front and back of a card are one paper. Their names are as private as their content.
+func TestAPaperOfSeveralFiles(t *testing.T) {
+	c, papers, ahead := cityWithPapers(t)
+	o := opening("one")
+	o.Documents = map[string]string{"form": c.receive("%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + c.receive("back").Named("Hoa 2.DOCX").ID}
+	stored, err := papers.Unattached(t.Context(), time.Now().Add(time.Hour))
+	if err != nil || len(stored) != 2 {
+		t.Fatal(stored, err)
+	}
+	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the sweep must find each file's case
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
+		t.Fatal(err)
+	}
+	*ahead = 48 * time.Hour
+	if err := c.Settle(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	child := c.row("ward", a.Case).Children[0].ID
+	got := c.readPaper("ward", a.Case, "form") + "|" + c.readPaper("police", child, "question.2") + "|" + c.readPaper("ward", a.Case, "form.3")
+	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
+		t.Error(got)
+	}
+	back, err := c.Within("ward").Paper(t.Context(), a.Case, "form.2")
+	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || !strings.HasSuffix(back.Type, ".document") || back.Close() != nil {
+		t.Errorf("%+v, %v", back, err)
+	}
+	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 2 {
+		t.Errorf("%+v, %v", v, err)
+	}
+	for _, name := range stored { // the audit reads each of them
+		original, err := papers.Open(t.Context(), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, content := range []io.Reader{strings.NewReader("forged"), original} {
+			err := errors.Join(papers.Remove(t.Context(), name), papers.Put(t.Context(), func(w io.Writer) (string, error) {
+				_, err := io.Copy(w, content)
+				return name, err
+			}))
+			if v, auditErr := engine.AuditStore(t.Context(), c.store, papers); err != nil || auditErr != nil || v.OK != (i == 1) {
+				t.Errorf("%+v, %v, %v", v, err, auditErr)
+			}
+		}
+	}
+
+	if _, err := c.Do(t.Context(), a.Case, erasure("form")); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range stored {
+		if _, err := papers.Open(t.Context(), name); !errors.Is(err, store.ErrNotFound) {
+			t.Errorf("a file outlives its erasure: %v", err)
+		}
+	}
+	c.checkAudit()
+}
+
+func TestAPaperReceivedOnPaper(t *testing.T) {
+	c, papers, _ := cityWithPapers(t)
+	o := opening("one")
+	o.Documents = map[string]string{"form": engine.OnPaper}
+	a, err := c.OpenCase(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
+		t.Errorf("%+v, %v", again, err)
+	}
+	if got := c.readPaper("ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
+		t.Error(got)
+	}
+	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.MissingPapers != 0 {
+		t.Errorf("%+v, %v", v, err)
+	}
+	o.ID, o.Actor = "two", engine.Applicant
+	if _, err := c.OpenCase(t.Context(), o); err == nil || !strings.Contains(err.Error(), "only an officer") {
+		t.Error(err)
+	}
+}

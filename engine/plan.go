@@ -226,7 +226,7 @@ func (e *Engine) watchPlans(ctx context.Context) {
 	ticker := time.NewTicker(cmp.Or(min(e.config.Poll, planPollInterval), planPollInterval))
 	defer ticker.Stop()
 	for ctx.Err() == nil {
-		if now, err := e.Now(ctx); err == nil { // the node's loop logs a failing clock
+		if now, err := e.node.Now(ctx); err == nil { // the node's loop logs a failing clock
 			e.tryApplyPlans(ctx, now)
 		}
 		select {

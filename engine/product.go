@@ -49,6 +49,9 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 		all, name = append(all, products...), cmp.Or(name, d.Names.Officers[officer].Name)
 	}
 	doc = describe.SumProducts(all)
+	if doc.Products, err = withoutHidden(ctx, q, doc.Products, func(p *view.Product) store.Key { return keyOf(p.District, p.Case) }); err != nil {
+		return view.Products{}, err
+	}
 	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
 	doc.AsOf, err = q.asOf(ctx, district)
 	return doc, err

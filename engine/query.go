@@ -41,7 +41,7 @@ type Query struct {
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
 	Overdue, Suspended bool
 	// Settled selects the applications that were settled under a time limit, and Circulating the
-	// open cases that are being passed around, as [Client.Overview] counts them. Each costs one
+	// open cases in which work came back, as [Client.Overview] counts them. Each costs one
 	// more read for each case of the page.
 	Settled, Circulating bool
 	// Watched selects the dossiers of official systems, and Own selects our own cases.
@@ -56,7 +56,7 @@ type Query struct {
 	After string
 	Limit int
 	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
-	// adds the next moves and the timeline. Each costs one more read for each case of the page.
+	// adds the next moves and the latest entry. Each costs one more read for each case of the page.
 	Applicants, Details bool
 }
 
@@ -147,18 +147,20 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	doc := item.view
 	if d := item.dossier; d != nil {
 		doc.Calendar = d.Calendar()
-		if l.q.Details {
-			doc.Timeline = d.Detail(l.now).Timeline
-		}
 		_, err := l.addListedApplicant(ctx, &doc.Case, d)
 		return err
 	}
 	doc.Calendar = item.own.Calendar()
+	if doc.Overdue {
+		if doc.Inherited, err = l.inherited(ctx, item.own); err != nil {
+			return err
+		}
+	}
 	if l.q.Applicants || l.q.Text != "" {
 		if err := l.addPrivate(ctx, item.own); err != nil {
 			return err
 		}
-		doc.Applicant = item.own.Applicant()
+		doc.Applicant, doc.Phone = item.own.Applicant(), item.own.Values()[procedure.Phone]
 	}
 	if !l.q.Details {
 		return nil
@@ -166,7 +168,8 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	if err := l.addJournal(ctx, item.own); err != nil {
 		return err
 	}
-	if doc.Timeline = item.own.Timeline(); !item.own.History.Settled.IsZero() {
+	doc.Latest, doc.Lacks = item.own.Latest(), item.own.Progress().Lacks
+	if !item.own.History.Settled.IsZero() {
 		doc.Settled = &item.own.History.Settled
 	}
 	doc.Next, err = l.nextMoves(ctx, item.own)

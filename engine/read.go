@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A case is read in up to four steps, each of which costs more than the last: loadCase reads
@@ -115,18 +116,39 @@ func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
 	return wrap(err)
 }
 
+// inherited returns where an overdue case became late, for a document that is made without its
+// history. It reads the journal up to the case's latest entry. A corrupt journal shows nothing,
+// so that one case cannot take a whole list with it.
+func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited, error) {
+	entries, _, err := c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID))
+	if errors.Is(err, store.ErrCorrupt) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, wrap(err)
+	}
+	h, err := history.Of(d.Register, d.Machine, entries[:min(int(d.File.Seq), len(entries))], d.File.At)
+	if err != nil {
+		return nil, wrap(err)
+	}
+	return d.Inherited(h), nil
+}
+
 // addPrivate adds the personal values and reasons of a case, if the caller may read them. It is
-// the only way by which they reach a document.
+// the only way by which they reach a document. A leader reads by rank alone, so each look is logged.
 func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
 	if err := c.addProcedure(ctx, d); err != nil {
 		return err
 	}
-	may, err := c.mayRead(ctx, d.Machine, d.File)
-	if err != nil || !may {
+	access, err := c.access(ctx, d.Machine, d.File)
+	if err != nil || access == casefile.NoAccess {
 		return err
 	}
 	if info, err := c.backupInfo(ctx); err != nil || info.ForAudit {
 		return err
+	}
+	if access == casefile.LeaderAccess {
+		c.config.Log.InfoContext(ctx, "a leader read a case", "district", d.File.District, "case", d.File.ID, "officer", c.client.who.Officer)
 	}
 	k := keyOf(d.File.District, d.File.ID)
 	d.Private, err = c.store.Private(ctx, k.District, k.Case)
@@ -140,8 +162,8 @@ func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 		return err
 	}
 	if may, err := c.mayRead(ctx, d.Machine, d.File); err != nil || !may {
-		return cmp.Or[error](err, newError(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ mới xem được dữ liệu cá nhân và giấy tờ",
-			"only units that have worked on the case can see its personal values and papers"))
+		return cmp.Or[error](err, newError(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ và lãnh đạo cấp trên mới xem được dữ liệu cá nhân và giấy tờ",
+			"only units that have worked on the case, and their leaders, can see its personal values and papers"))
 	}
 	return newError(ErrNotFound,
 		"bản sao này để kiểm tra, không kèm dữ liệu cá nhân, giấy tờ", "this is an audit copy, which contains no personal values or documents")

@@ -99,7 +99,7 @@ func ownerIn(d *describe.District, id string) finding.Owner {
 
 // survey reads the logs of a ward, and what its report needs besides.
 func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQuery, owner finding.Owner) (_ *describe.Survey, err error) {
-	s := &describe.Survey{District: d, Query: *q, Others: map[string]*describe.District{}, Survey: &finding.Survey{
+	s := &describe.Survey{District: d, Query: *q, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: &finding.Survey{
 		Machine:   func(identity string) (*procedure.Machine, error) { return c.node.Machines.Get(ctx, identity) },
 		Procedure: q.Procedure, Unit: q.Unit, Owner: owner, Designed: q.Designed,
 	}}
@@ -119,7 +119,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 			return nil, err
 		}
 		s.Survey.Register = reportRegister{State: state, indicators: q.Indicators}
-		if err := c.surveyLog(ctx, s.Survey, state.District, progress); err != nil {
+		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
 			return nil, wrap(err)
 		}
 	}
@@ -206,16 +206,25 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 // progressInterval is the number of entries between calls of the function of ReportQuery.Progress.
 const progressInterval = 1000
 
-// surveyLog feeds the log of a district to a survey.
-func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
+// surveyLog feeds the log of a district to a survey, and notes its hidden cases.
+func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district string, progress func(int)) error {
 	n := 0
-	for rec, err := range e.store.Log(ctx, district, 0) {
+	for rec, err := range c.store.Log(ctx, district, 0) {
 		if err != nil {
 			return err
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
+		}
+		if entry.Opening != nil {
+			m, err := s.Machine(entry.Opening.Identity)
+			if err == nil && m.Confidential {
+				s.Hidden[rec.Case.String()], err = c.hides(ctx, store.Key{District: district, Case: rec.Case})
+			}
+			if err != nil {
+				return err
+			}
 		}
 		if err := s.Add(rec.Case.String(), &entry); err != nil {
 			return err

@@ -30,6 +30,7 @@ import (
 type request struct {
 	cmd     Command
 	channel Channel
+	lang    i18n.Lang // in which typed values are read
 	id      uuid.UUID // of the command
 	now     time.Time
 	key     store.Key // the case, and the district in whose log it is
@@ -37,10 +38,13 @@ type request struct {
 	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
 
-	opening  *Opening            // only for OpenCase and Options
-	newCase  *casefile.Case      // the empty case to open; nil for an existing case
-	erase    []casefile.Document // the values to erase; non-nil only for Erase
-	question *casefile.Question  // the finding to answer; only for AnswerFinding
+	opening   *Opening            // only for OpenCase and Options
+	newCase   *casefile.Case      // the empty case to open; nil for an existing case
+	erase     []casefile.Document // the values to erase; non-nil only for Erase
+	questions []casefile.Question // the findings to answer; only for AnswerFinding
+	twin      string              // the number of the case that the value Twin names; only for Void
+
+	isFollowed bool // another case follows this one; only looked up if it may be reopened
 }
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
@@ -94,7 +98,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	if cmd.Event == Erase && cmd.Field != "" {
 		cmd.Lacks = []string{cmd.Field}
 	}
-	return &request{cmd: cmd, channel: who.Channel, now: c.now, random: c.config.Random}, nil
+	return &request{cmd: cmd, channel: who.Channel, lang: c.client.lang, now: c.now, random: c.config.Random}, nil
 }
 
 // normalise returns values in Unicode's composed form, like the names and choices of a
@@ -141,7 +145,7 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 
 // target tells the node which case to load.
 func (r *request) target() node.Request {
-	t := node.Request{Key: r.key, At: r.now, Refold: r.cmd.Event == TakeBack}
+	t := node.Request{Key: r.key, At: r.now, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
 	if r.newCase != nil {
 		t.Open, t.Procedure = r.newCase, r.opening.Procedure
 	}
@@ -176,14 +180,15 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 
 // prepare builds the command for casefile.Decide, which needs the case's procedure and
 // calendar. It adds the personal values and papers to r.private.
-func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
+func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
 	if err := r.cmd.separateAmounts(m); err != nil {
 		return nil, err
 	}
 	cmd := &casefile.Command{
 		ID: r.id.String(), Event: r.cmd.Event,
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel, Expect: r.cmd.Expect,
-		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Lacks: r.cmd.Lacks, Question: r.question,
+		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
+		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed,
 	}
 	for _, child := range sortedKeys(r.cmd.ChildUnits) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})
@@ -192,6 +197,17 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 		if strings.TrimSpace(r.cmd.Values[name]) == "" {
 			continue // a blank value counts as absent
 		}
+		if name == Twin && r.twin != "" {
+			continue
+		}
+		if name == Stated && casefile.IsCorrection(cmd.Event) && cmd.Event != Correct {
+			var ok bool
+			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Offset()); !ok {
+				return nil, newError(ErrInvalid, "không đọc được thời điểm đã nêu", "the stated time cannot be read").
+					withHint("viết như 2026-03-02T09:00", "write it like 2026-03-02T09:00")
+			}
+			continue
+		}
 		g, err := r.input(m, cal, name)
 		if err != nil {
 			return nil, err
@@ -199,16 +215,14 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 		cmd.Inputs = append(cmd.Inputs, g)
 	}
 	for _, name := range sortedKeys(r.cmd.Documents) {
-		p, ok := parsePaperID(r.cmd.Documents[name])
-		if !ok {
-			return nil, newError(ErrInvalid,
-				"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
-				withHint("gửi tệp lên trước", "upload the file first")
+		paper, err := r.paper(name)
+		if err != nil {
+			return nil, err
 		}
-		commitment := record.Commitment(p.salt[:], p.digest[:])
-		r.private = append(r.private,
-			store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, commitment))
-		cmd.Documents = append(cmd.Documents, casefile.Document{Name: name, Commitment: commitment})
+		cmd.Documents = append(cmd.Documents, paper)
+	}
+	if err := r.addItems(cmd, c.Items); err != nil {
+		return nil, err
 	}
 	for _, clock := range sortedKeys(r.cmd.Amounts) {
 		l, err := calendar.ParseLimit(r.cmd.Amounts[clock])
@@ -228,7 +242,12 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (in casefile.Input, err error) {
 	in = casefile.Input{Name: name, Text: r.cmd.Values[name]}
 	f := m.Field(name)
-	if f != nil && f.Type == procedure.Instant {
+	if f != nil && r.cmd.Typed {
+		text, ok := r.readTyped(f.Type, in.Text, cal.Offset())
+		if in.IsUnreadable = !ok; ok {
+			in.Text = text
+		}
+	} else if f != nil && f.Type == procedure.Instant {
 		if at, ok := calendar.ParseInstant(in.Text, cal.Offset()); ok {
 			in.Text = at.Format(time.RFC3339Nano)
 		}
@@ -239,7 +258,7 @@ func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 			storedAs = record.ErasureName
 		}
 		in.Commitment, err = r.conceal(storedAs, []byte(in.Text))
-		if name != Reason && f.Type == procedure.String {
+		if name != Reason && (f.Type == procedure.String || f.Type == procedure.PersonalNumber) {
 			r.private = append(r.private, record.SearchValues(name, in.Text)...)
 		}
 	}
@@ -287,10 +306,15 @@ func (r *request) contentHash() [32]byte {
 		w.Item(10, name)
 	}
 	for _, name := range sortedKeys(c.Documents) {
-		p, _ := parsePaperID(c.Documents[name])
+		files, _ := parsePaper(c.Documents[name])
 		m := w.Begin(11)
 		w.Item(1, name)
-		w.Hash(2, p.digest)
+		for _, f := range files {
+			file := w.Begin(2)
+			w.Hash(1, [32]byte(f.Digest))
+			w.Text(2, f.Name)
+			w.End(file)
+		}
 		w.End(m)
 	}
 	if o != nil {
@@ -299,6 +323,13 @@ func (r *request) contentHash() [32]byte {
 		w.Text(14, o.Applicant)
 	}
 	w.Text(15, c.Finding)
+	if o != nil {
+		w.Text(16, o.Received)
+	}
+	w.Uint(17, uint64(c.Answer))
+	for _, words := range c.Items {
+		w.Item(18, words)
+	}
 	return sha256.Sum256(w.Bytes())
 }
 

@@ -27,6 +27,7 @@ const (
 	NounDocument  Noun = "document"
 	NounEntry     Noun = "entry"
 	NounCalendar  Noun = "calendar"
+	NounTime      Noun = "time" // of the machine, when it is not believed
 )
 
 // nounsInVietnamese translates the nouns, whose values are English.

@@ -28,6 +28,7 @@ const (
 	OpDistrictHistory  Operation = "district.history"
 	OpDistrictLoad     Operation = "district.load"
 	OpDistrictErase    Operation = "district.erase"
+	OpClockConfirm     Operation = "clock.confirm"
 	OpCaseList         Operation = "case.list"
 	OpCaseShow         Operation = "case.show"
 	OpCasePersonal     Operation = "case.personal"
@@ -37,6 +38,7 @@ const (
 	OpFeed             Operation = "feed"
 	OpReport           Operation = "report"
 	OpAudit            Operation = "audit"
+	OpAuditExport      Operation = "audit.export"
 	OpWorkList         Operation = "work.list"
 	OpWorkProducts     Operation = "work.products"
 	OpTokenNew         Operation = "token.new"
@@ -53,7 +55,7 @@ type Reach uint8
 const (
 	ReachNothing      Reach = iota
 	ReachOwn                // the officer's own work and tokens
-	ReachUnits              // cases that their units hold or held; officers whom a head leads
+	ReachUnits              // cases that their units hold or held; for a head, also those and the officers of units below
 	ReachDistrict           // the whole district in which they have the post
 	ReachAllDistricts       // affects all districts, so it requires the post in each
 	ReachAsProcedure        // in their district, as far as the case's procedure allows
@@ -89,6 +91,7 @@ var Rights = []Right{
 	{OpDistrictHistory, bilingual("Xem các thay đổi về tổ chức", "See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
 	{OpDistrictLoad, bilingual("Nạp tệp địa phương", "Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpDistrictErase, bilingual("Xóa họ tên của một người", "Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpClockConfirm, bilingual("Xác nhận đồng hồ của máy chủ", "Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
 	{OpCaseList, bilingual("Tra cứu, xem danh sách hồ sơ", "List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpCaseShow, bilingual("Xem quá trình và thời hạn của hồ sơ", "See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpCasePersonal, bilingual("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and papers"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
@@ -97,7 +100,8 @@ var Rights = []Right{
 	{OpCaseWatch, bilingual("Ghi danh sách hồ sơ của hệ thống chính thức", "Record dossier lists from official systems"), ReachDistrict, ReachDistrict, ReachNothing, ReachNothing},
 	{OpFeed, bilingual("Theo dõi nhật ký của địa phương", "Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpReport, bilingual("Xem báo cáo", "See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
-	{OpAudit, bilingual("Kiểm tra lại nhật ký, lấy bản sao để kiểm tra", "Audit the journal and download an audit copy"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAudit, bilingual("Kiểm tra lại nhật ký", "Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAuditExport, bilingual("Xem và tải toàn bộ nhật ký, kể cả của hồ sơ bảo mật", "See and download all journals, confidential ones included"), ReachNothing, ReachNothing, ReachDistrict, ReachNothing},
 	{OpWorkList, bilingual("Xem việc đang chờ một người", "See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
 	{OpWorkProducts, bilingual("Xem việc một người đã làm", "See a person's completed work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
 	{OpTokenNew, bilingual("Tạo khóa truy cập cho chương trình", "Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
@@ -235,30 +239,46 @@ func (c *call) districtFor(ctx context.Context, op Operation) (string, error) {
 	return district, c.check(ctx, op, district, "")
 }
 
-// mayRead reports whether the caller may read the personal values, reasons and papers of a
-// case. Anyone who serves in a unit that received, holds or once held it may. A query about the
-// past is judged by the case as it is today, so that a move which was taken back opens nothing.
+// mayRead reports whether the caller may read the personal values, reasons and papers of a case.
 func (c *call) mayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	if reach, err := c.reach(ctx, OpCasePersonal, f.District); err != nil || reach != ReachUnits {
-		return reach >= ReachDistrict, err
+	access, err := c.access(ctx, m, f)
+	return access > casefile.NoAccess, err
+}
+
+// access returns why the caller may read the personal values of a case. Those who may read all of
+// a district count as members, unless it is confidential.
+// A query about the past is judged by the case as it is today, so
+// that a move which was taken back opens nothing.
+func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
+	switch reach, err := c.reach(ctx, OpCasePersonal, f.District); {
+	case err != nil || reach == ReachNothing:
+		return casefile.NoAccess, err
+	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
+		return casefile.MemberAccess, nil
+	}
+	if p, err := c.post(ctx, f.District); err != nil || p.org == nil { // in another ward their id may be somebody else's
+		return casefile.NoAccess, err
 	}
 	today := c.client.engine
 	if c.present != nil {
 		current, err := today.loadCase(ctx, keyOf(f.District, f.ID))
 		if errors.Is(err, ErrNotFound) { // a child that is only projected
-			return false, nil
+			return casefile.NoAccess, nil
 		}
 		if err != nil {
-			return false, err
+			return casefile.NoAccess, err
 		}
 		f = current.Case
 	}
 	reg, err := today.register(ctx, f.District)
 	if err != nil {
-		return false, err
+		return casefile.NoAccess, err
 	}
 	now, err := today.Now(ctx)
-	return err == nil && casefile.MayRead(m, reg.Timeline, f, c.client.who.Officer, calendar.Later(now, f.At)), err
+	if err != nil {
+		return casefile.NoAccess, err
+	}
+	return casefile.AccessOf(m, reg.Timeline, f, c.client.who.Officer, calendar.Later(now, f.At)), nil
 }
 
 // mayReadDossier is mayRead for a watched dossier. Lists name the units that held it and the

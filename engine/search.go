@@ -45,7 +45,7 @@ func (l *lister) collectByText(ctx context.Context, district string) error {
 // parseSearch parses a search text as the end of a number, and as words of a name. The
 // words are searched in both orders, to match the name's beginning or its end.
 func parseSearch(text string) (terms store.SearchTerms) {
-	terms.NumberEnd, _ = parseNumberEnd(strings.TrimSpace(text))
+	terms.NumberEnd, _ = parseNumberEnd(strings.TrimSpace(strings.ReplaceAll(i18n.Plain(text), "–", "-")))
 	if words := record.SearchWords(text); len(strings.Join(words, "")) >= minNameLength {
 		terms.Prefixes[0] = strings.Join(words, " ")
 		if slices.Reverse(words); len(words) > 1 {

@@ -7,6 +7,8 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -92,17 +94,20 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 
 // Receipt returns, in a language, what anybody may know of a case who has the number and the
 // code on its receipt. An unknown number and a wrong code both give ErrUnauthenticated. A door
-// that is open to the public must limit the attempts, as package access does.
+// that is open to the public must limit the attempts for each [ReceiptKey], as package access does.
+//
+// The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
+// any spaces and dashes, and without the office's code if only one office has such a number.
 func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
 	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
 	if err != nil {
 		return view.Progress{}, err
 	}
-	found, err := q.visibleMatches(ctx, q.casesByNumber, strings.TrimSpace(number), "")
+	found, err := q.casesOnReceipt(ctx, number)
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return view.Progress{}, err
 	}
-	code = strings.ToUpper(strings.Join(strings.Fields(code), ""))
+	code = strings.ToUpper(i18n.Fold(code))
 	for _, f := range found {
 		want, err := q.receiptCode(ctx, f.Key)
 		if err != nil {
@@ -112,13 +117,64 @@ func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lan
 			continue
 		}
 		d, err := q.readCase(ctx, f.Key)
+		if err == nil && len(d.File.Lacks) > 0 { // the request's words are meant for the applicant
+			err = q.addPrivate(ctx, d)
+		}
 		if err != nil {
 			return view.Progress{}, err
 		}
 		return d.Progress(), nil
 	}
 	return view.Progress{}, newError(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
-		withHint("xem lại trên giấy hẹn", "check the receipt")
+		withHint("xem lại trên giấy hẹn, và nhập cả phần đầu của mã", "check the receipt, and type the whole number")
+}
+
+// shortCount matches a number whose count lacks its leading zeros, as in "261201-7".
+var shortCount = regexp.MustCompile(`(\d{6})[\s\p{Pd}]+(\d{1,3})(\D*)$`)
+
+// splitReceiptNumber reduces a typed number to letters and digits, and splits it before the ten
+// digits of its day and count.
+func splitReceiptNumber(typed string) (office, end string) {
+	if m := shortCount.FindStringSubmatch(typed); m != nil {
+		typed = strings.TrimSuffix(typed, m[0]) + m[1] + strings.Repeat("0", 4-len(m[2])) + m[2] + m[3]
+	}
+	folded := strings.TrimSuffix(i18n.Fold(typed), "tnhs")
+	at := max(0, len(folded)-len("2612010001"))
+	return folded[:at], folded[at:]
+}
+
+// ReceiptKey returns at most ten bytes that are the same for every way to write a number that
+// [Engine.Receipt] accepts, so that another spelling wins a guesser no further attempts.
+func ReceiptKey(number string) string {
+	_, end := splitReceiptNumber(number)
+	return end
+}
+
+// numberLabels are what people copy from before a number, folded.
+var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
+
+// casesOnReceipt returns the cases that a typed number names. Without the office's code it must
+// name only one, or a single guess would try the letters of many cases.
+func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, error) {
+	found, err := c.visibleMatches(ctx, c.casesByNumber, strings.TrimSpace(typed), "")
+	office, end := splitReceiptNumber(typed)
+	if err != nil || len(found) > 0 || len(end) < len("2612010001") {
+		return found, err
+	}
+	alike, err := c.visibleMatches(ctx, c.casesByNumberEnd, "-"+end[:6]+"-"+end[6:], "")
+	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
+		return alike, err
+	}
+	for _, f := range alike {
+		row, err := c.node.CaseRow(ctx, f.Key)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		if label, ok := strings.CutSuffix(office+end, i18n.Fold(row.Number.String())); ok && slices.Contains(numberLabels, label) {
+			found = append(found, f)
+		}
+	}
+	return found, nil
 }
 
 // receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -58,7 +59,9 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		v := c.caseOf("ward", a.Case)
 		var next []string
 		for _, n := range v.Next {
-			next = append(next, n.Event)
+			if !casefile.IsCorrection(n.Event) {
+				next = append(next, n.Event)
+			}
 			if len(n.By) == 0 || len(n.ByTitles) != len(n.By) {
 				t.Errorf("%s: nobody may %s", state, n.Event)
 			}
@@ -75,7 +78,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	}
 	look("work", false, "Until power is back", "take_back", "note", "resume")
 	may, err := c.As(engine.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Opening{})
-	possible := events(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible }))
+	possible := events(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
 	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"note", "resume", "take_back"}) {
 		t.Errorf("possible: %v, %v", possible, err)
 	}

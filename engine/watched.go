@@ -76,6 +76,7 @@ func (e *Engine) storeLists(ctx context.Context, district, system string, lists 
 		n := listNote{cmp.Or(system, l.Source()), l}
 		name := strings.Join([]string{n.System, l.Day.String(), l.File}, "/")
 		n.Dossiers = slices.Concat(stored[name].Dossiers, l.Dossiers) // files with the same name are merged
+		n.Doubts = slices.Concat(stored[name].Doubts, l.Doubts)
 		stored[name] = n
 	}
 	var notes []store.Note

@@ -59,12 +59,12 @@ func (req *request) showAudit() error {
 			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
 		}
 	}
-	if req.Export != nil {
+	if req.Export != nil && req.can(engine.OpAuditExport, district) {
 		p.Exports = append(p.Exports, exportLink{
 			"xes", req.say("Nhật ký của địa phương", "The district's journal"),
 			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for process mining tools (XES), without personal data"),
 		})
-		if req.can(engine.OpAudit, "") {
+		if req.can(engine.OpAuditExport, "") {
 			p.Exports = append(p.Exports, exportLink{
 				"db", req.say("Bản sao để kiểm tra", "Audit copy"),
 				req.say(
@@ -108,7 +108,7 @@ func (req *request) export() error {
 	if format == "db" {
 		scope = "" // the database holds every district's journals
 	}
-	if err := req.client.Within(scope).Can(req.ctx(), engine.OpAudit, ""); err != nil { // Export knows no caller
+	if err := req.client.Within(scope).Can(req.ctx(), engine.OpAuditExport, ""); err != nil { // Export knows no caller
 		return err
 	}
 	extension, ok := exportExtensions[format]

@@ -10,13 +10,14 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// casePage shows a case: its status in one sentence, the possible moves, the thread and
-// the journal.
+// casePage shows a case: its status in one sentence, the possible moves, what it contains,
+// and then its history.
 type casePage struct {
 	layout
 	Notice                   *banner
@@ -27,27 +28,36 @@ type casePage struct {
 	WaitsFor                 string // applicant, office, date or suspended; "" if the holder has to act
 	Due, Left, Wait          string
 	Late                     bool
+	Inherited                string // where the case became late, if not with its holder
 	Result, Ended            string // the final state, and when it was reached
 	Ready, Margin            string // since when the result can be collected, and how early or late that was
 	Vacant                   bool
-	Trial                    bool // the case belongs to a trial run
-	Moves                    []moveButton
+	Trial                    bool         // the case belongs to a trial run
+	Moves, MoreMoves         []moveButton // those in the row of buttons, and those folded away
 	Form                     *moveForm
-	Unavailable              []remark // refused moves; for a watched dossier, its findings
+	Signs                    []findingNote
+	Papers                   []paperRow
 	WideThread, NarrowThread template.HTML
 	Rows                     []journalRow
-	HasNotes                 bool
 	Dues                     []dueDetail
 	Holders                  []holderTime
 	Relatives                []relatedCase
 	ControlSheetURL          string
-	Values                   []view.Value
+	Values                   []valueRow
+	IsPartial                bool // personal values, reasons and files are hidden from the user
+	Pending                  *pendingNote
+	Prompts                  []promptNote
+	Reviews                  []reviewNote
 	System, SystemURL        string // set for a watched dossier
 	Snapshots                []snapshotRow
 }
 
-// remark is a titled sentence, such as a move and the reason why it is not possible.
-type remark struct{ Title, Text string }
+// paperRow is a paper of the case, with links to its files or a note on why it has none.
+type paperRow struct {
+	Title, Note string
+	Files       []paperLink
+	CorrectURL  string // "" unless the user can replace it
+}
 
 // holderTime is the working time for which a unit held the case, broken down by officer.
 // Time spent waiting for others is listed separately.
@@ -87,9 +97,11 @@ func (req *request) showCase() error {
 // renderCase renders the page of a case. The notice and the open form may be nil.
 func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, open *moveForm) error {
 	p := req.newCasePage(c)
-	p.layout, p.Notice, p.Form = req.newLayout(p.Name+" "+p.Number, ""), notice, open
+	p.layout, p.Notice, p.Form = req.newLayout(p.Name+" "+p.Number, ""), cmp.Or(notice, p.Notice), open
 	req.drawThread(&p, &c.Timeline, c.Calendar)
-	p.addMoves(&c.Case, c.Next)
+	p.Pending, p.IsPartial = req.newPendingNote(c), !c.IsReadable
+	req.addSupervision(&p, c)
+	req.addMoves(&p, &c.Case, c.Next)
 	return req.render(status, "case.html", p)
 }
 
@@ -98,13 +110,13 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	cal, now, holder := c.Calendar, c.AsOf.At, deref(c.Holder)
 	p := casePage{
-		Name: c.Title, Number: watch.Number(c.Number), Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
+		Name: c.Heading(), Number: watch.Number(c.Number), Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
-		Duty: uncapitalise(deref(c.Duty)), Wait: uncapitalise(deref(c.Wait)),
-		Values: c.Fields, Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
+		Duty: uncapitalise(deref(c.Duty)), Wait: uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
+		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
 	}
 	if due := c.DueAt(now); !due.IsZero() {
-		p.Due, p.Left, p.Late = view.LongDue(cal, due).In(req.lang), view.TimeLeft(cal, due, now).In(req.lang), c.IsLateAt(now)
+		p.Due, p.Left, p.Late = c.LongDue(cal, due).In(req.lang), view.TimeLeft(cal, due, now).In(req.lang), c.IsLateAt(now)
 	}
 	switch waitsFor := procedure.WaitsFor(deref(c.WaitsFor)); {
 	case c.Suspended:
@@ -114,17 +126,19 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	case waitsFor != "":
 		p.WaitsFor = "office"
 	}
+	p.Signs = signsOf(c)
 	if c.Watched != nil {
 		req.addWatched(&p, c)
 		return p
 	}
 	if c.Ended != nil {
-		p.Result, p.Ended = c.StateTitle, view.LongDue(cal, *c.Ended).In(req.lang)
+		p.Result, p.Ended = c.StateTitle, view.LongTime(cal, *c.Ended).In(req.lang)
 	}
 	if c.Settled != nil && !c.Settled.Equal(deref(c.Ended)) {
-		p.Ready = view.LongDue(cal, *c.Settled).In(req.lang)
+		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
 	}
 	p.addJournal(c, req.lang)
+	p.Papers = req.paperRows(c)
 	p.Dues, p.Holders, p.Relatives = req.dueDetails(c), req.holderTimes(c.Holders), req.relatives(c)
 	return p
 }
@@ -156,24 +170,72 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 	return list
 }
 
-// addMoves adds the possible moves, and the reasons why the others are refused.
-func (p *casePage) addMoves(c *view.Case, options []view.Option) {
+// paperRows returns the papers that the case has now, each with its files by name.
+func (req *request) paperRows(c *view.CaseDetail) (rows []paperRow) {
+	for _, d := range c.Documents {
+		row := paperRow{Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
+		switch {
+		case d.Erased:
+			row.Note = req.say("Đã xóa", "Erased")
+		case d.OnPaper:
+			row.Note = req.say("Đã nhận bản giấy", "Received on paper")
+		}
+		for i, file := range d.Files {
+			if file.Type != nil {
+				name := cmp.Or(deref(file.Name), req.say("tệp %d", "file %d", i+1))
+				row.Files = append(row.Files, paperLink{name, paperURL(c.Number, 0, view.EntryPaper{Document: file.Ref})})
+			}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// maxButtons is the most moves that stand in the row of buttons.
+const maxButtons = 4
+
+// everydayEvents are the built-in events that may stand in that row.
+var everydayEvents = []string{engine.Claim, engine.Assign, engine.Resume, engine.TakeBack, engine.Remind, engine.AskExplanation}
+
+// noteEvents have their buttons in the notes that they answer.
+var noteEvents = []string{engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer}
+
+// addMoves adds the possible moves. The usual ones get buttons. The others are folded away,
+// and those that end the case or erase something come last.
+func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
+	var grave []moveButton
 	for i := range options {
 		option := &options[i]
-		if !option.Possible {
-			p.Unavailable = append(p.Unavailable, remark{option.Title, sentence(option.Refusal.Reason)})
+		if !option.Possible || casefile.IsCorrection(option.Event) || slices.Contains(noteEvents, option.Event) {
 			continue
 		}
 		m := newMoveButton(c, option)
-		m.Primary = len(p.Moves) == 0 && option.Onward
-		if len(option.Fields) > 0 || len(option.Ends) > 0 {
-			m.FormURL = caseURL(c.Number) + "?do=" + option.Event + "#do"
-		}
-		if option.Event == engine.AnswerFinding && p.linkAnswerForm(option.Fields[0].Choices, m.FormURL) {
+		if option.Event == engine.AnswerFinding && len(p.Signs) > 0 {
+			p.Signs[0].Answer = &m
 			continue
 		}
-		p.Moves = append(p.Moves, m)
+		if len(option.Fields) > 0 || len(option.Ends) > 0 {
+			m.FormURL = formURL(c.Number, option.Event)
+		}
+		isUsual := casefile.BuiltinTitles[option.Event].IsZero() || slices.Contains(everydayEvents, option.Event)
+		switch {
+		case len(option.Ends) > 0 || option.Event == engine.Erase:
+			grave = append(grave, m)
+		case isUsual && len(p.Moves) < maxButtons:
+			m.Primary = len(p.Moves) == 0 && option.Onward && !p.hasDecision()
+			p.Moves = append(p.Moves, m)
+		default:
+			p.MoreMoves = append(p.MoreMoves, m)
+		}
 	}
+	if i := slices.IndexFunc(p.Moves, func(m moveButton) bool { return m.Event == engine.Remind }); i >= 0 && !p.Moves[0].Primary && !p.hasDecision() {
+		p.Moves[0], p.Moves[i] = p.Moves[i], p.Moves[0]
+		p.Moves[0].Primary = true // a leader who has no move of their own
+	}
+	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return deref(findOption(options, k.event)).Possible }) {
+		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Sửa sai sót", "Correct a mistake"), FormURL: correctURL(c.Number, "")})
+	}
+	p.MoreMoves = append(p.MoreMoves, grave...)
 }
 
 // drawThread draws the thread of a case twice, for wide screens and for phones.
@@ -241,10 +303,12 @@ type snapshotRow struct{ Day, Unit, Officer, Status string }
 func (req *request) addWatched(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
 	p.Duty, p.Applicant, p.Phone = uncapitalise(c.StateTitle), c.Watched.Applicant, c.Watched.Phone
+	if len(c.Watched.Doubts) > 0 {
+		p.Notice = &banner{Text: req.say("Danh sách có chỗ đáng ngờ:", "The list is in doubt:"), Lines: c.Watched.Doubts, IsError: true}
+	} else if c.Watched.Origin != "" {
+		p.Notice = &banner{Text: sentence(c.Watched.Origin)}
+	}
 	for _, s := range slices.Backward(c.Lists) {
 		p.Snapshots = append(p.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})
-	}
-	for i := range c.Findings {
-		p.Unavailable = append(p.Unavailable, remark{c.Findings[i].Title, sentence(c.Findings[i].Message)})
 	}
 }

@@ -26,7 +26,7 @@ func (req *request) postCommand() error {
 		return err
 	}
 	ref, form := req.r.PathValue("case"), req.r.PostForm
-	if form.Get("draft") != "" {
+	if form.Get("draft") != "" && req.withheld == nil {
 		return req.postDraft(ref, form.Get("do"))
 	}
 	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for")}
@@ -35,9 +35,12 @@ func (req *request) postCommand() error {
 	if err := req.receivePapers(&cmd); err != nil {
 		return err
 	}
+	if req.withheld != nil {
+		return req.renderRefusal(ref, req.withheld)
+	}
 	result, err := req.doOnce(ref, cmd)
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return req.renderRefusal(ref, refused)
+	if errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) {
+		return req.renderRefusal(ref, err)
 	}
 	if err != nil {
 		return err
@@ -54,12 +57,15 @@ func (req *request) postCommand() error {
 
 // renderRefusal shows the form again, with the reason for the refusal or the entries
 // that others have added in the meantime.
-func (req *request) renderRefusal(ref string, refused *engine.RefusedError) error {
+func (req *request) renderRefusal(ref string, cause error) error {
 	c, err := req.client.Case(req.ctx(), ref)
 	if err != nil {
 		return err
 	}
-	posted, refusal := req.r.PostForm, &refused.Detail
+	posted, refusal := req.r.PostForm, &view.RefusalDetail{Reason: strings.TrimSuffix(req.explain(cause), ".")}
+	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
+		refusal = &refused.Detail
+	}
 	form := &moveForm{moveButton: moveButton{Case: c.Number, Seq: c.Seq, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return err
@@ -71,9 +77,12 @@ func (req *request) renderRefusal(ref string, refused *engine.RefusedError) erro
 	if form.Title == "" { // the case has no such move, so there is no form to show again
 		form = nil
 	}
-	_, status := web.Classify(refused)
-	if posted.Get("from") == "desk" {
+	_, status := web.Classify(cause)
+	switch posted.Get("from") {
+	case "desk":
 		return req.renderDesk(status, notice, form)
+	case "correct":
+		return req.renderCorrect(status, &c, notice, posted)
 	}
 	return req.renderCase(status, &c, notice, form)
 }
@@ -83,12 +92,15 @@ func newCaseBanner(c *view.CaseDetail, text string) *banner {
 	return &banner{Text: text, Number: watch.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
 }
 
-// explainRefusal returns the reason for a refusal as a sentence. Missing or invalid
-// fields are named by their labels in the form.
+// explainRefusal returns the reason for a refusal as a sentence. Missing fields
+// are named by their labels in the form.
 func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 	var lacks []string
 	for _, name := range r.Names {
 		if i := slices.IndexFunc(f.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) }); i >= 0 {
+			if strings.TrimSpace(strings.Join(f.Fields[i].Given, "")) != "" {
+				return sentence(r.Reason) // it says what is wrong with the value
+			}
 			lacks = append(lacks, uncapitalise(f.Fields[i].Title))
 		}
 	}
@@ -180,7 +192,7 @@ func (req *request) postDraft(ref, event string) error {
 	if req.r.PostFormValue("from") == "desk" {
 		return req.redirect("/?" + url.Values{"case": {c.Number}, "do": {event}}.Encode() + "#" + c.Number)
 	}
-	return req.redirect(caseURL(c.Number) + "?do=" + url.QueryEscape(event) + "#do")
+	return req.redirect(formURL(c.Number, event))
 }
 
 // saveDraft saves the posted form, without its files, and deletes the district's expired

@@ -23,7 +23,6 @@ type dueDetail struct {
 	Basis        []string
 	Changes      []string
 	Ended        string // when the clock stopped, and how early or late that was
-	Open         bool   // the derivation is expanded
 }
 
 // calendarCell is a day in the calendar of a dueDetail. Class is start, in, shut or due, or
@@ -41,9 +40,9 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 	cal := c.Calendar
 	for i := range c.Dues {
 		d := &c.Dues[i]
-		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis, Open: i == 0 && c.Outcome == nil}
+		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis}
 		if d.Name == procedure.VisitClock {
-			due.Title = req.say("Hạn của bước này", "This step")
+			due.Title = req.say("Bước này", "This step")
 		}
 		if d.Explanation != nil {
 			due.Explanation = *d.Explanation
@@ -60,7 +59,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			}
 			due.From = cal.Local(d.Proof.Start).Format("15:04 02/01")
 			if due.Weeks = calendarGrid(d.Proof, cal, req.lang); due.Weeks == nil {
-				due.Proof = d.Proof.Text(req.lang)
+				due.Proof = d.Proof.Summary(req.lang)
 			}
 			for w := range due.Weekdays {
 				due.Weekdays[w] = i18n.ShortWeekday(time.Weekday((w + 1) % 7)).In(req.lang)

@@ -59,13 +59,13 @@ func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
 	}
 	p := replayPage{
 		casePage: req.newCasePage(&past), Entry: past.Seq, Last: max(c.Seq, past.Seq), CaseURL: caseURL(c.Number),
-		When: view.LongDue(c.Calendar, past.At).In(req.lang),
+		When: view.LongTime(c.Calendar, past.At).In(req.lang),
 	}
 	p.layout = req.newLayout(p.Name+" "+p.Number, "")
-	p.Row = p.Rows[len(p.Rows)-1]
+	p.Row = p.Rows[0]
 	p.Row.Title = uncapitalise(p.Row.Title)
 	if q.Get("at") != "" {
-		p.At = capitalise(view.LongDue(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
+		p.At = view.Capitalise(view.LongTime(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
 	}
 	if p.Entry > 1 {
 		p.PreviousURL = p.entryURL(p.Entry - 1)

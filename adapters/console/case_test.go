@@ -6,9 +6,11 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -110,6 +112,38 @@ func TestCasePageShowsItsValues(t *testing.T) {
 	}
 }
 
+// One button is filled and few stand beside it. The other moves are folded, the gravest last,
+// and impossible ones are not shown.
+func TestCasePageRanksItsMoves(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	page := p.get("binh", "/cases/"+number).text
+	row, menu, _ := strings.Cut(page[strings.Index(page, `id="do"`):], `<details class="menu">`)
+	menu, _, _ = strings.Cut(menu, "</details>")
+	if strings.Count(row, `class="act"`) != 1 || strings.Count(row, `class="act quiet"`) != 2 || !strings.Contains(row, ">Yêu cầu bổ sung<") {
+		t.Errorf("the row of buttons is %s", row)
+	}
+	if !strings.Contains(menu, ">Ghi chú<") || !strings.HasSuffix(menu, ">Rút</a></div>") {
+		t.Errorf("the menu is %s", menu)
+	}
+	if strings.Contains(page, "Phân công") {
+		t.Error("a move is shown that only the head can make")
+	}
+}
+
+// A late case has several findings, but its page has one item with one form.
+func TestOneDelayIsOneItem(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "claim")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 16)))
+	page := p.get("an", "/cases/"+number)
+	if p.expect(page, http.StatusOK, "Cùng việc này:"); strings.Count(page.text, `class="note sign"`) != 1 || strings.Count(page.text, "<textarea") != 1 {
+		t.Errorf("the findings are not one item:\n%s", page.text)
+	}
+}
+
 // Once a head has erased a personal value, the journal names its field and links no file.
 func TestErasedValueLeavesThePage(t *testing.T) {
 	p := newFixture(t)
@@ -167,17 +201,78 @@ func TestEverybodyHasAFirstPage(t *testing.T) {
 
 // The desk has no button that the engine would refuse.
 func TestDeskOffersOnlyPossibleMoves(t *testing.T) {
-	p := newFixtureWith(t, strings.Replace(permit, "Ask for papers (once),", "Ask for papers (once), at_most: 1,", 1))
+	p := newFixtureWith(t, strings.Replace(permit, "      ask: {", "      hurry: {title: Trình gấp | Hurry, at_most: 1, to: sign}\n      ask: {", 1))
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
-	const button = ">Yêu cầu bổ sung</a>"
+	const button = ">Trình gấp</button>"
 	p.expect(p.get("an", "/"), http.StatusOK, button)
-	p.move(number, "an", "ask")
-	p.move(number, "an", "bring")
+	p.move(number, "an", "hurry")
+	p.move(number, "chi", "send_back")
 	p.move(number, "an", "claim")
 	desk := p.get("an", "/")
 	if p.expect(desk, http.StatusOK, ">Trình ký</button>"); strings.Contains(desk.text, button) {
 		t.Error("the desk offers a move that is used up")
+	}
+}
+
+// The ward's only signer is told of a case that nobody has claimed, and that it is new.
+func TestDeskCountsUnclaimedWork(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	desk := p.get("chi", "/")
+	p.expect(desk, http.StatusOK, "Không có hồ sơ nào phải xử lý")
+	p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
+	p.move(number, "an", "submit")
+	for _, isNew := range []bool{true, false} {
+		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "chi"), http.MethodGet, "/", nil)
+		for _, c := range desk.Result().Cookies() {
+			r.AddCookie(c)
+		}
+		desk = response{ResponseRecorder: httptest.NewRecorder()}
+		p.ServeHTTP(desk, r)
+		desk.text = desk.Body.String()
+		p.expect(desk, http.StatusOK, "<title>(1) ", ">Việc của tôi (1)</a>", "Có <b>1 hồ sơ</b> phải xử lý", `class="act">Nhận xử lý<`)
+		if strings.Contains(desk.text, "<mark>Mới</mark> Nguyễn Văn An: trình ký") != isNew {
+			t.Errorf("the case is marked as new: %t", !isNew)
+		}
+	}
+}
+
+// Applicants who must bring a paper or collect a result are listed with their telephone numbers,
+// and a call is recorded with one click.
+func TestDeskListsWhomToCall(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer("needs: [owner],", "needs: [owner], issues: receipt,", "Sign, to: done}", "Sign, to: collect}", "stops: [done]", "stops: [collect]",
+		"  done: {", `  collect:
+    owner: desk
+    waits_for: applicant
+    duty: Trả kết quả | Hand over the result
+    within: 30 days
+    moves:
+      hand_over: {title: Trả kết quả | Hand over, issues: result, to: done}
+  done: {`).Replace(permit))
+	lacking, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+		Actor: "an", Values: map[string]string{"owner": "Hoàng Văn Tú", "phone": "0900 000 417"},
+	}})
+	p.check(err)
+	p.move(lacking.Number, "an", "ask")
+	ready := p.fileCase("Bùi Thị Nga")
+	p.move(ready, "an", "submit")
+	p.move(ready, "chi", "sign")
+	desk := p.get("an", "/")
+	p.expect(desk, http.StatusOK, `<a href="tel:0900000417"><b>0900 000 417</b>`, "Còn thiếu: Bản vẽ", "Kết quả có từ 16/11, chưa đến nhận", "không có số",
+		`name="value.reason" value="Đã gọi cho người nộp"`)
+	desk = p.press("an", desk, lacking.Number, "note", url.Values{"value.reason": {"Đã gọi cho người nộp"}})
+	p.expect(desk, http.StatusOK, "16/11, Nguyễn Văn An: Đã gọi cho người nộp")
+}
+
+// The count of a limit in hours is shown to the minute, without the calendar's version.
+func TestCasePageCountsHoursPlainly(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permit, "within: 2 working days", "within: 2 working hours", 1))
+	p.check(p.Advance(t.Context(), monday.Add(1234567*time.Microsecond)))
+	page := p.get("an", "/cases/"+p.fileCase("Trần Thị Nở"))
+	p.expect(page, http.StatusOK, `<p class="proof">Thời hạn: 2 giờ làm việc`)
+	if found := regexp.MustCompile(`\d:\d\d:\d\d|Lịch: `).FindString(page.text); found != "" {
+		t.Errorf("the page says %q", found)
 	}
 }
 

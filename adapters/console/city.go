@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -132,6 +133,9 @@ func (req *request) overdueRow(city *view.City, c *view.Highlight) highlight {
 	switch {
 	case c.Watched != nil:
 		row.Text = req.say("%s, theo danh sách của %s.", "%s, according to the lists from %s.", c.Title, c.Watched.System)
+	case c.Inherited != nil:
+		row.Unit = c.Inherited.UnitTitle
+		row.Text = req.say("%s, nay ở %s: %s.", "%s, now with %s: %s.", deref(c.Duty), cmp.Or(c.Holder.OfficerName, c.Holder.UnitTitle), c.Inherited.Message)
 	case c.Holder.OfficerName != "":
 		row.Text = req.say("%s, %s đang xử lý.", "%s, held by %s.", deref(c.Duty), c.Holder.OfficerName)
 	default:

@@ -11,16 +11,16 @@ for (const button of document.querySelectorAll("[data-copy]")) {
 }
 
 // Keyboard shortcuts for the desk. Without them, Tab and Enter do the same.
-const rows = [...document.querySelectorAll(".leaf li")];
+const rows = [...document.querySelectorAll(".work li")];
 document.addEventListener("keydown", (e) => {
   if (e.target.matches("input, textarea, select") || e.ctrlKey || e.metaKey || e.altKey) return;
-  const row = document.activeElement.closest(".leaf li") ?? document.querySelector(".leaf li:target"), at = rows.indexOf(row);
+  const row = document.activeElement.closest(".work li") ?? document.querySelector(".work li:target"), at = rows.indexOf(row);
   const keys = {
     ArrowDown: () => rows[Math.min(at + 1, rows.length - 1)]?.focus(),
     ArrowUp: () => rows[Math.max(at - 1, 0)]?.focus(),
     Enter: () => row?.querySelector(".what a").click(),
-    1: () => row?.querySelector(".act:not(.quiet)")?.click(),
-    n: () => (row?.closest(".pool") ? row.querySelector(".act") : document.querySelector("[data-next]"))?.click(),
+    1: () => row?.querySelector(".acts .act")?.click(),
+    n: () => (row?.closest("#pool") ? row.querySelector(".act") : document.querySelector("[data-next]"))?.click(),
     "/": () => document.querySelector("[type=search]")?.focus(),
   };
   const act = keys[e.key.toLowerCase()] ?? keys[e.key];
@@ -28,7 +28,7 @@ document.addEventListener("keydown", (e) => {
   e.preventDefault();
   act();
 });
-document.querySelector(":is(.do, .paper) :is(input:not([type=hidden]), textarea, select), .do .act")?.focus();
+document.querySelector(":is(form.do, .kind[open], .paper) :is(input:not([type=hidden]), textarea, select), .do .act")?.focus();
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());

@@ -49,8 +49,8 @@ var scenarios = []scenario{
 				"Câu lớn nói ai phải làm gì, chậm nhất khi nào. Sổ bên dưới ghi ai đã làm gì; “Thời hạn” cho thấy hạn tính từ đâu.",
 				"The headline says who must do what, and by when. The journal below shows who did what; “Time limits” shows how the date was calculated.")},
 			{"/", nil, text(
-				"Nút tô đậm là bước thường làm tiếp theo. Bấm thử một nút: hồ sơ sang người kế tiếp và bước ấy vào nhật ký.",
-				"The filled button is the usual next move. Click one: the case moves on, and the journal records the move.")},
+				"Nút ở mỗi dòng là bước thường làm tiếp theo. Bấm thử một nút: hồ sơ sang người kế tiếp và bước ấy vào nhật ký.",
+				"The button of each row is the usual next move. Click one: the case moves on, and the journal records the move.")},
 			{"/procedures", nil, text(
 				"Bước nào làm được, hạn bao lâu là do thủ tục quy định. Mở một thủ tục để xem cả con đường.",
 				"The procedure sets the possible moves and their time limits. Open a procedure to see all its steps.")},
@@ -82,8 +82,8 @@ var scenarios = []scenario{
 				"Câu lớn là kết quả. “Bản sao để kiểm tra” mang về kiểm tra lại được ở máy khác. Bước tiếp là một hồ sơ đáng xem.",
 				"The headline is the result. The “Audit copy” can be audited again on another machine. The next step shows a case worth a look.")},
 			{"/cases/*", (*request).flaggedCaseURL, text(
-				"Dấu hiệu cần kiểm tra đứng cạnh các mục chứng minh nó. Đó là câu hỏi, chưa phải kết luận. Bấm “Xem lại từng mục”.",
-				"A sign to check appears beside the entries that support it. It is a question, not a verdict. Click “Replay entry by entry”.")},
+				"Dấu hiệu cần kiểm tra mang cùng số với vòng đỏ trên đường đi hồ sơ. Đó là câu hỏi, chưa phải kết luận. Bấm “Xem lại từng mục”.",
+				"A sign to check has the number of its red ring on the timeline. It is a question, not a verdict. Click “Replay entry by entry”.")},
 			{"/cases/*?entry", (*request).flaggedEntryURL, text(
 				"Hồ sơ như lúc đó: ai giữ, phải làm gì, hạn nào. Các nút đi dọc nhật ký, từng mục một.",
 				"This is the case as it was then: who held it, what they had to do, and by when. The buttons step through the journal one entry at a time.")},

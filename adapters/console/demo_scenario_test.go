@@ -45,7 +45,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	const next, other = `.help a`, `.help button`
 	var clicks, want []string
 	for i, story := range [][]string{ // the page of each step, and what to press there
-		{"/", ".leaf .what a", "/cases/*", next, "/", next, "/procedures", other},
+		{"/", ".work .what a", "/cases/*", next, "/", next, "/procedures", other},
 		{"/city", ".ask a", "/cases/*", next, "/cases", next, "/", other},
 		{"/audit", ".acts .act", "/audit", next, "/cases/*", `[href="?entry=1"]`, "/cases/*", other},
 		{"/procedures/*", `[href^="/editor?"]`, "/editor", `[formaction="/editor/walk"]`, "/editor/walk", `[formaction="/editor"]`, "/editor", other},

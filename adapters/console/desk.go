@@ -3,18 +3,17 @@ package console
 import (
 	"cmp"
 	"errors"
-	"html/template"
 	"maps"
 	"net/http"
+	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -22,30 +21,23 @@ import (
 
 // Row limits for the lists of the desk. The most urgent cases come first.
 const (
-	heldRows    = 40
-	poolRows    = 20
+	listRows    = 10
+	bulkRows    = 40 // while cases are being selected
 	waitingRows = 60
 )
 
-// Heights of a row's thread in pixels: tall for cases that are late or due today.
-const tallRowHeight, flatRowHeight = 46, 32
-
-// deskPage is the user's work, ordered by the time left and drawn on one time axis.
+// deskPage is the user's work, ordered by the time left.
 type deskPage struct {
 	layout
 	Notice     *banner
 	HasNoWork  bool // the user's post has no work list
 	CanReceive bool // the user can open cases
-	Held       int
-	Late       int
-	Longest    string // how late the most overdue case is
-	Today      int
+	// Total counts the cases that need the user, claimed or not. The others count parts of it.
+	Total, Late, Today, Unclaimed int
+	PoolUnits                     string // where the unclaimed cases are
+	Calls                         int    // applicants to call
 
-	Questions int // cases with a finding that awaits the user's answer
-
-	AxisHeader template.HTML
-	Lists      []deskList // the cases the user holds, then the unclaimed cases of their units
-	Asked      []caseRow  // the first of the Questions
+	Lists      []deskList
 	Waiting    int
 	WaitGroups []waitGroup
 	CanSelect  bool        // there are enough cases for a bulk action
@@ -55,19 +47,11 @@ type deskPage struct {
 
 // deskList is one page of a list on the desk.
 type deskList struct {
-	Pool                 bool
-	Title                string
-	Days                 []dayGroup
+	Name, Title          string
+	Rows                 []caseRow
 	PreviousURL, NextURL string
-	Remaining            int // the number of cases after this page
-}
-
-// dayGroup holds the cases that are due on one day.
-type dayGroup struct {
-	Class string // past, now or next; "" if there is no due date
-	Day   string
-	Name  string
-	Rows  []caseRow
+	Remaining            int                // the number of cases after this page
+	cases                []*view.ListedCase // those of Rows
 }
 
 // caseRow is a case in a list.
@@ -75,10 +59,12 @@ type caseRow struct {
 	URL, Number, Anchor    string
 	Applicant, Title, Duty string
 	Class                  string // late, today, later
-	Tall                   bool
-	Left, Clock            string
-	Thread                 template.HTML
-	Moves                  []moveButton
+	Left, Due              string
+	Inherited              string // where the case became late, if not with its holder
+	Remark                 string // what happened last, or what else the user should know
+	IsNew                  bool   // somebody else has acted since the user last saw the desk
+	Phone, Dial            string // as it was entered, and the digits to call
+	Move                   *moveButton
 	Form                   *moveForm
 	CheckboxValue          string // the case number and sequence, for a bulk action
 	System, SystemURL      string // set for a watched dossier
@@ -140,92 +126,123 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	if err != nil && !hasNoWork {
 		return err
 	}
-	b := &deskBuilder{request: req, axis: view.DeskAxis(req.cal, req.now), open: open}
+	q, w := req.r.URL.Query(), req.sortWork(work.Cases)
 	page := deskPage{
-		layout: req.newLayout(req.say("Việc của tôi", "My work"), "/"), Notice: notice, HasNoWork: hasNoWork,
-		CanReceive: req.canReceive(), AxisHeader: template.HTML(b.axis.Header(req.lang)),
+		layout: req.newLayout(req.say("Việc của tôi", "My work"), "/"), Notice: notice, HasNoWork: hasNoWork, CanReceive: req.canReceive(),
+		Unclaimed: len(w.pool), PoolUnits: unitTitles(w.pool), Calls: len(w.calls), Waiting: len(w.waiting),
+		CanSelect: len(w.held)+len(w.pool)+len(w.unstaffed) > 1,
 	}
-	held, pool, waiting, asked := req.sortWork(work.Cases)
-	page.Held, page.Waiting, page.Questions, page.CanSelect = len(held), len(waiting), len(asked), len(held)+len(pool) > 1
-	req.countUrgent(&page, held)
-
-	heldList, shownHeld := b.pageOf("held", held, heldRows)
-	poolList, shownPool := b.pageOf("pool", pool, poolRows)
-	heldList.Title = req.say("Đang giữ", "In hand")
-	poolList.Title, poolList.Pool = req.poolTitle(pool), true
-	asked = firstN(asked, waitingRows)
-	var shownWaiting []*view.ListedCase
-	page.WaitGroups, shownWaiting = b.groupWaiting(waiting)
-	if err := req.complete(slices.Concat(shownHeld, shownPool), true); err != nil {
+	page.count(req, &w)
+	b := &deskBuilder{request: req, open: open, lastVisit: req.noteVisit(), pageSize: listRows, hasPrimary: page.CanReceive || open != nil || q.Has("do")}
+	isBulk := page.CanSelect && (q.Has("many") || req.r.URL.Path == "/many")
+	if isBulk {
+		b.pageSize = bulkRows
+	}
+	page.Lists = slices.DeleteFunc([]deskList{
+		b.pageOf("confirms", req.say("Chờ tôi xác nhận sửa sai sót", "Corrections to confirm"), w.confirms),
+		b.pageOf("held", req.say("Tôi đang xử lý", "In hand"), w.held),
+		b.pageOf("pool", req.say("Chưa phân công tại %s", "Not claimed at %s", page.PoolUnits), w.pool),
+		b.pageOf("unstaffed", req.say("Cần phân công", "To assign"), w.unstaffed),
+		b.pageOf("asked", req.say("Cần giải trình", "To explain"), w.asked),
+		b.pageOf("calls", req.say("Cần gọi điện", "To call"), w.calls),
+	}, func(l deskList) bool { return len(l.cases) == 0 })
+	var shown, shownWaiting []*view.ListedCase
+	for _, l := range page.Lists {
+		shown = append(shown, l.cases...)
+	}
+	page.WaitGroups, shownWaiting = b.groupWaiting(w.waiting)
+	if err := errors.Join(req.complete(shown, true), req.complete(shownWaiting, false)); err != nil {
 		return err
 	}
-	if err := req.complete(slices.Concat(asked, shownWaiting), false); err != nil {
-		return err
-	}
-
-	if err := errors.Join(b.addList(&page, heldList, shownHeld), b.addList(&page, poolList, shownPool)); err != nil {
-		return err
+	for i := range page.Lists {
+		if err := b.addRows(&page.Lists[i]); err != nil {
+			return err
+		}
 	}
 	b.addWaitingRows(page.WaitGroups)
-	for _, c := range asked {
-		r := req.newCaseRow(c)
-		r.URL += "?do=" + engine.AnswerFinding + "#do"
-		page.Asked = append(page.Asked, r)
-	}
 	if page.Team, err = req.teamWorkload(); err != nil {
 		return err
 	}
-	if page.CanSelect && (req.r.URL.Query().Has("many") || req.r.URL.Path == "/many") {
-		page.Bulk = req.newBulkForm(page.Team, slices.Concat(shownHeld, shownPool))
+	if isBulk {
+		page.Bulk = req.newBulkForm(page.Team, shown)
 	}
 	return req.render(status, "desk.html", page)
 }
 
-// sortWork sorts the user's work into the lists of the desk. Cases that are held or in the pool
-// are ordered by the displayed due date, then by number. A case that is asked about may be in
-// another list too.
-func (req *request) sortWork(work []view.ListedCase) (held, pool, waiting, asked []*view.ListedCase) {
+// deskWork is the user's work, sorted into the lists of the desk. Each case is in one of them.
+type deskWork struct {
+	held, pool []*view.ListedCase
+	confirms   []*view.ListedCase // a correction waits for the user
+	unstaffed  []*view.ListedCase // nobody can work on them until the user assigns somebody
+	asked      []*view.ListedCase // they need only the user's answer to a finding
+	calls      []*view.ListedCase // they wait for the applicant
+	waiting    []*view.ListedCase // they wait for anything else
+}
+
+// sortWork fills each list in the order of the displayed due date, then of the number.
+func (req *request) sortWork(work []view.ListedCase) (w deskWork) {
 	for i := range work {
-		c := &work[i]
-		if c.Asked {
-			asked = append(asked, c)
+		c, list := &work[i], &w.held
+		switch why := *c.Why; {
+		case c.Confirms:
+			list = &w.confirms
+		case why == view.WhyUnclaimed:
+			list = &w.pool
+		case why == view.WhyVacant, why == view.WhyAbsent:
+			list = &w.unstaffed
+		case why == view.WhyAsked, why == view.WhyWaiting && c.Asked:
+			list = &w.asked
+		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant):
+			list = &w.calls
+		case why == view.WhyWaiting:
+			list = &w.waiting
 		}
-		switch *c.Why {
-		case view.WhyAsked: // someone else holds it now
-		case view.WhyWaiting, view.WhyVacant, view.WhyAbsent:
-			waiting = append(waiting, c)
-		case view.WhyUnclaimed:
-			pool = append(pool, c)
-		default:
-			held = append(held, c)
-		}
+		*list = append(*list, c)
 	}
-	for _, cases := range [][]*view.ListedCase{held, pool} {
+	for _, cases := range [][]*view.ListedCase{w.confirms, w.held, w.pool, w.unstaffed, w.asked, w.calls} {
 		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
 			x, y := a.DueAt(req.now), b.DueAt(req.now)
 			return cmp.Or(cmp.Compare(btoi(x.IsZero()), btoi(y.IsZero())), x.Compare(y), cmp.Compare(a.Number, b.Number))
 		})
 	}
-	return held, pool, waiting, asked
+	return w
 }
 
-// countUrgent counts the held cases that are late or due today. They are sorted by due date.
-func (req *request) countUrgent(page *deskPage, held []*view.ListedCase) {
-	today := req.cal.DateOf(req.now)
-	for _, c := range held {
+// count adds the figures of the headline, and puts the total into the title and the tab.
+func (p *deskPage) count(req *request, w *deskWork) {
+	toDo := slices.Concat(w.held, w.pool, w.unstaffed)
+	for _, c := range toDo {
 		switch due := c.DueAt(req.now); {
 		case c.IsLateAt(req.now):
-			if page.Late++; page.Longest == "" {
-				page.Longest = view.TimeLeft(req.cal, due, req.now).In(req.lang)
-			}
-		case !due.IsZero() && req.cal.DueDate(due) == today:
-			page.Today++
+			p.Late++
+		case !due.IsZero() && req.cal.DueDate(due) == req.cal.DateOf(req.now):
+			p.Today++
 		}
+	}
+	if p.Total = len(toDo) + len(w.confirms) + len(w.asked); p.Total > 0 {
+		total := "(" + strconv.Itoa(p.Total) + ")"
+		p.Title, p.Tabs[0].Title = total+" "+p.Title, p.Tabs[0].Title+" "+total
 	}
 }
 
+// visitCookie holds when the desk was last shown in this browser, and to whom.
+const visitCookie = "visited"
+
+// noteVisit records this visit to the desk. It returns the time of the user's previous one, or
+// now if that is unknown.
+func (req *request) noteVisit() time.Time {
+	user := url.QueryEscape(req.user.Officer) + "@"
+	setCookie(req.w, visitCookie, user+req.now.UTC().Format(time.RFC3339Nano), "/", aboutAYear)
+	if c, err := req.r.Cookie(visitCookie); err == nil {
+		if at, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(c.Value, user)); err == nil {
+			return at
+		}
+	}
+	return req.now
+}
+
 // complete adds the applicants to the cases that the desk shows and, with details, their moves
-// and threads. The work list leaves these out, because each costs a read.
+// and latest entries. The work list leaves these out, because each costs a read.
 func (req *request) complete(cases []*view.ListedCase, details bool) error {
 	if len(cases) == 0 {
 		return nil
@@ -235,143 +252,144 @@ func (req *request) complete(cases []*view.ListedCase, details bool) error {
 		q.IDs = append(q.IDs, c.ID)
 	}
 	doc, err := req.client.Cases(req.ctx(), q)
-	for i := range doc.Cases {
-		full := &doc.Cases[i]
+	for _, full := range doc.Cases {
 		c := cases[slices.Index(q.IDs, full.ID)]
-		if c.Applicant = full.Applicant; details {
-			c.Case, c.Next, c.Timeline = full.Case, full.Next, full.Timeline // the moves belong to this sequence
-		}
+		full.Why, full.Asked, full.Confirms, full.For, full.ForName = c.Why, c.Asked, c.Confirms, c.For, c.ForName
+		*c = full
 	}
 	return err
 }
 
-// poolTitle returns the heading of the unclaimed cases.
-func (req *request) poolTitle(pool []*view.ListedCase) string {
+// unitTitles lists the units that hold the cases.
+func unitTitles(cases []*view.ListedCase) string {
 	var units []string
-	for _, c := range pool {
+	for _, c := range cases {
 		if !slices.Contains(units, c.Holder.UnitTitle) {
 			units = append(units, c.Holder.UnitTitle)
 		}
 	}
-	return req.say("Chưa phân công tại %s: %d hồ sơ", "Not claimed at %s: %d", strings.Join(units, ", "), len(pool))
+	return strings.Join(units, ", ")
 }
 
 // deskBuilder builds the rows of a deskPage.
 type deskBuilder struct {
 	*request
-	axis *view.TimelineAxis
-	open *moveForm
+	open       *moveForm
+	lastVisit  time.Time
+	pageSize   int
+	hasPrimary bool // the page has its one filled button
 }
 
-// pageOf returns one page of a list, without its rows, and the cases on it. The query parameter
-// with the list's name holds the offset.
-func (b *deskBuilder) pageOf(name string, cases []*view.ListedCase, pageSize int) (l deskList, shown []*view.ListedCase) {
+// pageOf returns one page of a list, without its rows. The query parameter with the list's name
+// holds the offset.
+func (b *deskBuilder) pageOf(name, title string, cases []*view.ListedCase) deskList {
 	q := b.r.URL.Query()
 	from, _ := strconv.Atoi(q.Get(name)) // an invalid offset means the first page
 	from = min(max(0, from), max(0, len(cases)-1))
-	until := min(from+pageSize, len(cases))
+	until := min(from+b.pageSize, len(cases))
 	pageURL := func(at int) string {
 		q.Set(name, strconv.Itoa(at))
 		return "/?" + q.Encode() + "#" + name
 	}
+	l := deskList{Name: name, Title: title, Remaining: len(cases) - until, cases: cases[from:until]}
 	if from > 0 {
-		l.PreviousURL = pageURL(max(0, from-pageSize))
+		l.PreviousURL = pageURL(max(0, from-b.pageSize))
 	}
-	if l.Remaining = len(cases) - until; l.Remaining > 0 {
+	if l.Remaining > 0 {
 		l.NextURL = pageURL(until)
 	}
-	return l, cases[from:until]
+	return l
 }
 
-// addList adds a list with the rows of its cases, grouped by due date, unless there are none.
-func (b *deskBuilder) addList(page *deskPage, l deskList, cases []*view.ListedCase) error {
-	last := calendar.Date(-1)
-	for _, c := range cases {
-		row, day := b.buildRow(c)
-		if row.Form != nil && b.open == nil {
-			given, err := b.loadDraft(c.ID, row.Form.Event)
-			if err == nil {
-				err = b.loadForm(row.Form, c.ID, "", given)
-			}
-			if err != nil {
-				return err
-			}
+// addRows adds the rows to a list.
+func (b *deskBuilder) addRows(l *deskList) (err error) {
+	for _, c := range l.cases {
+		row := b.workRow(c)
+		if l.Name == "calls" {
+			row = b.callRow(c)
+		} else if row.Move != nil && !b.hasPrimary {
+			row.Move.Primary, b.hasPrimary = true, true
 		}
-		if day != last {
-			l.Days, last = append(l.Days, b.newDayGroup(day)), day
+		if row.Form, err = b.openForm(c); err != nil {
+			return err
 		}
-		group := &l.Days[len(l.Days)-1]
-		group.Rows = append(group.Rows, row)
-	}
-	if len(cases) > 0 {
-		page.Lists = append(page.Lists, l)
+		l.Rows = append(l.Rows, row)
 	}
 	return nil
 }
 
-// newDayGroup returns the empty group for a due date; 0 means no due date.
-func (b *deskBuilder) newDayGroup(day calendar.Date) dayGroup {
-	today := b.cal.DateOf(b.now)
-	if day == 0 {
-		return dayGroup{Name: b.say("không có hạn", "no due date")}
-	}
-	_, month, n := day.Civil()
-	group := dayGroup{Class: "next", Day: strconv.Itoa(n), Name: i18n.ShortWeekday(day.Weekday()).In(b.lang)}
-	switch {
-	case day < today:
-		group.Class, group.Name = "past", b.say("đã qua", "past")
-	case day == today:
-		group.Class, group.Name = "now", b.say("hôm nay", "today")
-	}
-	if _, this, _ := today.Civil(); month != this {
-		group.Name += b.say(", tháng "+strconv.Itoa(int(month)), ", "+month.String()[:3])
-	}
-	return group
-}
-
-// buildRow returns the row of a case, with its buttons and thread, and its due date.
-func (b *deskBuilder) buildRow(c *view.ListedCase) (r caseRow, day calendar.Date) {
-	r = b.newCaseRow(c)
-	cal, due := b.cal, c.DueAt(b.now)
+// workRow returns the row of a case that needs the user.
+func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
+	r := b.newCaseRow(c)
 	r.Left, r.Class = b.say("không có hạn", "no due date"), "later"
-	if !due.IsZero() {
-		day = cal.DueDate(due)
-		r.Left = view.TimeLeft(cal, due, b.now).In(b.lang)
-		switch {
-		case c.IsLateAt(b.now):
-			r.Class, r.Tall = "late", true
-		case day == cal.DateOf(b.now):
-			r.Class, r.Tall, r.Clock = "today", true, cal.Local(due).Format("15:04")
-			if due.Equal(cal.Midnight(day + 1)) {
-				r.Clock = "24:00"
-			}
+	if c.Outcome != nil {
+		r.Left, r.Duty = b.say("đã kết thúc", "ended"), c.StateTitle
+	} else if due := c.DueAt(b.now); !due.IsZero() {
+		r.Left, r.Due = view.TimeLeft(b.cal, due, b.now).In(b.lang), c.LongDue(b.cal, due).In(b.lang)
+		if c.IsLateAt(b.now) {
+			r.Class = "late"
+		} else if b.cal.DueDate(due) == b.cal.DateOf(b.now) {
+			r.Class = "today"
 		}
 	}
 	if c.For != nil {
 		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, uncapitalise(r.Duty))
 	}
-	if c.Watched == nil {
-		r.Moves, r.Form = b.moveButtons(c)
-		r.CheckboxValue = c.Number + " " + strconv.FormatInt(c.Seq, 10)
+	if c.Watched != nil {
+		return r
 	}
-	t := &c.Timeline
-	if n := len(t.Segments); n > 0 {
-		t.Segments[n-1].Due = due
+	r.IsNew = c.Latest.At.After(b.lastVisit) && c.Latest.Actor != b.user.Officer
+	switch {
+	case c.Confirms:
+		r.Remark = c.Latest.By + ": " + uncapitalise(c.Latest.Brief.Action)
+	case *c.Why == view.WhyVacant:
+		r.Remark = b.say("Khuyết người tại %s", "Nobody at %s has this role", c.Holder.UnitTitle)
+	case *c.Why == view.WhyAbsent:
+		r.Remark = b.say("%s đang nghỉ", "%s is away", c.Holder.OfficerName)
+	case len(c.Prompts) > 0:
+		r.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
+	case r.IsNew:
+		r.Remark = c.Latest.By + ": " + uncapitalise(shortTitle(c.Latest.Brief.Action))
+	case c.Asked:
+		r.Remark = b.say("Có dấu hiệu cần giải trình", "A sign to check awaits your answer")
 	}
-	height := flatRowHeight
-	if r.Tall {
-		height = tallRowHeight
+	r.Move, r.CheckboxValue = b.nextMove(c), c.Number+" "+strconv.FormatInt(c.Seq, 10)
+	return r
+}
+
+// phoneNumber matches a telephone number in a text that may also have an e-mail address.
+var phoneNumber = regexp.MustCompile(`\+?\d[\d .-]{6,}\d`)
+
+// callRow returns the row of a case whose applicant must bring or collect something. Its button
+// records the call as a note.
+func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
+	r := b.newCaseRow(c)
+	r.Phone, r.Dial = c.Phone, strings.NewReplacer(" ", "", ".", "", "-", "").Replace(phoneNumber.FindString(c.Phone))
+	day := func(t time.Time) string { return view.ShortDate(b.cal.DateOf(t)).In(b.lang) }
+	switch {
+	case len(c.Lacks) > 0:
+		r.Duty = b.say("Còn thiếu: %s", "Still to bring: %s", strings.Join(c.Lacks, "; "))
+	case c.Settled != nil:
+		r.Duty = b.say("Kết quả có từ %s, chưa đến nhận", "The result has been ready since %s", day(*c.Settled))
 	}
-	t.Label = b.say("Đường đi hồ sơ %s, %s", "Timeline of case %s, %s", r.Number, r.Left)
-	r.Thread = template.HTML(b.axis.Row(t, height)) // package view escapes its text
-	return r, day
+	if due := c.DueAt(b.now); !due.IsZero() {
+		r.Due = c.LongDue(b.cal, due).In(b.lang)
+	}
+	if c.Latest.Event == engine.Note && c.Latest.ReasonText != "" {
+		r.Remark = day(c.Latest.At) + ", " + c.Latest.By + ": " + c.Latest.ReasonText
+	}
+	if note := findOption(c.Next, engine.Note); note != nil && note.Possible {
+		r.Move = new(newMoveButton(&c.Case, note))
+		r.Move.From, r.Move.Title, r.Move.Reason = "desk", b.say("Đã gọi", "Called"), b.say("Đã gọi cho người nộp", "Called the applicant")
+	}
+	return r
 }
 
 // newCaseRow returns the basic row of a case.
 func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	r := caseRow{
 		URL: caseURL(c.Number), Number: watch.Number(c.Number), Anchor: c.Number,
-		Applicant: c.Applicant, Title: c.Title, Duty: deref(c.Duty),
+		Applicant: c.Applicant, Title: c.Heading(), Duty: deref(c.Duty), Inherited: view.Capitalise(deref(c.Inherited).Message),
 	}
 	if w := c.Watched; w != nil {
 		r.System, r.SystemURL, r.Applicant, r.Duty = w.System, req.Systems[w.System], w.Applicant, c.StateTitle
@@ -382,59 +400,66 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	return r
 }
 
-// moveButtons returns the buttons for the first possible move of a case and, if both titles fit,
-// the second. If the form of one of its moves is open, that is returned too.
-func (b *deskBuilder) moveButtons(c *view.ListedCase) (moves []moveButton, open *moveForm) {
-	q, room := b.r.URL.Query(), 32
-	for i := range c.Next {
-		n := &c.Next[i]
-		if !n.Possible || !belongsOnDesk(c, n) {
-			continue
-		}
-		m := newMoveButton(&c.Case, n)
-		m.From, m.Primary = "desk", len(moves) == 0 && (n.Onward || n.Event == engine.Claim)
-		if len(n.Ends) > 0 || slices.ContainsFunc(n.Needs, func(need string) bool { return !strings.HasSuffix(need, "?") }) {
-			q.Set("case", c.Number)
-			q.Set("do", n.Event)
-			m.FormURL = "/?" + q.Encode() + "#" + c.Number
-		}
-		if b.open != nil && b.open.Case == c.Number && b.open.Event == n.Event {
-			open = b.open
-		} else if b.open == nil && b.r.URL.Query().Get("case") == c.Number && b.r.URL.Query().Get("do") == n.Event {
-			open = &moveForm{moveButton: m}
-		}
-		if room -= utf8.RuneCountInString(m.Title); len(moves) == 0 || len(moves) == 1 && room >= 0 {
-			moves = append(moves, m)
-		}
+// nextMove returns the one button of a row, or nil. The case page offers all other moves.
+func (b *deskBuilder) nextMove(c *view.ListedCase) *moveButton {
+	if c.Confirms { // the case page has the reason and the preview
+		return &moveButton{Title: b.say("Xem đề nghị", "See the request"), FormURL: caseURL(c.Number) + "#pending"}
 	}
-	return moves, open
+	i := slices.IndexFunc(c.Next, func(n view.Option) bool { return n.Possible && belongsOnDesk(c, &n) && len(n.Ends) == 0 })
+	if c.Asked && (i < 0 || c.Holder.Officer != nil) {
+		return &moveButton{Title: b.say("Giải trình", "Explain"), FormURL: caseURL(c.Number) + "#signs"}
+	}
+	if i < 0 {
+		return nil
+	}
+	n := &c.Next[i]
+	m := newMoveButton(&c.Case, n)
+	m.From = "desk"
+	if slices.ContainsFunc(n.Fields, func(f view.FormField) bool { return f.Need != casefile.Optional }) {
+		q := b.r.URL.Query()
+		q.Set("case", c.Number)
+		q.Set("do", n.Event)
+		m.FormURL = "/?" + q.Encode() + "#" + c.Number
+	}
+	return &m
 }
 
-// belongsOnDesk reports whether the row of a case has a button for a move: the claim of a case in
-// the pool, or else one of the holder's own. The case page offers all others.
+// belongsOnDesk reports whether a move can be the button of a row: the claim of a case in the
+// pool, the assignment of one that has nobody, or else one of the holder's own.
 func belongsOnDesk(c *view.ListedCase, n *view.Option) bool {
-	if *c.Why == view.WhyUnclaimed {
-		return n.Event == engine.Claim
+	switch *c.Why {
+	case view.WhyUnclaimed: // a head without the role can only assign it
+		return n.Event == engine.Claim || n.Event == engine.Assign && !deref(findOption(c.Next, engine.Claim)).Possible
+	case view.WhyVacant, view.WhyAbsent:
+		return n.Event == engine.Assign
 	}
 	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, deref(c.Holder).Role))
 }
 
-// waitsFor returns the heading of a waiting case's group.
-func (b *deskBuilder) waitsFor(c *view.ListedCase) string {
-	switch *c.Why {
-	case view.WhyVacant:
-		return b.say("Khuyết người, cần phân công: ", "Vacant, assign someone: ") + c.Holder.UnitTitle
-	case view.WhyAbsent:
-		return b.say("%s đang nghỉ, có thể phân công người khác", "%s is away; someone else can be assigned", b.home.OfficerName(*c.Holder.Officer))
+// openForm returns the form that is open under the row of a case, or nil.
+func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
+	if b.open != nil && b.open.Case == c.Number {
+		return b.open, nil
 	}
-	return cmp.Or(deref(c.Duty), c.StateTitle)
+	q := b.r.URL.Query()
+	option := findOption(c.Next, q.Get("do"))
+	if b.open != nil || q.Get("case") != c.Number || option == nil || !option.Possible {
+		return nil, nil
+	}
+	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
+	form.From = "desk"
+	given, err := b.loadDraft(c.ID, form.Event)
+	if err != nil {
+		return nil, err
+	}
+	return form, b.loadForm(form, c.ID, "", given)
 }
 
 // groupWaiting groups waiting cases by what they wait for. It returns the groups without their
 // rows, and all cases that they show.
 func (b *deskBuilder) groupWaiting(cases []*view.ListedCase) (groups []waitGroup, shown []*view.ListedCase) {
 	for _, c := range cases {
-		heading := b.waitsFor(c)
+		heading := cmp.Or(deref(c.Duty), c.StateTitle)
 		at := slices.IndexFunc(groups, func(w waitGroup) bool { return w.For == heading })
 		if at < 0 {
 			at, groups = len(groups), append(groups, waitGroup{For: heading})
@@ -489,7 +514,7 @@ func (req *request) teamWorkload() (team []colleague, err error) {
 			}
 			for i := range held.Cases {
 				if c := &held.Cases[i]; c.WaitsFor == nil {
-					member.Cases, member.Late = member.Cases+1, member.Late+btoi(c.Overdue)
+					member.Cases, member.Late = member.Cases+1, member.Late+btoi(c.IsHolderLate())
 				}
 			}
 			team = append(team, member)

@@ -22,6 +22,7 @@ import (
 // all steps so far, and each request replays them from the start in a temporary engine.
 type trialPage struct {
 	casePage
+	Refused []view.Option // the moves that the actor cannot make, which an author wants to see
 	editorState
 	Case      string        // the number of the case shown
 	People    []view.Choice // who can act; empty once the case has ended
@@ -280,7 +281,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		p.Idle, t.user.Officer = !canAdvance && !hasOpenChild, actor
 	}
 	if t.current.ID != "" {
-		if p.casePage, err = t.buildCasePage(); err != nil {
+		if err := t.addCase(&p); err != nil {
 			return p, err
 		}
 		p.Form, p.Since = open, t.cal.Local(t.now).Format(dateTimeLocal)
@@ -294,19 +295,33 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 	return p, nil
 }
 
-// buildCasePage returns the page of the current case, with the moves of the current actor.
-func (t *trialRun) buildCasePage() (casePage, error) {
-	p := t.newCasePage(&t.current)
+// addCase adds the current case to the page, with the moves of the current actor.
+func (t *trialRun) addCase(p *trialPage) error {
+	p.casePage = t.newCasePage(&t.current)
 	p.Trial = true
 	for _, row := range p.Rows {
 		for i := range row.Papers {
 			row.Papers[i].URL = "" // the cases of a trial have no addresses
 		}
 	}
-	t.drawThread(&p, &t.current.Timeline, t.current.Calendar)
+	for i := range p.Papers {
+		p.Papers[i].Files, p.Papers[i].CorrectURL = nil, ""
+	}
+	for i := range p.Values {
+		p.Values[i].CorrectURL = ""
+	}
+	t.drawThread(&p.casePage, &t.current.Timeline, t.current.Calendar)
 	options, err := t.optionsOf(t.user.Officer)
-	p.addMoves(&t.current.Case, options)
-	return p, err
+	for i := range options {
+		if option := &options[i]; option.Possible {
+			m := newMoveButton(&t.current.Case, option)
+			m.Primary = len(p.Moves) == 0 && option.Onward
+			p.Moves = append(p.Moves, m)
+		} else {
+			p.Refused = append(p.Refused, *option)
+		}
+	}
+	return err
 }
 
 // optionsOf returns what an actor can do to the current case, or how they can open it.

@@ -1,10 +1,13 @@
 package console
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
+	"mime/multipart"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine"
@@ -19,7 +22,9 @@ type moveButton struct {
 	Seq          int64 // the sequence of the case when the page was rendered
 	Event, Title string
 	For          string
-	From         string // the page to return to: "desk", or "" for the case page
+	Answer       int64  // the entry that the move reviews, or 0
+	Reason       string // is sent with a move that has no form
+	From         string // the page that it is on: "desk", "correct", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
 	Primary      bool   // the first move that leads towards the result
 }
@@ -28,12 +33,19 @@ func newMoveButton(c *view.Case, option *view.Option) moveButton {
 	return moveButton{Case: c.Number, Seq: c.Seq, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For)}
 }
 
+// formURL returns the address of a case's page with the form of a move open.
+func formURL(number, event string) string {
+	return caseURL(number) + "?do=" + url.QueryEscape(event) + "#do"
+}
+
 // moveForm collects the input for a move.
 type moveForm struct {
 	moveButton
 	Fields  []formField
 	Warning string // a consequence to consider before confirming
 	Refusal string // why the move is impossible, whatever the input
+	// MayRepeat is set if an opening seems to repeat an open case, so the user must say that it does not.
+	MayRepeat bool
 }
 
 // formField is one input of a form. Name determines the part of the command that it
@@ -45,6 +57,10 @@ type formField struct {
 	Given       []string
 	Choices     []view.Choice
 	Min, Max    string
+	OnPaper     string // for a file: the name of its check box "received on paper"
+	IsOnPaper   bool
+	KeptName    string        // for a file: the name of the check boxes of Kept
+	Kept        []view.Choice // for a file: the ids and names of those that were sent before
 }
 
 // Has reports whether a choice is selected.
@@ -53,11 +69,16 @@ func (f *formField) Has(value string) bool { return slices.Contains(f.Given, val
 // Prefixes of field names, which say where in the command a value goes.
 const (
 	valuePrefix    = "value."
-	numberPrefix   = "number." // a value with thousands separators, such as 1.000.000
+	numberPrefix   = "number." // a value that is a number
 	amountPrefix   = "amount."
 	childPrefix    = "child."
 	documentPrefix = "document."
+	keptPrefix     = "kept."  // the id of a file that came with an earlier attempt
+	onPaperPrefix  = "paper." // the check box of a document that was received on paper
 )
+
+// itemsField holds the papers that a supplement request names in free words.
+const itemsField = "lacks.items"
 
 // loadForm fills f with the fields of its move, which can depend on the given values. For an
 // empty ref it is the form that opens a case of a procedure.
@@ -89,8 +110,8 @@ func (req *request) warning(option *view.Option) string {
 	switch {
 	case len(ends) > 0:
 		return req.say(
-			"Hồ sơ sẽ kết thúc (%s), không mở lại được.",
-			"This ends the case (%s). It cannot be reopened.", strings.Join(ends, req.say(" hoặc ", " or ")))
+			"Hồ sơ sẽ kết thúc (%s). Muốn mở lại phải được người đứng đầu xác nhận.",
+			"This ends the case (%s). Reopening it needs a head's confirmation.", strings.Join(ends, req.say(" hoặc ", " or ")))
 	case option.AskedBefore > 0:
 		return req.say(
 			"Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.",
@@ -107,8 +128,21 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 	}
 	for i := range option.Fields {
 		field := req.newField(&option.Fields[i])
-		field.Given = given[field.Name]
-		f.Fields = append(f.Fields, field)
+		field.Given, field.IsOnPaper = given[field.Name], given.Has(field.OnPaper)
+		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
+			field.KeptName, field.Kept = keptPrefix+name, keptFiles(given[keptPrefix+name])
+		}
+		if option.Fields[i].Kind != casefile.LacksField || option.Event == engine.Erase || option.Event == engine.HandBack {
+			f.Fields = append(f.Fields, field)
+			continue
+		}
+		if len(field.Choices) > 0 {
+			f.Fields = append(f.Fields, field)
+		}
+		f.Fields = append(f.Fields, formField{
+			Name: itemsField, Title: req.say("Giấy tờ khác, mỗi dòng một giấy tờ", "Other papers, one on each line"),
+			Input: "long", Optional: len(field.Choices) > 0, Given: given[itemsField],
+		})
 	}
 }
 
@@ -119,7 +153,7 @@ func (req *request) newField(f *view.FormField) formField {
 	case casefile.ReasonField:
 		field.Input = "long"
 	case casefile.DocumentField:
-		field.Name, field.Input = documentPrefix+f.Name, "file"
+		field.Name, field.Input, field.OnPaper = documentPrefix+f.Name, "file", onPaperPrefix+f.Name
 	case casefile.LacksField:
 		field.Name, field.Input = "lacks", "many"
 	case casefile.AmountField:
@@ -130,11 +164,11 @@ func (req *request) newField(f *view.FormField) formField {
 		field.Name = childPrefix + f.Name
 	case casefile.OfficerField:
 		field.Name = "officer"
-	case casefile.FindingField:
-		field.Name = "finding"
+	case casefile.AnswerField:
+		field.Name = "answer"
 	case casefile.ValueField:
 		switch procedure.Type(*f.Type) {
-		case procedure.Integer, procedure.Money:
+		case procedure.Integer, procedure.Money, procedure.Decimal:
 			field.Name, field.Input = numberPrefix+f.Name, "number"
 		case procedure.Date:
 			field.Input = "date"
@@ -153,6 +187,7 @@ func (req *request) newField(f *view.FormField) formField {
 // readFields copies the fields of a form into a command. It omits empty values, as the
 // engine expects.
 func readFields(cmd *engine.Command, form url.Values) {
+	cmd.Typed = true
 	cmd.Values, cmd.Amounts, cmd.ChildUnits = map[string]string{}, map[string]string{}, map[string]string{}
 	for name := range form {
 		value := strings.TrimSpace(form.Get(name))
@@ -164,28 +199,51 @@ func readFields(cmd *engine.Command, form url.Values) {
 			values map[string]string
 		}{{valuePrefix, cmd.Values}, {numberPrefix, cmd.Values}, {amountPrefix, cmd.Amounts}, {childPrefix, cmd.ChildUnits}} {
 			if field, ok := strings.CutPrefix(name, in.prefix); ok {
-				if in.prefix == numberPrefix {
-					value = strings.NewReplacer(".", "", ",", "", " ", "", "\u00a0", "").Replace(value)
-				}
 				in.values[field] = value
 			}
 		}
 	}
-	cmd.Unit, cmd.Officer, cmd.Finding, cmd.Lacks = form.Get("unit"), form.Get("officer"), form.Get("finding"), form["lacks"]
+	cmd.Unit, cmd.Officer, cmd.Lacks = form.Get("unit"), form.Get("officer"), form["lacks"]
+	cmd.Answer, _ = strconv.ParseInt(form.Get("answer"), 10, 64) // 0 names none
+	cmd.Items = slices.Collect(strings.Lines(form.Get(itemsField)))
 }
 
-// receivePapers stores the uploaded files of a form and adds them to a command.
+// receivePapers stores the uploaded files of a form and adds them to a command, after those kept
+// from an earlier attempt. It adds their ids to the posted form, so that they stay attached if it
+// is shown again. A file that is too large withholds the form.
 func (req *request) receivePapers(cmd *engine.Command) error {
-	cmd.Documents = map[string]string{}
-	if req.r.MultipartForm == nil {
-		return nil
+	form := req.r.PostForm
+	if req.r.MultipartForm != nil {
+		for name, files := range req.r.MultipartForm.File {
+			if field, ok := strings.CutPrefix(name, documentPrefix); ok {
+				if err := req.keepFiles(field, files); err != nil {
+					return err
+				}
+			}
+		}
 	}
-	for name, files := range req.r.MultipartForm.File {
-		field, ok := strings.CutPrefix(name, documentPrefix)
-		if !ok || files[0].Size == 0 {
+	cmd.Documents = map[string]string{}
+	for name, ids := range form {
+		if field, ok := strings.CutPrefix(name, keptPrefix); ok {
+			cmd.Documents[field] = strings.Join(ids, ",")
+		} else if field, ok := strings.CutPrefix(name, onPaperPrefix); ok && !form.Has(keptPrefix+field) {
+			cmd.Documents[field] = engine.OnPaper
+		}
+	}
+	return nil
+}
+
+// keepFiles stores the files of one document.
+func (req *request) keepFiles(field string, files []*multipart.FileHeader) error {
+	for _, upload := range files {
+		if upload.Size == 0 || upload.Size > maxFileBytes {
+			if upload.Filename != "" {
+				req.withheld = badRequest(nil, "chưa ghi gì: tệp «"+upload.Filename+"» trống hoặc lớn hơn 64 MB; hãy chọn tệp khác",
+					"nothing was recorded: the file «"+upload.Filename+"» is empty or larger than 64 MB; choose another")
+			}
 			continue
 		}
-		file, err := files[0].Open()
+		file, err := upload.Open()
 		if err != nil {
 			return fmt.Errorf("console: receive paper: %w", err)
 		}
@@ -193,16 +251,26 @@ func (req *request) receivePapers(cmd *engine.Command) error {
 		if err := errors.Join(err, file.Close()); err != nil {
 			return err
 		}
-		cmd.Documents[field] = paper.ID
+		req.r.PostForm.Add(keptPrefix+field, paper.Named(upload.Filename).ID)
 	}
 	return nil
+}
+
+// keptFiles returns the ids of files with the names that they carry.
+func keptFiles(ids []string) (files []view.Choice) {
+	for _, id := range ids {
+		_, encoded, _ := strings.Cut(id, ".")
+		name, _ := base64.RawURLEncoding.DecodeString(encoded) // the engine refuses a malformed id
+		files = append(files, view.Choice{Value: id, Title: string(name)})
+	}
+	return files
 }
 
 // commandFields returns the fields of a form that belong to the command itself.
 func commandFields(form url.Values) url.Values {
 	fields := url.Values{}
 	for name, values := range form {
-		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "finding" {
+		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "answer" {
 			fields[name] = values
 		}
 	}

@@ -31,14 +31,8 @@ func say(l i18n.Lang, vi, en string, args ...any) string {
 	return fmt.Sprintf(text, args...)
 }
 
-// capitalise upper-cases the first letter.
-func capitalise(s string) string {
-	r, n := utf8.DecodeRuneInString(s)
-	return string(unicode.ToUpper(r)) + s[n:]
-}
-
 // sentence capitalises a phrase and ends it with a full stop.
-func sentence(s string) string { return capitalise(s) + "." }
+func sentence(s string) string { return view.Capitalise(s) + "." }
 
 // uncapitalise lower-cases the first letter, unless the first word is an acronym.
 func uncapitalise(s string) string {

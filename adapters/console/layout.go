@@ -24,7 +24,9 @@ type layout struct {
 	Help             string // explains the page on the first visit
 	HelpURL          string // shows Help again; "" if the page has none
 	OtherLanguageURL string // this page in the other language
-	Demo             bool   // users have no passwords
+	Hold             string // says that the clock is in doubt
+	MayConfirmClock  bool
+	Demo             bool // users have no passwords
 }
 
 // navTab is a link in the navigation bar.
@@ -40,8 +42,8 @@ var tabs = []struct {
 	title, help i18n.Text
 }{
 	{"/", text("Việc của tôi", "My work"), text(
-		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút tô đậm là bước thường làm tiếp theo.",
-		"Cases are sorted by time left, most urgent first; the filled button is the usual next move.")},
+		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút ở mỗi dòng là bước thường làm tiếp theo.",
+		"Cases are sorted by time left, most urgent first; the button of each row is the usual next move.")},
 	{"/reception", text("Tiếp nhận", "Reception"), text(
 		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
 		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
@@ -87,6 +89,9 @@ func (req *request) newLayout(title, tab string) layout {
 	l := layout{
 		Title: title, Demo: req.Demo, Scenario: req.currentHint(),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
+	}
+	if req.hold != nil {
+		l.Hold, l.MayConfirmClock = req.hold.Text(req.lang), req.can(engine.OpClockConfirm, "")
 	}
 	if req.cal != nil { // else this is the error page of load
 		l.Day, l.Clock = view.LongDate(req.cal.DateOf(req.now)).In(req.lang), req.cal.Local(req.now).Format("15:04")

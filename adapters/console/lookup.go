@@ -4,34 +4,34 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lookupPage shows anyone who holds a receipt where the case is and when it is due. It
+// lookupPage tells anyone who holds a receipt where the case is and what they must do. It
 // names no person.
 type lookupPage struct {
-	District, OtherLanguageURL string
-	Number, Letters            string
-	Error                      string
-	Title, Unit                string
-	Promised                   string // when the result is promised
-	Late                       bool
-	Lacks                      []string // the papers that the applicant must supply
-	Awaits                     string   // anything else that the applicant must do
-	Ready                      bool     // the result can be collected
-	Result                     string   // the final state
-	Stages                     []stage
+	OtherLanguageURL string
+	Number, Letters  string
+	Error            string
+
+	Case                     *view.Progress // nil until one is found
+	Title                    string
+	Promised, PromisedBefore string
+	AwaitedBy                string
+	Hours                    string // when the desk is next open
+	Dial                     string // the digits of its telephone number
+	Stages                   []stage
 }
 
-// stage is a past, current or future state of the case.
+// stage is a past, current or future part of the way, as an applicant sees it.
 type stage struct {
-	Title, Date string // Date is "" for a future state
-	Current     bool
+	Title, Note    string
+	Current, Ahead bool
 }
 
 // siteURL returns the server's public address.
@@ -59,7 +59,7 @@ func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 	status := http.StatusOK
 	if p.Number != "" {
 		if doc, err := s.Access.Receipt(req.ctx(), p.Number, p.Letters, r.RemoteAddr, req.lang); err == nil {
-			p.fill(&doc, req.lang)
+			p.fill(req, &doc)
 		} else {
 			status, p.Error = req.lookupFailure(err)
 		}
@@ -85,32 +85,54 @@ func (req *request) lookupFailure(err error) (status int, message string) {
 	return status, sentence(i18n.ErrorText(err).In(req.lang))
 }
 
-// fill fills in the status of a case, with the stages behind it and those ahead.
-func (p *lookupPage) fill(c *view.Progress, lang i18n.Lang) {
-	p.District, p.Number, p.Title, p.Unit = c.DistrictTitle, c.Number, shortTitle(c.Title), deref(c.Holder).UnitTitle
-	p.Late, p.Ready, p.Awaits, p.Lacks = c.IsLate, c.IsReady, c.Awaits, c.Lacks
-	if c.Promised != nil {
-		p.Promised = view.LongDue(c.Calendar, *c.Promised).In(lang)
-	}
-	g, reached := newDiagram(c.Procedure.Machine, c.Procedure.Definition), 0
-	for _, s := range c.Stages {
-		if at := g.rowOf(s.State); at >= 0 && g.rows[at].onMainPath {
-			reached = at
+// fill fills in the status of a case.
+func (p *lookupPage) fill(req *request, c *view.Progress) {
+	cal := c.Calendar
+	due := func(at *time.Time) string {
+		if at == nil {
+			return ""
 		}
-		visited := stage{Title: shortTitle(s.Title), Date: c.Calendar.Local(s.Since).Format("02/01")}
-		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == visited.Title }) // keep only the latest visit
-		p.Stages = append(p.Stages, visited)
+		return view.LongDue(cal, *at).In(req.lang)
 	}
-	if n := len(p.Stages); n > 0 {
-		p.Stages[n-1].Current = true
+	p.Case, p.Number, p.Title = c, c.Number, shortTitle(c.Title)
+	p.Promised, p.PromisedBefore, p.AwaitedBy = due(c.Promised), due(c.PromisedBefore), due(c.AwaitedBy)
+	p.Dial = i18n.Fold(strings.Replace(c.Desk.Phone, "+84", "0", 1))
+	if open := cal.NextOpen(c.Now); !open.IsZero() {
+		day := cal.DateOf(open)
+		var hours []string
+		for _, span := range cal.Hours(day) {
+			hours = append(hours, strings.Replace(span.String(), "-", "–", 1))
+		}
+		p.Hours = req.say("Giờ làm việc %s %s: %s", "Open on %s %s: %s",
+			i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), strings.Join(hours, ", "))
 	}
-	if c.Outcome != nil {
-		p.Result = c.StateTitle
-		return
+	p.Stages = req.way(c)
+}
+
+// way returns the stages of a case in the applicant's words. The duties of officers are not among them.
+func (req *request) way(c *view.Progress) []stage {
+	day := func(at time.Time) string { return view.ShortDate(c.Calendar.DateOf(at)).In(req.lang) }
+	received := stage{Title: req.say("Đã nhận hồ sơ", "Received"), Note: day(c.Opened)}
+	if c.Ended != nil {
+		return []stage{received, {Title: c.StateTitle, Note: day(*c.Ended), Current: true}}
 	}
-	for i := g.nextOnMainPath(reached); i < len(g.rows); i = g.nextOnMainPath(i) {
-		title := shortTitle(g.state(i).Title.In(lang))
-		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == title && !s.Current }) // the case was sent back and will pass it again
-		p.Stages = append(p.Stages, stage{Title: title})
+	work := stage{Title: req.say("Xem xét và giải quyết", "Examination and decision")}
+	result := stage{Title: req.say("Nhận kết quả", "Collect the result"), Ahead: true}
+	switch {
+	case c.IsReady && len(c.Lacks) == 0:
+		result.Current, result.Ahead = true, false
+	case c.Awaits != "":
+		waiting := stage{Title: req.say("Chờ ông, bà", "Waiting for you"), Current: true}
+		waiting.Note = req.say("Từ %s", "Since %s", day(c.Stages[len(c.Stages)-1].Since))
+		work.Ahead = true
+		if c.Promised == nil {
+			result.Note = req.say("Hẹn ngày khi hồ sơ đã đủ", "You will get a date once the dossier is complete")
+		}
+		return []stage{received, waiting, work, result}
+	case c.Suspended:
+		work.Current, work.Note = true, req.say("Đang tạm dừng", "Suspended for now")
+	default:
+		work.Current, work.Note = true, req.say("Tại %s", "At: %s", c.Holder.UnitTitle)
 	}
+	return []stage{received, work, result}
 }

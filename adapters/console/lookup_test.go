@@ -34,14 +34,14 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 		return "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 	}
 	p.expect(p.get("", "/lookup"), http.StatusOK, "Mã hồ sơ", "dichvucong.gov.vn")
-	p.expect(p.get("", at(number, " "+strings.ToLower(letters[:4])+" "+letters[4:])), http.StatusOK, "Xã A", "Cấp giấy phép", "Một cửa đang giữ hồ sơ")
+	p.expect(p.get("", at(number, " "+strings.ToLower(letters[:4])+" "+letters[4:])), http.StatusOK, "Xã A", "Cấp giấy phép", "Tại Một cửa")
 	p.move(number, "an", "ask")
-	p.expect(p.get("", at(number, letters)), http.StatusOK, "Hồ sơ đang chờ", "người nộp bổ sung: Bản vẽ")
+	p.expect(p.get("", at(number, letters)), http.StatusOK, "còn thiếu <b>1 giấy tờ", "<h2>Bản vẽ</h2>", "Vì sao cần: Thiếu bản vẽ")
 	p.move(other, "an", "submit")
 	lettersOfOther := p.receiptCode(other)
 	p.expect(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "tám chữ cái <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
 	page := p.get("", at(other, lettersOfOther))
-	p.expect(page, http.StatusOK, "Đến nhận kết quả", "23/11", "Lãnh đạo đang giữ hồ sơ và chưa trễ hạn")
+	p.expect(page, http.StatusOK, "Hẹn trả kết quả", "23/11", "Tại Lãnh đạo")
 	for _, name := range []string{"Đỗ Minh", "Nguyễn Văn An", "Phạm Chi", "Thiếu bản vẽ"} {
 		if strings.Contains(page.text, name) {
 			t.Errorf("anybody may read %s", name)
@@ -93,13 +93,65 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
 	receipt := "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
-	p.expect(p.get("", receipt), http.StatusOK, "Hồ sơ đang chờ người nộp: <b>nộp lệ phí</b>")
+	p.expect(p.get("", receipt), http.StatusOK, "Hồ sơ đang chờ ông, bà: <b>nộp lệ phí</b>")
 	p.move(number, "an", "paid")
 	p.move(number, "an", "stamp")
 	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
 	p.expect(p.get("", receipt), http.StatusOK, "<b>Đã có kết quả</b>, mời đến Một cửa nhận.")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
-		"<b>Đã có kết quả</b> từ 09:00 thứ hai 16/11, <b>sớm 5 ngày</b> so với hạn. <b>Một cửa</b> chờ người nộp: trả giấy phép; đến nhận lúc nào cũng được.")
+		"<b>Đã có kết quả</b> từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn. <b>Một cửa</b> chờ người nộp: trả giấy phép; đến nhận lúc nào cũng được.")
 	p.move(number, "an", "give")
-	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b> lúc 11:00 thứ tư 18/11; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày</b> so với hạn.")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b> lúc 11:00 thứ tư 18/11; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn.")
+}
+
+// The number is taken as the slip prints it and as people type it, and no spelling wins further guesses.
+func TestTheNumberInAnySpelling(t *testing.T) {
+	p := newFixtureWith(t, permitWithReceipt)
+	number := p.fileCase("Đỗ Minh")
+	letters := p.receiptCode(number)
+	try := func(number, letters string) response {
+		return p.get("", "/lookup?"+url.Values{"number": {number}, "letters": {letters}}.Encode())
+	}
+	for _, typed := range []string{
+		"Số: xa-a-261116-0001/TNHS", "Xa-a-261116-0001", "XA A 261116 0001 / tnhs", "mã hồ sơ xã-a–261116–0001.", "261116-0001", "2611160001", "so 261116-1",
+	} {
+		p.expect(try(typed, letters[:4]+"-"+letters[4:]), http.StatusOK, number)
+		p.expect(try(typed, "BBBBBBBB"), http.StatusNotFound)
+		if key := engine.ReceiptKey(typed); key != engine.ReceiptKey(number) {
+			t.Errorf("guesses at %q are counted apart, as %q", typed, key)
+		}
+	}
+	for _, typed := range []string{"0001", "xa-b-261116-0001", "261116-0002", "ố"} {
+		p.expect(try(typed, letters), http.StatusNotFound)
+	}
+
+	p.load(strings.Replace(wardFile, "district: xa-a", "district: xa-c", 1))
+	_, err := p.in("xa-c").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Hà"}}})
+	p.check(err)
+	p.expect(try("261116-0001", letters), http.StatusNotFound, "cả phần đầu của mã")
+	p.expect(try("Số: xa-a-261116-0001/TNHS", letters), http.StatusOK)
+}
+
+// The applicant reads what to bring, why, by when and whom to call, and later that the date has changed.
+func TestTheLookupSaysWhatToDo(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer("starts: [sign]", "starts: [examine], paused_in: [supplement]", "submit: {title: Trình ký | Submit, issues: receipt,", "submit: {title: Trình ký | Submit,",
+		"needs: [owner],", `needs: [owner, "floors?"], issues: receipt,`).Replace(permit))
+	p.load(strings.Replace(wardFile, "title: Một cửa", "phone: 0900 000 100, address: 12 phố Chợ, title: Một cửa", 1))
+	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+		Actor: "an", Values: map[string]string{"owner": "Đỗ Minh", "floors": "3"},
+	}})
+	p.check(err)
+	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100")
+	at := "/lookup?" + url.Values{"number": {opened.Number}, "letters": {p.receiptCode(opened.Number)}}.Encode()
+	_, err = p.in("xa-a").Do(t.Context(), opened.Number, engine.Command{
+		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, Items: []string{"Hợp đồng thuê đất"},
+		Values: map[string]string{"reason": "đất không đứng tên ông đỗ minh."},
+	})
+	p.check(err)
+	p.expect(p.get("", at), http.StatusOK, "<b>2 giấy tờ</b>", "<h2>Hợp đồng thuê đất</h2>", "Vì sao cần: đất không đứng tên ông ….",
+		"chậm nhất <b>hết thứ tư 16/12</b>", "Một cửa, 12 phố Chợ", `href="tel:0900000100"`)
+	p.pictures("", at)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
+	p.move(opened.Number, "an", "bring")
+	p.expect(p.get("", at), http.StatusOK, "Ngày hẹn đã đổi", "23/11; nay là", "25/11")
 }

@@ -46,6 +46,8 @@ type morningPage struct {
 	First, Previous       string // the first of these days, and the last but one
 	Stale                 string // the day of the latest list, unless that is today
 	Late                  bool
+	Doubts                []string
+	IsListDoubted         bool // only the worklists and the message are shown
 	Headline              []string
 	Notes                 []string // problems found in the lists
 	AxisHeader            template.HTML
@@ -96,6 +98,7 @@ type dossierRow struct {
 	Class               string // late, now, next
 	When                string // "trễ 8 ngày", "từ 23/12"
 	Due                 string
+	Origin              string // where it became late, if not with its holder
 	From, To            watch.Holder
 	Days                int    // days without a change
 	Evidence            string // for a finding
@@ -132,8 +135,9 @@ func (b *morningBuilder) build() morningPage {
 		Place: m.PlaceName(), Day: view.LongDate(today).In(b.lang), Clock: m.AsOf.Format("15:04"),
 		Lists: len(m.Days), First: b.date(m.Days[0]),
 		Late: len(m.Overdue) > 0, AxisHeader: template.HTML(b.axis.Header(b.lang)),
-		Overdue: len(m.Overdue), DueSoon: len(m.DueToday) + len(m.DueTomorrow),
+		Overdue: len(m.Overdue), DueSoon: len(m.FinishToday) + len(m.FinishNext),
 		Message: m.Message(b.lang), Index: b.index(),
+		Doubts: m.DoubtTexts(b.lang, sheetRows), IsListDoubted: m.DoubtsList(),
 	}
 	if latest := m.Days[len(m.Days)-1]; latest != today {
 		page.Stale = b.date(latest)
@@ -192,9 +196,10 @@ func (b *morningBuilder) worklist(w view.Worklist) worklist {
 		d := b.dossier(r.Code)
 		d.Class = [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}[r.Urgency]
 		d.When, d.Due, d.Thread = r.When(b.m).In(b.lang), b.date(r.Due.Date), b.drawThread(r.Code)
-		if r.Urgency == view.DueToday && r.Due.Clock > 0 {
+		if r.Urgency != view.Overdue && r.Due.Clock > 0 {
 			d.Due = fmt.Sprintf("%02d:%02d %s", r.Due.Clock/60, r.Due.Clock%60, d.Due)
 		}
+		d.Origin = r.Origin.In(b.lang)
 		rows[i] = d
 	}
 	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
@@ -244,12 +249,12 @@ func (b *morningBuilder) index() progressIndex {
 	x := b.m.Index
 	index := progressIndex{
 		Points: view.FormatPoints(x.Tenths(), b.lang), Total: x.Total,
-		AtStake: view.FormatPoints(x.Cost(len(b.m.DueToday)+len(b.m.DueTomorrow)), b.lang),
+		AtStake: view.FormatPoints(x.Cost(len(b.m.FinishToday)+len(b.m.FinishNext)), b.lang),
 	}
 	for _, c := range []struct {
 		kind  string
 		codes []string
-	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"second", x.Second}} {
+	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"gone", x.LateGone}, {"second", x.Second}} {
 		if len(c.codes) > 0 {
 			index.Costs = append(index.Costs, indexCost{c.kind, view.FormatPoints(x.Cost(len(c.codes)), b.lang), c.codes})
 		}
@@ -306,7 +311,7 @@ const morningRowHeight = 34
 // drawThread draws the thread of a dossier from the lists.
 func (b *morningBuilder) drawThread(code string) template.HTML {
 	snapshots := b.m.Snapshots(code)
-	if len(snapshots) == 0 {
+	if len(snapshots) == 0 || len(b.m.DoubtsAbout(code)) > 0 { // a thread names its holders
 		return ""
 	}
 	t, hasGaps := view.ListTimeline(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)

@@ -185,7 +185,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 // The picture at the top of the README is this page.
 func TestPictureOfTheReadme(t *testing.T) {
 	p := newSampleWard(t)
-	p.expect(p.get("em", "/"), 200, "Đang giữ <b>7 hồ sơ</b>", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "Chưa phân công")
+	p.expect(p.get("em", "/"), 200, "Có <b>11 hồ sơ</b> phải xử lý", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "Chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")
 	if !*update {
 		return
@@ -199,7 +199,7 @@ func TestPictureOfTheReadme(t *testing.T) {
 	file, err := filepath.Abs(filepath.Join("testdata", "desk.png"))
 	p.check(err)
 	p.check(os.MkdirAll("testdata", 0o755))
-	browse(t, s.URL, "--hide-scrollbars", "--window-size=1366,860", "--screenshot="+file)
+	browse(t, s.URL, "--hide-scrollbars", "--window-size=1366,1110", "--screenshot="+file)
 	p.check(shrink(file))
 	if info, err := os.Stat(file); err != nil || info.Size() > 150_000 {
 		t.Errorf("the picture is not there, or too large: %v, %v", info, err)

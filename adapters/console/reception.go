@@ -20,16 +20,18 @@ import (
 // receipt follows immediately.
 type receptionPage struct {
 	layout
-	Notice        *banner
-	Procedures    []view.Choice
-	Input         string        // what the user typed to find a procedure
-	Matches       []view.Choice // the procedures that match Input
-	Chosen        view.Choice
-	Form          *moveForm
-	IssuesReceipt bool // the receipt follows immediately if nothing is missing
-	MayCheckLater bool // the receipt is issued by a move of its own, which may wait
-	Fee           string
-	CommandID     string // makes a double submission open only one case
+	Notice           *banner
+	Procedures       []view.Choice
+	Input            string        // what the user typed to find a procedure
+	Matches          []view.Choice // the procedures that match Input
+	Chosen           view.Choice
+	Form             *moveForm
+	IssuesReceipt    bool // the receipt follows immediately if nothing is missing
+	MayCheckLater    bool // the receipt is issued by a move of its own, which may wait
+	Fee              string
+	Received, Reason string // when the dossier was taken on paper, and why it is entered only now
+	HasReason        bool   // the opening asks for a reason itself
+	CommandID        string // makes a double submission open only one case
 }
 
 // procedureCookie remembers the last procedure used.
@@ -69,6 +71,8 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 			return err
 		}
 	}
+	p.Received, p.Reason = req.r.PostFormValue("received"), req.r.PostFormValue(valuePrefix+engine.Reason)
+	p.HasReason = slices.ContainsFunc(p.Form.Fields, func(f formField) bool { return f.Name == valuePrefix+engine.Reason })
 	return req.render(status, "reception.html", p)
 }
 
@@ -111,13 +115,22 @@ func (req *request) postReception() error {
 		return err
 	}
 	form := req.r.PostForm
-	o := engine.Opening{Procedure: form.Get("procedure"), Command: engine.Command{ID: form.Get("id")}}
+	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
 	readFields(&o.Command, form)
 	if err := req.receivePapers(&o.Command); err != nil {
 		return err
 	}
+	if req.withheld != nil {
+		return req.renderRefusedOpening(o.Procedure, req.withheld)
+	}
+	if form.Get("despite") == "" {
+		// An opening that cannot be examined fails below, with its reason.
+		if numbers, err := req.client.Duplicates(req.ctx(), o); err == nil && len(numbers) > 0 {
+			return req.renderDuplicate(o.Procedure, numbers)
+		}
+	}
 	opened, err := req.client.OpenCase(req.ctx(), o)
-	if errors.Is(err, engine.ErrRefused) || errors.Is(err, engine.ErrConflict) {
+	if errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrRefused) || errors.Is(err, engine.ErrConflict) {
 		return req.renderRefusedOpening(o.Procedure, err)
 	}
 	if err != nil {
@@ -130,10 +143,25 @@ func (req *request) postReception() error {
 			return err
 		}
 	}
-	if hasReceipt {
+	if hasReceipt && o.Received == "" { // else the date on the receipt waits for the head
 		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
 	}
 	return req.redirect(caseURL(opened.Number))
+}
+
+// renderDuplicate shows the form again with the open cases that it seems to repeat, and asks first.
+func (req *request) renderDuplicate(name string, numbers []string) error {
+	form, err := req.openingForm(name, req.r.PostForm)
+	if err != nil {
+		return err
+	}
+	form.MayRepeat = true
+	last := len(numbers) - 1
+	return req.renderReception(web.Status(web.CodeConflict), &banner{
+		IsError: true, Number: numbers[last], URL: caseURL(numbers[last]), Lines: numbers[:last],
+		Text: req.say("Chưa ghi gì: người nộp cùng tên đang có hồ sơ của thủ tục này:",
+			"Nothing was recorded: an applicant of the same name has an open case of this procedure:"),
+	}, form)
 }
 
 // renderRefusedOpening shows the form again, with a fresh id and the reason why it opened no case.
@@ -147,6 +175,8 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 		"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		notice.Text = req.explainRefusal(&refused.Detail, form)
+	} else if errors.Is(cause, engine.ErrInvalid) {
+		notice.Text = req.explain(cause)
 	}
 	_, status := web.Classify(cause)
 	return req.renderReception(status, notice, form)

@@ -18,7 +18,7 @@ import (
 )
 
 // request is one request for a page. The handlers are its methods. On the public look-up
-// page, user, client, now, home and cal are not set.
+// page, user, client, now, hold, home and cal are not set.
 type request struct {
 	*server
 	w    http.ResponseWriter
@@ -28,8 +28,11 @@ type request struct {
 	// client asks as the user, in their language. In a trial run it is the trial's operator.
 	client *engine.Client
 	now    time.Time
+	hold   *view.ClockHold    // nil unless the clock is in doubt
 	home   view.District      // the user's district
 	cal    *calendar.Calendar // of home
+	// withheld, if not nil, is why the posted form is shown again instead of being executed.
+	withheld error
 }
 
 func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
@@ -40,6 +43,9 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 func (req *request) load() (err error) {
 	req.client = req.engine.As(req.user).In(req.lang)
 	if req.now, err = req.engine.Now(req.ctx()); err != nil {
+		return err
+	}
+	if req.hold, err = req.engine.Hold(req.ctx()); err != nil {
 		return err
 	}
 	if req.home, err = req.client.District(req.ctx()); err != nil {
@@ -78,8 +84,19 @@ func (req *request) canReceive() bool {
 
 func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
 
-// maxFormBytes limits a form, including its uploaded papers.
-const maxFormBytes = 64 << 20
+// maxFileBytes limits an uploaded file. A form may be far larger, so that it can be read to its
+// end and shown again without the file that is too large.
+const (
+	maxFileBytes = 64 << 20
+	maxFormBytes = 1 << 30
+)
+
+// removeUploads deletes the temporary files of a parsed form.
+func (req *request) removeUploads() {
+	if form := req.r.MultipartForm; form != nil {
+		_ = form.RemoveAll() // the response has been sent
+	}
+}
 
 // parseForm parses a posted form, which may be multipart.
 func (req *request) parseForm() error {

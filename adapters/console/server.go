@@ -30,6 +30,9 @@ type Config struct {
 	// Export, if set, writes a download for auditors, without personal data. The format is
 	// "xes" for the journals of a district, or "db" for a copy of the whole database.
 	Export func(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error
+	// BackUp, if set, backs the database up. It is called before an administrator's confirmation of
+	// the clock is recorded.
+	BackUp func(context.Context) error
 	// Demo enables the guided [Scenarios].
 	Demo bool
 	// Log receives a record for each page that fails, without personal data. If it is nil,
@@ -41,6 +44,7 @@ type Config struct {
 type server struct {
 	Config
 	engine *engine.Engine
+	held   heldForms
 }
 
 // New returns the console's handler, which is safe for concurrent use. It must be served
@@ -59,29 +63,34 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	}
 	s, mux := &server{Config: c, engine: eng}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
-	mux.HandleFunc("GET /lookup", s.serveLookup)                             // lookup.go; needs no sign-in
-	mux.Handle("GET /{$}", s.handle((*request).showDesk))                    // desk.go
-	mux.Handle("POST /many", s.handle((*request).postBulk))                  // desk_bulk.go
-	mux.Handle("GET /reception", s.handle((*request).showReception))         // reception.go
-	mux.Handle("POST /reception", s.handle((*request).postReception))        // reception.go
-	mux.Handle("GET /find", s.handle((*request).search))                     // case_list.go
-	mux.Handle("GET /cases", s.handle((*request).showCaseList))              // case_list.go
-	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))           // case.go, case_replay.go
-	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))       // case_command.go
-	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))    // slip.go
-	mux.Handle("GET /register", s.handle((*request).showRegister))           // slip.go
-	mux.Handle("GET /reading", s.handle((*request).showLegend))              // legend.go
-	mux.Handle("GET /city", s.handle((*request).showCity))                   // city.go
-	mux.Handle("GET /audit", s.handle((*request).showAudit))                 // audit.go
-	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))        // audit.go
-	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))        // procedure.go
-	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure)) // procedure.go
-	mux.Handle("/editor", s.handle((*request).showEditor))                   // editor.go
-	mux.Handle("POST /editor/check", s.handle((*request).checkFile))         // editor.go
-	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))     // editor.go
-	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))       // editor.go
-	mux.Handle("/editor/walk", s.handle((*request).runTrial))                // editor_trial.go
-	if c.Demo {                                                              // demo_scenario.go
+	mux.HandleFunc("GET /lookup", s.serveLookup)                               // lookup.go; needs no sign-in
+	mux.Handle("GET /{$}", s.handle((*request).showDesk))                      // desk.go
+	mux.Handle("POST /many", s.handle((*request).postBulk))                    // desk_bulk.go
+	mux.Handle("GET /reception", s.handle((*request).showReception))           // reception.go
+	mux.Handle("POST /reception", s.handle((*request).postReception))          // reception.go
+	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))         // resume.go
+	mux.Handle("GET /find", s.handle((*request).search))                       // case_list.go
+	mux.Handle("GET /cases", s.handle((*request).showCaseList))                // case_list.go
+	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))             // case.go, case_replay.go
+	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))         // case_command.go
+	mux.Handle("GET /cases/{case}/correct", s.handle((*request).showCorrect))  // case_correct.go
+	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect)) // case_correct.go
+	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))      // slip.go
+	mux.Handle("GET /register", s.handle((*request).showRegister))             // slip.go
+	mux.Handle("GET /reading", s.handle((*request).showLegend))                // legend.go
+	mux.Handle("GET /city", s.handle((*request).showCity))                     // city.go
+	mux.Handle("GET /audit", s.handle((*request).showAudit))                   // audit.go
+	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))          // audit.go
+	mux.Handle("GET /clock", s.handle((*request).showClock))                   // clock.go
+	mux.Handle("POST /clock", s.handle((*request).confirmClock))               // clock.go
+	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))          // procedure.go
+	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))   // procedure.go
+	mux.Handle("/editor", s.handle((*request).showEditor))                     // editor.go
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))           // editor.go
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))       // editor.go
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))         // editor.go
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))                  // editor_trial.go
+	if c.Demo {                                                                // demo_scenario.go
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
 		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
 	}
@@ -99,9 +108,13 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 		req := s.newRequest(w, r)
 		var signedIn bool
 		if req.user, signedIn = s.Caller(r.Context()); !signedIn {
-			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
+			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(s.held.hold(w, r)), http.StatusSeeOther)
 			return
 		}
+		if c, err := r.Cookie(ownerCookie); err != nil || c.Value != ownerOf(req.user) {
+			setCookie(w, ownerCookie, ownerOf(req.user), "/", 0)
+		}
+		defer req.removeUploads()
 		err := req.load()
 		if err == nil {
 			err = handler(req)
@@ -132,7 +145,7 @@ type errorPage struct {
 func (req *request) renderError(err error) {
 	_, status := web.Classify(err)
 	message := req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
-	if status < http.StatusInternalServerError {
+	if status < http.StatusInternalServerError || web.IsHold(err) {
 		message = req.explain(err)
 	} else {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)

@@ -208,6 +208,9 @@ func (act *fixture) do(officer, method, address string, form url.Values) respons
 
 func (act *fixture) expect(got response, status int, words ...string) {
 	act.t.Helper()
+	if strings.Contains(got.text, "\uFFFD") {
+		act.t.Errorf("the page has a broken character:\n%s", got.text)
+	}
 	if got.Code != status {
 		act.t.Errorf("status %d, want %d", got.Code, status)
 	}
@@ -253,15 +256,15 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	desk := p.get("an", "/")
-	p.expect(desk, 200, "Không có hồ sơ nào phải xử lý", "Chưa phân công tại Một cửa: 1 hồ sơ", "<b>Trần Thị Nở</b>, cấp giấy phép", "còn 2 ngày")
+	p.expect(desk, 200, "<title>(1) Việc của tôi", "Có <b>1 hồ sơ</b> phải xử lý: <b>1 chưa phân công</b> tại Một cửa.", "<b>Trần Thị Nở</b>", "cấp giấy phép", "còn 2 ngày")
 
 	desk = p.press("an", desk, number, "claim", nil)
-	p.expect(desk, 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Nhận xử lý”", ">Trình ký</button>", ">Yêu cầu bổ sung</a>")
-	if strings.Index(desk.text, ">Trình ký<") > strings.Index(desk.text, ">Yêu cầu bổ sung<") {
-		t.Error("a request for papers stands before the move that leads on")
+	p.expect(desk, 200, "Có <b>1 hồ sơ</b> phải xử lý.", "Đã ghi “Nhận xử lý”", ">Trình ký</button>")
+	if strings.Contains(desk.text, ">Yêu cầu bổ sung<") {
+		t.Error("a row has more than the move that leads on")
 	}
 	desk = p.press("an", desk, number, "release", nil)
-	p.expect(desk, 200, "Chưa phân công tại Một cửa: 1 hồ sơ")
+	p.expect(desk, 200, "<h2>Chưa phân công tại Một cửa</h2>")
 	desk = p.press("an", desk, number, "claim", nil)
 
 	form := p.get("an", "/?case="+number+"&do=ask")
@@ -271,9 +274,9 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	again := p.press("an", bare, number, "ask", url.Values{"value.reason": {"Thiếu <bản vẽ>"}})
 	p.expect(again, http.StatusUnprocessableEntity, `required>Thiếu <bản vẽ></textarea>`)
 	asked := p.press("an", again, number, "ask", url.Values{"value.reason": {"Thiếu bản vẽ"}, "lacks": {"drawing"}})
-	p.expect(asked, 200, "Đang chờ người nộp hoặc nơi khác: 1 hồ sơ")
+	p.expect(asked, 200, "Có <b>1 người nộp</b> cần gọi điện.")
 	p.expect(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
-	p.expect(p.press("an", asked, number, "take_back", nil), 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Lấy lại bước vừa làm”")
+	p.expect(p.press("an", asked, number, "take_back", nil), 200, "<h2>Tôi đang xử lý</h2>", "Đã ghi “Lấy lại bước vừa làm”")
 
 	p.expect(p.press("an", desk, number, "submit", nil), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
 }
@@ -308,7 +311,7 @@ func TestCaseTellsItsStory(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	page := p.get("an", "/cases/"+number)
-	p.expect(page, 200, "<b>Một cửa</b> phải <b>kiểm tra, trình ký</b>, chậm nhất <b>17:00 thứ tư 18/11</b>, còn 2 ngày.", "Người nộp: Trần Thị Nở.", "<td class=\"due\">18 <b>2</b>")
+	p.expect(page, 200, "<b>Một cửa</b> phải <b>kiểm tra, trình ký</b>, chậm nhất <b>17:00 thứ tư 18/11</b>, còn 2 ngày làm việc.", "Người nộp: Trần Thị Nở.", "<td class=\"due\">18 <b>2</b>")
 	page = p.press("an", page, number, "claim", nil)
 	p.expect(page, 200, "Đã ghi “Nhận xử lý”", "<b>Một cửa</b> (Nguyễn Văn An) phải", ">Trình ký</button>")
 	page = p.press("an", p.get("an", "/cases/"+number+"?do=ask"), number, "ask", url.Values{"value.reason": {"Thiếu <mặt cắt>"}, "lacks": {"drawing"}})
@@ -329,7 +332,10 @@ func TestCaseTellsItsStory(t *testing.T) {
 		p.move(number, "chi", "send_back")
 	}
 	page = p.get("an", "/cases/"+number)
-	p.expect(page, 200, "trả lại Một cửa", `<td class="note" rowspan="`, `class="ring"`)
+	p.expect(page, 200, "trả lại Một cửa", `<section class="note sign">`, `class="ring"`)
+	if strings.Index(page.text, `id="e41"`) > strings.Index(page.text, `id="e40"`) {
+		t.Error("the journal does not begin with the newest entry")
+	}
 	if n := page.Body.Len(); n > 100_000 {
 		t.Errorf("forty handovers take %d bytes", n)
 	}
@@ -352,9 +358,9 @@ func TestCaseTellsItsStory(t *testing.T) {
 func TestEndWithoutAResultIsConfirmed(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.expect(p.get("an", "/cases/"+number), 200, `class="act">Trình ký</button>`, `<a href="/cases/`+number+`?do=withdraw#do">Rút`)
+	p.expect(p.get("an", "/cases/"+number), 200, `class="act">Trình ký</button>`, `?do=withdraw#do">Rút</a></div></details>`)
 	p.move(number, "an", "submit")
-	if page := p.get("an", "/cases/"+number); strings.Contains(page.text, `class="act" href=`) || !strings.Contains(page.text, ">Rút</a>") {
+	if page := p.get("binh", "/cases/"+number); strings.Contains(page.text, `class="act" href=`) || !strings.Contains(page.text, ">Rút</a>") {
 		t.Errorf("to whoever waits for others a withdrawal is shown as the next move:\n%s", page.text)
 	}
 	p.move(number, "chi", "claim")
@@ -362,7 +368,7 @@ func TestEndWithoutAResultIsConfirmed(t *testing.T) {
 		p.expect(p.get("chi", address), 200, `class="act">Ký</button>`)
 	}
 	form := p.get("an", "/cases/"+number+"?do=withdraw")
-	p.expect(form, 200, "Hồ sơ sẽ kết thúc (đã rút), không mở lại được.")
+	p.expect(form, 200, "Hồ sơ sẽ kết thúc (đã rút). Muốn mở lại")
 	p.expect(p.press("an", form, number, "withdraw", nil), 200, "<b>Đã rút</b> lúc")
 }
 
@@ -392,18 +398,27 @@ func TestFindingsAreAnsweredOnTheCase(t *testing.T) {
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
 	page := p.get("an", "/cases/"+number)
-	link := regexp.MustCompile(`<a href="([^"]*)">Trả lời</a>`).FindStringSubmatch(page.Body.String())
-	if link == nil || strings.Contains(p.get("chi", "/cases/"+number).text, ">Trả lời</a>") {
-		t.Fatalf("who is asked cannot answer, or somebody else can:\n%s", page.text)
+	if strings.Contains(p.get("chi", "/cases/"+number).text, "Gửi giải trình") {
+		t.Error("somebody who is not asked can answer")
 	}
-	address, _, _ := strings.Cut(html.UnescapeString(link[1]), "#")
-	form := p.get("an", address)
-	finding := regexp.MustCompile(`name="finding" value="([^"]*)" checked`).FindStringSubmatch(form.Body.String())
-	if finding == nil {
-		t.Fatalf("%s has not chosen the finding:\n%s", address, form.text)
-	}
-	page = p.press("an", form, number, engine.AnswerFinding, url.Values{"finding": {finding[1]}, "value.reason": {"Máy quét hỏng <hai ngày>"}})
+	page = p.press("an", page, number, engine.AnswerFinding, url.Values{"value.reason": {"Máy quét hỏng <hai ngày>"}})
 	p.expect(page, 200, "Nguyễn Văn An: <q>Máy quét hỏng <hai ngày></q>")
+}
+
+// Every page that shows a late case with its new holder says where it became late.
+func TestPagesPutLatenessWhereItArose(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
+	p.check(err)
+	p.check(p.Settle(t.Context()))
+	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases/" + number}, {"an", "/cases"}, {"an", "/city"}} {
+		p.expect(p.get(path[0], path[1]), 200, "hận 20/11/2026 09:00, khi đã trễ tại Một cửa")
+	}
+	if page := p.get("an", "/"); strings.Contains(page.text, ">1 trễ<") {
+		t.Errorf("the head counts it against the new holder:\n%s", page.text)
+	}
 }
 
 // The overview shows late and early cases side by side, and each figure links to its
@@ -422,7 +437,7 @@ func TestCityAsksAndPraises(t *testing.T) {
 	p.check(p.Settle(t.Context()))
 	page := p.get("an", "/city")
 	p.expect(page, 200, "1 hồ sơ đang trễ", "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "trễ 2 ngày", "sớm 5 ngày", `<a href="/cases?district=xa-a&settled=permit">1/1</a></td>`, "4 lượt", "1 chưa tiến thêm", "/cases/"+early, "/cases/"+late)
-	p.expect(p.get("an", "/"), 200, "Dấu hiệu cần kiểm tra, chờ trả lời: ", "/cases/"+late+"?do=answer_finding#do")
+	p.expect(p.get("an", "/"), 200, "<b class=\"late\">1 đã trễ</b>", "Có dấu hiệu cần giải trình")
 	if list := p.get("an", "/cases"); !strings.Contains(list.text, "Trần Thị Nở") || strings.Contains(list.text, "Lê Văn Tám") {
 		t.Error("the list has other cases than those that are late")
 	}
@@ -554,7 +569,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	p.move(b, "an", "submit")
 	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {a + " 1", b + " 1"}})
 	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
-	p.expect(p.get("binh", "/"), 200, "Đang giữ <b>1 hồ sơ</b>")
+	p.expect(p.get("binh", "/"), 200, "<h2>Tôi đang xử lý</h2>")
 	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
 	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.fileCase("Vũ Nam") + " 1"}})
 	p.expect(p.get("an", got.Header().Get("Location")), 200, "Đã ghi 1 hồ sơ.")
@@ -649,6 +664,7 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 	}
 	form.Set("id", "2")
 	form.Set("later", "1")
+	form.Set("despite", "1") // the same applicant again
 	got := p.post("an", "/reception", form)
 	p.expect(p.get("an", got.Header().Get("Location")), 200, "<b>Một cửa</b> phải")
 }
@@ -662,7 +678,7 @@ func TestAWatchedDossierIsCalledByItsApplicant(t *testing.T) {
 		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh"},
 		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: watch.Moment{Date: today - 3}},
 	}}}))
-	p.expect(p.get("binh", "/"), http.StatusOK, "<b>Đỗ Minh</b>, cấp bản sao")
+	p.expect(p.get("binh", "/"), http.StatusOK, "<b>Đỗ Minh</b></a> <small>cấp bản sao")
 	page := p.get("binh", "/cases/H99-1")
 	if p.expect(page, http.StatusOK, "Người nộp: Đỗ Minh."); strings.Contains(page.text, "Tiếp nhận 00:00") || strings.Contains(page.text, "Tiếp nhận 16/11") {
 		t.Error("the day of the list is called that of receipt")
@@ -692,7 +708,7 @@ func TestDeskUnderStrain(t *testing.T) {
 		p.move(number, "chi", "send_back")
 	}
 	desk := p.get("an", "/")
-	p.expect(desk, 200, "3001 hồ sơ", "và 2981 hồ sơ khác")
+	p.expect(desk, 200, "3001 hồ sơ", "và 2991 hồ sơ khác")
 	if n := desk.Body.Len(); n > 100_000 {
 		t.Errorf("the page has %d bytes", n)
 	}

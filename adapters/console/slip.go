@@ -77,7 +77,7 @@ func (req *request) showRegister() error {
 	if on == "" {
 		on = day.String()
 	}
-	from, isDay := calendar.ParseDate(on)
+	from, isDay := calendar.ParseTypedDate(on)
 	until := from + 1
 	if !isDay {
 		var isMonth bool

@@ -38,6 +38,10 @@ type sheet struct {
 	name   string
 	rows   []row
 	merged []span
+	// isHidden is set for a sheet that a spreadsheet program does not show, and hidden holds
+	// the lines of such rows.
+	isHidden bool
+	hidden   map[int]bool
 }
 
 // row holds the raw text of each cell. line is its number in the sheet, from 1.
@@ -69,6 +73,17 @@ func (b *book) current() *sheet {
 		b.addSheet("")
 	}
 	return &b.sheets[b.active]
+}
+
+// hide records that a line of the current sheet is hidden or filtered out.
+func (b *book) hide(line int) {
+	s := b.current()
+	if s.hidden == nil {
+		s.hidden = map[int]bool{}
+	}
+	if b.cells++; b.cells <= maxCells {
+		s.hidden[line] = true
+	}
 }
 
 // merge records a merged cell in the current sheet.

@@ -96,7 +96,7 @@ func timeOfDay(left, right string) (int, bool) {
 	}
 	hour, _ := strconv.Atoi(at[1])
 	minute, _ := strconv.Atoi("0" + at[2])
-	if half := at[3]; half != "" {
+	if half := at[3]; half != "" && hour <= 12 {
 		hour %= 12
 		if half == "ch" || half == "pm" {
 			hour += 12
@@ -135,7 +135,7 @@ func parseDigits(s string) (calendar.Date, bool) {
 
 // dateInName finds the date in a file name: 2026-12-17, 17-12-2026, 20261217 or
 // 17122026, the last two also followed by a time. If there are several, as in "from … to
-// …", the last counts.
+// …", the last counts. Failing these, it takes a short form such as 9.3.26.
 func dateInName(name string) (day calendar.Date, found bool) {
 	runs := digitRun.FindAllStringIndex(name, -1)
 	for i := 0; i < len(runs); i++ {
@@ -154,5 +154,12 @@ func dateInName(name string) (day calendar.Date, found bool) {
 			day, found = d, true
 		}
 	}
-	return day, found
+	for i := len(runs) - 3; i >= 0 && !found; i-- {
+		day, found = calendar.ParseTypedDate(strings.ReplaceAll(name[runs[i][0]:runs[i+2][1]], "_", "-"))
+		found = found && isPlausible(day)
+	}
+	if !found {
+		return 0, false
+	}
+	return day, true
 }

@@ -8,8 +8,9 @@
 // A column is recognised by its heading, in any position and spelling, and a row is a
 // dossier if it has an official code. Titles, totals, statistics and signatures
 // therefore drop out. Citizens' names, addresses and telephone numbers are not read
-// unless a correction asks for them. The package does not analyse the lists: package
-// watch does.
+// unless a correction asks for them. Hidden sheets are left out, and where a file
+// contradicts itself its list carries a [watch.Doubt]. The package does not analyse the
+// lists: package watch does.
 //
 // Workbooks are read with a tokenizer, because spreadsheet libraries build the whole
 // document: they take 15 seconds instead of 2 for 15 lists of 8,000 dossiers. Memory and

@@ -234,7 +234,8 @@ func readAll(files []file, corrections Corrections) (*Folder, error) {
 			out.Skipped = append(out.Skipped, FileError{f.name, f.day, errs[i]})
 			continue
 		}
-		lists[i].Day, lists[i].File = f.day, filepath.ToSlash(f.name)
+		lists[i].File = filepath.ToSlash(f.name)
+		lists[i].setDay(f.day)
 		out.Lists = append(out.Lists, *lists[i])
 	}
 	return out, nil

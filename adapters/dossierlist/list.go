@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unique"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -20,6 +21,8 @@ type List struct {
 	watch.List
 	Columns  []Column  // of the headers that have dossiers, from the left
 	Warnings []Warning // in file order
+
+	made calendar.Date // the day that its title gives, or 0
 }
 
 // Warning is something in a list that could not be read. The rest of the list still
@@ -55,6 +58,7 @@ type parser struct {
 	epoch       int
 	notCodes    bool   // the code column holds something else in some rows
 	codeHeading string // another heading under which codes were seen
+	seen        evidence
 	// Caches by raw text: the same few texts and dates recur in every row.
 	texts map[string]string
 	dates map[string]watch.Moment
@@ -65,15 +69,12 @@ type parser struct {
 func parse(b *book, corrections Corrections) (*List, error) {
 	r := &parser{
 		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, epoch: b.epoch,
-		texts: map[string]string{}, dates: map[string]watch.Moment{},
+		texts: map[string]string{}, dates: map[string]watch.Moment{}, seen: evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
 	}
-	for _, s := range b.sheets {
-		var above []string
-		for _, row := range s.rows {
-			r.parseRow(s.name, row, above)
-			above = row.cells
-		}
+	for i := range b.sheets {
+		r.parseSheet(&b.sheets[i])
 	}
+	r.list.Doubts = r.seen.doubts(r.list.Dossiers)
 	empty := len(r.list.Dossiers) == 0
 	if empty && r.codeHeading != "" {
 		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codeHeading
@@ -98,7 +99,21 @@ func (l *List) addColumns(under *layout) {
 	}
 }
 
-func (r *parser) parseRow(sheet string, row row, above []string) {
+// parseSheet reads a sheet. A hidden one is left out, with a warning if it has dossiers.
+func (r *parser) parseSheet(s *sheet) {
+	var above []string
+	for _, row := range s.rows {
+		if !s.isHidden {
+			r.parseRow(s, row, above)
+		} else if slices.ContainsFunc(row.cells, codePattern.MatchString) {
+			r.warn(s.name, row.line, "trang tính bị ẩn nên không được đọc", "the sheet is hidden and is left out")
+			return
+		}
+		above = row.cells
+	}
+}
+
+func (r *parser) parseRow(sheet *sheet, row row, above []string) {
 	if r.layout != nil {
 		code, _, _ := strings.Cut(r.layout.value(row.cells, Code), " ")
 		if codePattern.MatchString(code) {
@@ -114,6 +129,7 @@ func (r *parser) parseRow(sheet string, row row, above []string) {
 		r.layout = l
 		return
 	}
+	r.readRemark(row.cells)
 	if r.layout == nil {
 		r.findPlace(row.cells)
 		return
@@ -127,7 +143,8 @@ func (r *parser) parseRow(sheet string, row row, above []string) {
 	if _, err := strconv.Atoi(code); err == nil {
 		r.notCodes = true
 	} else if due, ok := parseMoment(r.layout.value(row.cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
-		r.warn(sheet, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
+		r.seen.rows++
+		r.warn(sheet.name, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
 			"the code "+strconv.Quote(code)+" is malformed; the row is skipped")
 	}
 }
@@ -136,13 +153,14 @@ func (r *parser) warn(sheet string, line int, vi, en string) {
 	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
 }
 
-// addDossier adds the dossier in a row. Among rows with the same code, the last counts.
-func (r *parser) addDossier(code, sheet string, row row) {
+// addDossier adds the dossier in a row. Among rows with the same code, the last counts,
+// but a hidden row never replaces a visible one.
+func (r *parser) addDossier(code string, sheet *sheet, row row) {
 	date := func(w Meaning) watch.Moment {
 		m, ok := r.date(r.layout.raw(row.cells, w))
 		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
 			s := strconv.Quote(r.layout.value(row.cells, w))
-			r.warn(sheet, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
+			r.warn(sheet.name, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
 		}
 		return m
 	}
@@ -153,10 +171,22 @@ func (r *parser) addDossier(code, sheet string, row row) {
 		Due: date(Due), Received: date(Received), Filed: date(Filed), Ended: date(Ended),
 	}
 	d.Condition = watch.ConditionOf(d.Status, d.Ended)
+	r.seen.rows++
+	r.seen.addDue(r.layout.raw(row.cells, Due), d.Due)
+	if d.Due.IsZero() && r.layout.value(row.cells, Due) != "" {
+		r.seen.unreadableDue[d.Code] = true
+	}
+	isHidden := sheet.hidden[row.line]
 	if i, ok := r.indexByCode[code]; ok {
-		r.list.Dossiers[i] = d
+		if isHidden == r.seen.hidden[code] {
+			r.seen.addRepeated(&r.list.Dossiers[i], &d)
+		} else if isHidden {
+			return
+		}
+		r.list.Dossiers[i], r.seen.hidden[d.Code] = d, isHidden
 		return
 	}
+	r.seen.hidden[d.Code] = isHidden
 	r.indexByCode[d.Code] = len(r.list.Dossiers)
 	r.list.Dossiers = append(r.list.Dossiers, d)
 }

@@ -80,6 +80,9 @@ func (m *markup) attr(name string) string {
 	return ""
 }
 
+// flag reports whether a boolean attribute is true.
+func (m *markup) flag(name string) bool { return m.attr(name) == "1" || m.attr(name) == "true" }
+
 // number returns an attribute as an integer, or the fallback if it is not one.
 func (m *markup) number(name string, fallback int) int {
 	if s := strings.TrimSpace(m.attr(name)); s != "" {
@@ -111,6 +114,14 @@ func readXML(text string) (*book, error) {
 			out.epoch = epoch1904
 		case m.opens("row"):
 			line, next = m.number("index", line+1), 0
+			if m.flag("hidden") {
+				out.hide(line)
+			}
+		case m.opens("visible"):
+			inside = !m.empty
+			value.Reset()
+		case m.closes("visible"):
+			inside, out.current().isHidden = false, strings.HasSuffix(value.String(), "Hidden")
 		case m.opens("cell"):
 			column, down = m.number("index", next+1)-1, m.number("mergedown", 0)
 			next = column + 1 + max(0, m.number("mergeacross", 0))
@@ -165,6 +176,10 @@ func readHTML(text string) (*book, error) {
 		case m.opens("tr"):
 			err := t.endRow()
 			t.begun = true
+			if strings.Contains(strings.ReplaceAll(m.attr("style"), " ", ""), "display:none") {
+				out.active = t.sheet
+				out.hide(t.line + 1)
+			}
 			return err
 		case m.closes("tr"):
 			return t.endRow()

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 	xunicode "golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -139,7 +138,7 @@ func splitCSV(text string, separator rune) (*book, error) {
 }
 
 // clean normalises a text for display and comparison: NFC, single spaces, none at the
-// ends, and no control or format characters.
+// ends, and no control characters, invisible ones or look-alikes.
 func clean(s string) string {
 	simple := true // the common case
 	for i := 0; i < len(s) && simple; i++ {
@@ -154,7 +153,7 @@ func clean(s string) string {
 		}
 		return r
 	}, s)
-	return norm.NFC.String(strings.Join(strings.Fields(s), " "))
+	return strings.Join(strings.Fields(i18n.Plain(s)), " ")
 }
 
 // fold reduces a heading to its lower-case letters and digits.
@@ -164,5 +163,5 @@ func fold(s string) string {
 			return unicode.ToLower(r)
 		}
 		return -1
-	}, norm.NFC.String(s))
+	}, i18n.Plain(s))
 }

@@ -29,7 +29,7 @@ func readXLS(b []byte) (*book, error) {
 			if _, err := io.CopyBuffer(struct{ io.Writer }{&stream}, io.LimitReader(f, int64(len(b))), make([]byte, 32<<10)); err != nil {
 				return nil, errDamaged
 			}
-			w := &workbook{book: &book{}, names: map[int]string{}}
+			w := &workbook{book: &book{}, sheets: map[int]sheet{}}
 			if err := w.read(stream.Bytes()); err != nil {
 				return nil, err
 			}
@@ -60,6 +60,7 @@ const (
 	recNumber   = 0x0203
 	recLabel    = 0x0204
 	recString   = 0x0207
+	recRow      = 0x0208
 	recRK       = 0x027E
 	recBegin    = 0x0809
 )
@@ -67,7 +68,7 @@ const (
 // workbook is the state of reading a BIFF8 record stream.
 type workbook struct {
 	book   *book
-	names  map[int]string // sheet names by stream offset
+	sheets map[int]sheet // still empty, by stream offset
 	shared []string
 	depth  int // of nested substreams: charts are inside sheets
 	// The position of the last cell, for a formula whose text follows in the next record.
@@ -92,8 +93,9 @@ func (w *workbook) read(stream []byte) error {
 		switch id {
 		case recBegin:
 			if w.depth++; w.depth == 1 {
-				if name, ok := w.names[at]; ok {
-					w.book.addSheet(name)
+				if s, ok := w.sheets[at]; ok {
+					w.book.addSheet(s.name)
+					w.book.current().isHidden = s.isHidden
 				}
 			}
 		case recEnd:
@@ -136,9 +138,13 @@ func (w *workbook) readRecord(id int, p *recordReader) error {
 	case recDateMode:
 		w.book.epoch = epoch1904 * min(p.u16(), 1)
 	case recSheet:
-		begin := p.u32()
-		p.skip(2)
-		w.names[begin] = p.chars(p.u8(), p.u8())
+		begin, flags := p.u32(), p.u16()
+		w.sheets[begin] = sheet{name: p.chars(p.u8(), p.u8()), isHidden: flags&3 != 0}
+	case recRow:
+		line := p.u16() + 1
+		if p.skip(10); p.u16()&0x20 != 0 {
+			w.book.hide(line)
+		}
 	case recTexts:
 		p.skip(4)
 		for n, size := p.u32(), 0; n > 0 && !p.short; n-- {

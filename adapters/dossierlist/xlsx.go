@@ -76,14 +76,14 @@ func readXLSX(b []byte) (*book, error) {
 	if err != nil {
 		return nil, err
 	}
-	type sheetRef struct{ name, part string }
+	type sheetRef struct{ name, part, state string }
 	var sheets []sheetRef
 	err = a.walkPart(workbook, func(m *markup) error {
 		switch {
-		case m.opens("workbookpr") && (m.attr("date1904") == "1" || m.attr("date1904") == "true"):
+		case m.opens("workbookpr") && m.flag("date1904"):
 			out.epoch = epoch1904
 		case m.opens("sheet"):
-			sheets = append(sheets, sheetRef{m.attr("name"), targets[m.attr("id")]})
+			sheets = append(sheets, sheetRef{m.attr("name"), targets[m.attr("id")], m.attr("state")})
 		}
 		return nil
 	})
@@ -99,6 +99,7 @@ func readXLSX(b []byte) (*book, error) {
 	}
 	for _, p := range sheets {
 		out.addSheet(p.name)
+		out.current().isHidden = p.state == "hidden" || p.state == "veryHidden"
 		if err := a.walkPart(p.part, (&sheetReader{book: out, shared: shared}).visit); err != nil {
 			return nil, err
 		}
@@ -177,6 +178,9 @@ func (c *sheetReader) visit(m *markup) error {
 		return c.book.put(c.line, c.column, text)
 	case m.opens("row"):
 		c.line, c.column = m.number("r", c.line+1), -1
+		if m.flag("hidden") {
+			c.book.hide(c.line)
+		}
 	case m.opens("mergecell"):
 		from, to, _ := strings.Cut(m.attr("ref"), ":")
 		column, top := parseCellRef(from)

@@ -21,6 +21,7 @@ func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 	layouts := map[string]DateOrder{
 		"2006-01-02 15:04:05": "", "2006/01/02 15:04": "", "2006-01-02T15:04:05.000+07:00": "",
 		"02/01/2006 15:04": "dd/mm/yyyy", "2.1.2006 15:04:05": "dd/mm/yyyy", "01/02/2006 15:04:05Z": "mm/dd/yyyy", "2006-02-01 15:04": "yyyy/dd/mm",
+		"2.1.06 15:04": "dd/mm/yyyy", "1/2/06 3:04 PM": "mm/dd/yyyy", "02-Jan-06 15:04": "dd/mm/yyyy", "15h04 02/01/06": "dd/mm/yyyy",
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		layout := rapid.SampledFrom(sortedKeys(layouts)).Draw(t, "layout")

@@ -155,11 +155,11 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 		return nil, readError(err)
 	}
 	titles := map[string]i18n.Text{}
+	maps.Copy(titles, casefile.BuiltinTitles)
 	for _, e := range m.Events {
 		titles[e.Name] = e.Title
 	}
 	titles[procedure.OpenEvent] = m.Open.Title
-	maps.Copy(titles, casefile.BuiltinTitles)
 	j.titles[c.Identity] = titles
 	return titles, nil
 }
@@ -256,6 +256,9 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 	attrs = appendString(attrs, "motcua:event", e.Event)
 	attrs = appendString(attrs, "motcua:state", c.State)
 	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(e.Seq, 10)})
+	if e.Correction != nil {
+		attrs = appendDate(attrs, "motcua:stated", e.Correction.Stated)
+	}
 	if c.Visit.Active {
 		attrs = appendDate(attrs, "motcua:due", c.Visit.Due)
 	}
@@ -304,10 +307,26 @@ var lifecycleTransitions = map[casefile.Kind]string{
 	casefile.TakenBack:  "complete",
 	casefile.Suspended:  "suspend",
 	casefile.Resumed:    "resume",
+
+	casefile.CorrectionRequested: "schedule",
+	casefile.CorrectionDeclined:  "withdraw",
+	casefile.Corrected:           "complete",
+	casefile.Voided:              "complete",
+	casefile.Reopened:            "complete",
+	casefile.ReceivedEarlier:     "complete",
+	casefile.Reminded:            "complete",
+	casefile.Asked:               "complete",
+	casefile.Explained:           "complete",
+	casefile.AnswerAccepted:      "complete",
+	casefile.AnswerReturned:      "complete",
+	casefile.Excluded:            "complete",
 }
 
 // activity returns the activity name of an entry.
 func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string {
+	if e.Correction != nil { // a request and its answer are stages of one activity
+		return j.title(titles, e.Correction.Event)
+	}
 	if lifecycleTransitions[e.Kind] != "" {
 		return j.title(titles, e.Event)
 	}

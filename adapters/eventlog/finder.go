@@ -2,6 +2,7 @@ package eventlog
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +18,7 @@ type Finding struct {
 	// Units are the units involved.
 	Units []string `json:"units"`
 	// Events are the positions, from 0, of the events that prove it, in the order that
-	// Options ask for.
+	// Options ask for. A log of these events alone shows the finding too.
 	Events []int `json:"events"`
 	// Working is the working time lost from From to To. It is null if the calendar does not
 	// cover those years.
@@ -33,11 +34,15 @@ type finder struct {
 	system              finding.ForeignSystem
 	caseID, perspective string
 	trace               *finding.Trace
-	events              []int // for each history entry, the event's position in the case
+	events              []evidence // for each history entry
+	named               int        // the position of the last event that named a unit
 	holder              string
 	found               []Finding
 	err                 error
 }
+
+// evidence is the position of an event in its case, and that of the event which named its unit.
+type evidence struct{ event, named int }
 
 // begin starts a case.
 func (f *finder) begin(name, perspective string) {
@@ -69,12 +74,14 @@ func (f *finder) observe(event int, m *timedEvent, unit string) {
 	if f == nil || !m.timed || f.err != nil {
 		return
 	}
-	f.holder = cmp.Or(unit, f.holder)
+	if unit != "" || f.holder == "" {
+		f.holder, f.named = unit, event
+	}
 	if len(f.events) == maxHistoryEvents {
 		f.find()
 		f.start()
 	}
-	f.events = append(f.events, event)
+	f.events = append(f.events, evidence{event, f.named})
 	f.err = f.trace.Observe(time.UnixMicro(m.at).UTC(), m.activity, f.holder)
 }
 
@@ -91,8 +98,10 @@ func (f *finder) find() {
 			}
 		}
 		for _, seq := range x.Cites {
-			out.Events = append(out.Events, f.events[seq-1])
+			out.Events = append(out.Events, f.events[seq-1].named, f.events[seq-1].event)
 		}
+		slices.Sort(out.Events)
+		out.Events = slices.Compact(out.Events)
 		if hours := f.system.Hours; hours.Covers(hours.DateOf(x.From)) && hours.Covers(hours.DateOf(x.To)) {
 			out.Working = new(Decimal(x.Lost.Microseconds()) / second)
 		}

@@ -61,8 +61,9 @@ func ParseInstant(s string, local calendar.Offset) (micros int64, ok bool) {
 type DateOrder string
 
 // dateOrders lists the supported orders. If several fit a column equally well, the first
-// wins: in Viet Nam the day precedes the month.
-var dateOrders = []DateOrder{"", "dd/mm/yyyy", "mm/dd/yyyy", "yyyy/dd/mm"}
+// wins: in Viet Nam the day precedes the month. All but the standard order also take a year of
+// two digits.
+var dateOrders = []DateOrder{"", "dd/mm/yyyy", "mm/dd/yyyy", "yy/mm/dd", "yyyy/dd/mm"}
 
 // ParseDateOrder parses an order as people write it: dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy
 // hh:mm. The time of day is ignored.
@@ -75,6 +76,9 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 		}
 	}
 	found, ok := map[string]DateOrder{"ymd": "", "dmy": "dd/mm/yyyy", "mdy": "mm/dd/yyyy", "ydm": "yyyy/dd/mm"}[string(order)]
+	if ok && found == "" && strings.Count(s, "y") == 2 {
+		found = "yy/mm/dd"
+	}
 	return found, ok
 }
 
@@ -83,13 +87,17 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 // not a time in this order.
 func (o DateOrder) reformat(s string) (string, bool) {
 	date, rest := strings.TrimSpace(s), ""
-	if i := strings.IndexAny(date, " Tt"); i >= 0 {
-		date, rest = date[:i], strings.TrimSpace(date[i+1:])
+	i := strings.IndexAny(date, " Tt")
+	if i >= 0 && strings.HasSuffix(strings.ToLower(date[:i]), "oc") { // the t of Oct
+		i = strings.IndexByte(date, ' ')
 	}
-	if strings.Contains(date, ":") { // 08:05 2/3/2026, the Vietnamese order
+	if i >= 0 {
+		date, rest = strings.TrimSuffix(date[:i], ","), strings.TrimSpace(date[i+1:])
+	}
+	if strings.ContainsAny(date, ":h") { // 08:05 2/3/2026, the Vietnamese order
 		date, rest = rest, date
 	}
-	rest = to24Hour(rest)
+	rest = to24Hour(strings.Replace(rest, "h", ":", 1))
 	parts := strings.FieldsFunc(date, func(r rune) bool { return r == '-' || r == '/' || r == '.' })
 	if len(parts) != 3 {
 		return "", false
@@ -104,6 +112,12 @@ func (o DateOrder) reformat(s string) (string, bool) {
 		year, day, month = parts[0], parts[1], parts[2]
 	default:
 		year, month, day = parts[0], parts[1], parts[2]
+	}
+	if n, err := strconv.ParseUint(year, 10, 8); err == nil && len(year) == 2 && o != "" {
+		year = strconv.Itoa(calendar.FullYear(int(n)))
+	}
+	if named, err := time.Parse("Jan", month); err == nil { // 09-Mar-26, as spreadsheets and databases write
+		month = strconv.Itoa(int(named.Month()))
 	}
 	clock, zone := rest, ""
 	if i := strings.IndexAny(rest, "Zz+-"); i >= 0 {

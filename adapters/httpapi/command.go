@@ -13,14 +13,16 @@ import (
 // takes; the kind of a field says which member of Form carries it.
 type Form struct {
 	For        string            `json:"for,omitempty" maxLength:"64" doc:"Who the caller acts for: an officer on leave, or applicant"`
-	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings: 2, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
-	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /documents returned for each" example:"{\"original\": \"…\"}"`
+	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
+	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /documents returned, several ids in order with commas between them, or on_paper for a document that was received on paper" example:"{\"original\": \"…\"}"`
 	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
+	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Further papers requested from the applicant, each in free words; the case calls them item-1, item-2 and so on"`
 	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name" example:"{\"visit\": \"2 working days\"}"`
 	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
 	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
-	Officer    string            `json:"officer,omitempty" maxLength:"64" doc:"For assign: the officer who gets the case"`
-	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding: the finding to answer"`
+	Officer    string            `json:"officer,omitempty" maxLength:"64" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for exclude_officer: who is excluded"`
+	Answer     int64             `json:"answer,omitempty" minimum:"1" doc:"For accept_answer and return_answer: the sequence number of the answer's entry"`
+	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
 }
 
 // Opening is the request body that opens a case.
@@ -29,6 +31,7 @@ type Opening struct {
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Follows   string `json:"follows,omitempty" maxLength:"64" doc:"The case that this one corrects, repeats or appeals against"`
 	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
+	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the dossier was taken on paper, if that was earlier. It needs the value reason, and a head confirms it"`
 	Form
 }
 
@@ -53,14 +56,14 @@ type IdempotencyParam struct {
 // command returns the engine's command for a form. key is the Idempotency-Key, or "".
 func (f *Form) command(event, key string) engine.Command {
 	return engine.Command{
-		ID: key, Event: event, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
+		ID: key, Event: event, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Answer: f.Answer, Lacks: f.Lacks, Items: f.Items,
 		Values: f.Values, Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
 }
 
 // opening returns the engine's command that opens the case.
 func (o *Opening) opening(key string) engine.Opening {
-	return engine.Opening{Command: o.command("", key), Procedure: o.Procedure, Follows: o.Follows, Applicant: o.Applicant}
+	return engine.Opening{Command: o.command("", key), Procedure: o.Procedure, Follows: o.Follows, Applicant: o.Applicant, Received: o.Received}
 }
 
 func (c *call) openCase(in *struct {

@@ -34,8 +34,9 @@ const (
 
 // event is a log entry, encoded as a server-sent event.
 type event struct {
-	position int64
-	frame    []byte
+	position       int64
+	frame          []byte
+	isConfidential bool // each subscriber must ask for it under their own name
 }
 
 // tail buffers the end of a district's log in one language, so that each entry is read
@@ -123,6 +124,13 @@ func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffe
 	return t.events[min(position-first, int64(len(t.events))):], t.grown, true
 }
 
+// lastPosition returns the position of the last event read.
+func (t *tail) lastPosition() int64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.end
+}
+
 // readEvents reads up to maxEvents entries of the log of a client's district, and encodes them.
 func readEvents(ctx context.Context, client *engine.Client, after int64) ([]event, error) {
 	found, err := client.Feed(ctx, after, maxEvents)
@@ -132,7 +140,7 @@ func readEvents(ctx context.Context, client *engine.Client, after int64) ([]even
 		if err != nil {
 			return nil, err
 		}
-		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %d\nevent: entry\ndata: %s\n\n", found[i].Position, data)}
+		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %d\nevent: entry\ndata: %s\n\n", found[i].Position, data), found[i].IsConfidential}
 	}
 	return events, err
 }
@@ -187,10 +195,15 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 	defer heartbeat.Stop()
 	for {
 		events, grown, buffered := t.after(position)
-		if !buffered {
+		read := position // how far the log has been read, hidden entries included
+		if !buffered || slices.ContainsFunc(events, func(e event) bool { return e.isConfidential }) {
+			end := t.lastPosition()
 			var err error
 			if events, err = readEvents(ctx, c.within(district), position); err != nil {
 				return
+			}
+			if len(events) < maxEvents {
+				read = end
 			}
 		}
 		if len(events) > 0 && !c.mayFollow(district) {
@@ -206,7 +219,8 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 		if control.Flush() != nil {
 			return
 		}
-		if len(events) > 0 {
+		if len(events) > 0 || read > position {
+			position = max(position, read)
 			continue
 		}
 		select {

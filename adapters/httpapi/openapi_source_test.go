@@ -59,6 +59,7 @@ func (s *sourceCode) closedSets() []closedSet {
 	return []closedSet{
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
 		ofType("DeadlineClass", "What an expiry or a warning means.", "casefile.DeadlineClass", "view.DeadlineEvent.Class"),
+		ofType("DoubtKind", "What a doubt about a list concerns.", "watch.DoubtKind"),
 		ofType("EntryKind", "What an entry of a journal records.", "casefile.Kind"),
 		ofType("FieldKind", "What a field of a form asks for.", "casefile.FieldKind"),
 		ofType("FieldNeed", "Whether a field of a form must be filled in.", "casefile.FieldNeed"),

@@ -17,12 +17,14 @@ import (
 
 // notServed lists the client's methods that no route calls, with the reasons.
 var notServed = map[string]string{
-	"District": "GET /districts/{district} has the same document, and says what it rests on",
-	"Journal":  "the document of a case has its journal; raw entries are for programs that embed the engine",
-	"Overview": "it is the picture on one page; a program has /reports and /coverage",
-	"Resolve":  "it guesses what people mean, and a program says it",
-	"Slip":     "slips are printed from pages",
-	"Trial":    "whoever drafts a procedure does so on pages, which keep the draft",
+	"ConfirmClock": "a person must read the time from another clock",
+	"District":     "GET /districts/{district} has the same document, and says what it rests on",
+	"Duplicates":   "the notice in the answer to an opening names them",
+	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
+	"Overview":     "it is the picture on one page; a program has /reports and /coverage",
+	"Resolve":      "it guesses what people mean, and a program says it",
+	"Slip":         "slips are printed from pages",
+	"Trial":        "whoever drafts a procedure does so on pages, which keep the draft",
 }
 
 // Every method of the client is called by a route, or listed with a reason.

@@ -2,7 +2,9 @@ package httpapi
 
 import (
 	"context"
+	"mime"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -30,7 +32,9 @@ func mountUpload(s *server, op huma.Operation) {
 	handle((*call).uploadPaper)(s, op)
 }
 
-func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
+func (c *call) uploadPaper(in *struct {
+	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
+}) (doc view.ReceivedPaper, err error) {
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
 		p := newProblem(web.CodeContentType, c.lang)
 		p.Detail = text(
@@ -45,6 +49,10 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	if err != nil {
 		return doc, c.readProblem(err)
 	}
+	if name, err := url.PathUnescape(in.Name); err == nil {
+		in.Name = name
+	}
+	p = p.Named(in.Name)
 	return view.ReceivedPaper{Document: p.ID, Type: p.Type, Size: p.Size}, nil
 }
 
@@ -53,11 +61,11 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 // Content-Security-Policy permits nothing.
 func mountDownload(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
-		Description: "The file, as an image, a PDF or application/octet-stream", Content: binaryContent,
+		Description: "The file, as an image, a PDF, an office document or application/octet-stream", Content: binaryContent,
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		CaseParam
-		Name string `path:"name" maxLength:"64" doc:"The name of the document in the procedure" example:"original"`
+		Name string `path:"name" maxLength:"67" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on" example:"original"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		paper, err := c.client.Paper(ctx, in.Case, in.Name)
@@ -75,10 +83,11 @@ func mountDownload(s *server, op huma.Operation) {
 			if paper.Type == "application/pdf" { // Chromium does not display a PDF in a sandbox
 				h.Set("Content-Security-Policy", "default-src 'none'; object-src 'self'")
 			}
-			h.Set("Content-Disposition", "attachment")
+			disposition := "attachment"
 			if paper.Inline {
-				h.Set("Content-Disposition", "inline")
+				disposition = "inline"
 			}
+			h.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": paper.SaveAs}))
 			http.ServeContent(w, r, "", time.Time{}, paper)
 		}}, nil
 	})

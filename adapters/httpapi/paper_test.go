@@ -28,6 +28,7 @@ func TestPapersComeBackAndCannotRun(t *testing.T) {
 		at := "/api/v1/cases/" + c.Number + "/documents/"
 		got := w.send(t, "xa-a/an", http.MethodGet, at+"declaration", "").expect(http.StatusOK)
 		h := got.Header()
+		kind += "; filename=" + c.Number + "-declaration" + map[string]string{"application/pdf inline": ".pdf", "image/gif inline": ".gif"}[kind]
 		if is := h.Get("Content-Type") + " " + h.Get("Content-Disposition"); is != kind || h.Get("X-Content-Type-Options") != "nosniff" || !strings.Contains(h.Get("Content-Security-Policy"), "default-src 'none'") {
 			t.Errorf("%.20s is given back as %v", text, h)
 		}
@@ -37,5 +38,22 @@ func TestPapersComeBackAndCannotRun(t *testing.T) {
 		w.send(t, "xa-a/an", http.MethodGet, at+"passport", "").expect(http.StatusNotFound)
 		w.send(t, "xa-a/chi", http.MethodGet, at+"declaration", "").expect(http.StatusForbidden) // the case never was in their unit
 		w.send(t, "xa-b/an", http.MethodGet, at+"declaration", "").expect(http.StatusNotFound)
+	}
+}
+
+func TestAPaperHasNamedFilesInOrder(t *testing.T) {
+	w := newFixture(t)
+	var first, second view.ReceivedPaper
+	var c view.Answer
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "%PDF-1.7").expect(http.StatusCreated, &first)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"},
+		"documents": {"declaration": "`+first.Document+","+second.Document+`"}}`).expect(http.StatusCreated, &c)
+	var doc view.CaseDetail
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number, "").expect(http.StatusOK, &doc)
+	file := doc.Documents[0].Files[1]
+	got := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number+"/documents/"+file.Ref, "").expect(http.StatusOK)
+	if is := got.Header().Get("Content-Disposition"); *file.Name != "tờ khai.docx" || got.Body.String() != "PK" || is != "attachment; filename="+c.Number+"-declaration-2.docx" {
+		t.Errorf("%s came back as %s: %s", *file.Name, is, got.Body)
 	}
 }

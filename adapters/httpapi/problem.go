@@ -72,6 +72,10 @@ func (c *call) toProblem(err error) *Problem {
 	}
 	code, _ := web.Classify(err)
 	p := newProblem(code, c.lang)
+	if web.IsHold(err) {
+		p.Detail = i18n.ErrorText(err).In(c.lang)
+		return p
+	}
 	if p.Status >= http.StatusInternalServerError {
 		if c.ctx().Err() == nil { // a client that has gone is not a failure
 			c.Log.ErrorContext(c.ctx(), "a request failed", "operation", c.operation.OperationID, "error", err)

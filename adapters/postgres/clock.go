@@ -101,3 +101,9 @@ func sortableInstant(t time.Time) any {
 	}
 	return t
 }
+
+// IsElsewhere implements [store.WallClock]. Behind a pooler it compares the server with the pooler.
+func (s *Store) IsElsewhere(ctx context.Context) (isElsewhere bool, err error) {
+	err = s.get(ctx, &isElsewhere, sqlIsElsewhere)
+	return isElsewhere, err
+}

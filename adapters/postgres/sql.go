@@ -42,6 +42,8 @@ const (
 	sqlRole   = `set role motcua_app`
 	sqlHealth = `select o_what, o_since, o_holds, o_now, o_seen from motcua.health_v1()`
 	sqlWall   = `select clock_timestamp()`
+	// Both addresses are null on a Unix socket.
+	sqlIsElsewhere = `select coalesce(inet_server_addr() <> inet_client_addr() and not inet_client_addr() << '127.0.0.0/8', false)`
 
 	sqlAppend = `select o_kind, o_size, o_at from motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`
 

@@ -18,16 +18,17 @@ func caseCmd(a *app) *cobra.Command {
 	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and inspect cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
-		casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseWatchCmd(a))
+		caseCorrectCmd(a), caseVoidCmd(a), caseConfirmCmd(a),
+		casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseWatchCmd(a))
 }
 
 func caseOpenCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
-	var follows, applicant string
+	var follows, applicant, received string
 	c := &cobra.Command{
 		Use:     "open PROCEDURE",
 		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
-		Example: `  motcua case open birth-registration --as diep --set requester="Nguyễn Văn A" --doc declaration=scan.pdf`,
+		Example: `  motcua case open birth-registration --as diep --set requester="Lê An" --set child_name="Lê Na" --doc declaration=scan.pdf`,
 		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, ""); err != nil {
@@ -37,11 +38,18 @@ func caseOpenCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result, err := s.OpenCase(ctx, engine.Opening{Command: f.Command, Procedure: name, Follows: follows, Applicant: applicant})
+			o := engine.Opening{Command: f.Command, Procedure: name, Follows: follows, Applicant: applicant, Received: received}
+			if received != "" {
+				s.printReceiptPreview(ctx, o)
+			}
+			result, err := s.OpenCase(ctx, o)
 			return s.printAnswer(ctx, result, err)
 		}),
 	}
 	f.add(a, c)
+	addReceivedFlag(a, c, &received)
+	a.Flags(c).Add(func(typed string) error { return f.parseValue(engine.Reason + "=" + typed) }, "--reason TEXT",
+		"vì sao vào sổ muộn; như --set reason=…", "State why it is entered late; the same as --set reason=…")
 	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier one that it follows")
 	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
 		"Identify the applicant, ideally with an identity number (stored as personal data)")

@@ -37,23 +37,26 @@ func caseAnswerCmd(a *app) *cobra.Command {
 	var text string
 	f := newCommandFlags(engine.AnswerFinding)
 	c := &cobra.Command{
-		Use:   "answer CASE FINDING --text TEXT",
+		Use:   "answer CASE [FINDING] --text TEXT",
 		Short: a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding with an explanation"),
 		Long: a.Say(`Một dấu hiệu là một câu hỏi, không phải kết luận. Công chức liên quan, hoặc người đứng đầu đơn vị liên quan, cho biết việc gì đã xảy ra;
-câu trả lời đi cùng dấu hiệu ở mọi nơi. DẤU-HIỆU là tên, chỉ số, hoặc số của một mục nhật ký chứng minh nó; xem case show.`,
+một câu trả lời tính cho mọi dấu hiệu của hồ sơ đang hỏi người ấy, và đi cùng chúng ở mọi nơi. Chỉ cần nêu DẤU-HIỆU khi muốn nói thêm
+về một dấu hiệu đã trả lời: tên, chỉ số, hoặc số của một mục nhật ký chứng minh nó; xem case show.`,
 			`Explain what happened in a case that has a finding. A finding is a question, not a verdict. It can be
-answered by an officer it concerns, or by the head of a unit it concerns. The answer is shown
-wherever the finding is.
+answered by an officer it concerns, or by the head of a unit it concerns. One answer covers all
+the findings of the case that ask this person, and is shown wherever they are.
 
-FINDING is the finding's title, its indicator, or the number of an entry that it cites.
-motcua case show lists them.`),
-		Example: `  motcua case answer 0001 overdue --as minh --text "Cơ sở dữ liệu hộ tịch tạm ngừng"`,
-		Args:    cobra.ExactArgs(2),
+FINDING is needed only to say more about one that has an answer. It is the finding's title, its
+indicator, or the number of an entry that it cites. motcua case show lists them.`),
+		Example: `  motcua case answer 0001 --as minh --text "Cơ sở dữ liệu hộ tịch tạm ngừng"`,
+		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if strings.TrimSpace(text) == "" {
 				return cli.MissingFlag("--text")
 			}
-			f.Finding, f.Values[engine.Reason] = args[1], text
+			if f.Values[engine.Reason] = text; len(args) > 1 {
+				f.Finding = args[1]
+			}
 			return f.do(ctx, s, args)
 		}),
 	}

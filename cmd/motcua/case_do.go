@@ -15,7 +15,10 @@ func caseDoCmd(a *app) *cobra.Command {
 		Use:   "do CASE EVENT",
 		Short: a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move, or send a built-in event such as assign, note, resume or take_back"),
 		Example: `  motcua case do 0001 accept --as diep
-  motcua case do 0001 assign --as minh --officer nga`,
+  motcua case do 0001 assign --as minh --officer nga
+  motcua case do 0001 send_reminder --as minh
+  motcua case do 0001 ask_explanation --as minh --set reason="Vì sao chậm?"
+  motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.ExactArgs(2),
 		RunE: a.update(f.do),
 	}

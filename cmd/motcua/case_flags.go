@@ -20,16 +20,16 @@ import (
 type commandFlags struct {
 	engine.Command
 	district, at string
-	move         string            // as the user typed it, if the verb fixes no event
-	files        map[string]string // of --doc, by document
-	isDraft      bool              // the command will not be sent
-	ref          string            // the id of the case, once the command is complete
+	move         string              // as the user typed it, if the verb fixes no event
+	files        map[string][]string // of --doc, by document
+	isDraft      bool                // the command will not be sent
+	ref          string              // the id of the case, once the command is complete
 }
 
 // newCommandFlags returns the flags of a command with an event, which may be "".
 func newCommandFlags(event string) *commandFlags {
-	return &commandFlags{files: map[string]string{}, Command: engine.Command{
-		Event: event, ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
+	return &commandFlags{files: map[string][]string{}, Command: engine.Command{
+		Event: event, Typed: true, ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
 	}}
 }
 
@@ -50,8 +50,13 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p.Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
 		"Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
 	p.Add(f.parseValue, "--set FIELD=VALUE", "điền một trường; reason=…, lacks=a,b", "Set a field, a reason (reason=…) or the missing documents (lacks=a,b) (repeatable)")
-	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "nộp tệp làm giấy tờ của hồ sơ; lặp lại được", "Attach FILE as a document of the case (repeatable)")
-	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign)", "Name who receives an assigned case (event assign)")
+	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "nộp tệp làm giấy tờ của hồ sơ; lặp lại để nộp nhiều tệp, theo thứ tự",
+		"Attach FILE to a document of the case; repeat it for several files, in order")
+	p.Add(f.parseOnPaper, "--on-paper DOCUMENT", "đã nhận bản giấy, không có tệp; lặp lại được", "Mark a document as received on paper (repeatable)")
+	p.Add(f.parseItem, "--item TEXT", "yêu cầu bổ sung một giấy tờ mà thủ tục không nêu; lặp lại được",
+		"Ask for a paper that the procedure does not list (repeatable)")
+	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign), yêu cầu ai (ask_explanation)", "Name who receives the case (assign) or is asked (ask_explanation)")
+	p.Add(&f.Answer, "--answer N", "số mục của câu trả lời (accept_answer, return_answer)", "Review the answer in entry N (accept_answer, return_answer)")
 }
 
 func (f *commandFlags) parseUnit(typed string) error {
@@ -78,10 +83,20 @@ func (f *commandFlags) parseValue(typed string) error {
 
 func (f *commandFlags) parseDocument(typed string) error {
 	name, file, ok := strings.Cut(typed, "=")
-	if _, isRepeated := f.files[name]; !ok || name == "" || isRepeated {
-		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "invalid --doc %q; expected DOCUMENT=FILE, once for each document", typed)
+	if !ok || name == "" {
+		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP", "invalid --doc %q; expected DOCUMENT=FILE", typed)
 	}
-	f.files[name] = file
+	f.files[name] = append(f.files[name], file)
+	return nil
+}
+
+func (f *commandFlags) parseItem(words string) error {
+	f.Items = append(f.Items, words)
+	return nil
+}
+
+func (f *commandFlags) parseOnPaper(name string) error {
+	f.Documents[name] = engine.OnPaper
 	return nil
 }
 
@@ -89,11 +104,18 @@ func (f *commandFlags) parseDocument(typed string) error {
 // confines the session to the command's district, and replaces names with ids.
 func (f *commandFlags) complete(ctx context.Context, s *session, typedCase string) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(f.files)) {
-		paper, err := f.receiveFile(ctx, s, f.files[name])
-		if err != nil {
-			return err
+		if f.Documents[name] == engine.OnPaper {
+			return cli.BadInput("«%s» có cả --doc và --on-paper; chỉ dùng một", "«%s» has both --doc and --on-paper; use one of them", name)
 		}
-		f.Documents[name] = paper.ID
+		var ids []string
+		for _, file := range f.files[name] {
+			paper, err := f.receiveFile(ctx, s, file)
+			if err != nil {
+				return err
+			}
+			ids = append(ids, paper.Named(file).ID)
+		}
+		f.Documents[name] = strings.Join(ids, ",")
 	}
 	if f.At, err = s.commandTime(ctx, f.at); err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 )
 
 func caseOptionsCmd(a *app) *cobra.Command {
-	var at, procedure string
+	var at, procedure, received string
 	f := newCommandFlags("")
 	f.isDraft = true
 	c := &cobra.Command{
@@ -32,7 +32,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 			if err := s.resolve(ctx, engine.NounProcedure, engine.Scope{}, &procedure); err != nil {
 				return err
 			}
-			doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command, Procedure: procedure})
+			doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command, Procedure: procedure, Received: received})
 			if err != nil {
 				return s.printRefusal(err)
 			}
@@ -41,6 +41,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 	}
 	f.addContent(a, c)
 	a.Flags(c).Add(&procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "Show what is needed to open a case of this procedure")
+	addReceivedFlag(a, c, &received)
 	addAsOfFlag(a.Flags(c), &at)
 	return c
 }

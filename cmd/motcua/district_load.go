@@ -49,7 +49,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 
 func (l *districtLoad) parseDate(typed string) error {
 	var ok bool
-	if l.On, ok = calendar.ParseDate(typed); !ok && typed != "" {
+	if l.On, ok = calendar.ParseTypedDate(typed); !ok && typed != "" {
 		return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "invalid date %q; expected one like 2026-07-01", typed)
 	}
 	return nil

@@ -32,7 +32,7 @@ func (r *listReader) readMorning(names []string, now string) (*watch.Morning, er
 		return nil, err
 	}
 	var at time.Time
-	day, isDate := calendar.ParseDate(now)
+	day, isDate := calendar.ParseTypedDate(now)
 	if isDate {
 		at = watch.ListTime(cal, day)
 	} else if now != "" {

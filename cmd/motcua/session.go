@@ -94,10 +94,13 @@ func (a *app) openInMemory(ctx context.Context) (*session, error) {
 // openForUpdate opens --db and settles the work that is due, so that no command sees a stale case.
 func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, error) {
 	s, err := a.open(ctx, a.DB, mode)
-	if err == nil {
+	if err != nil {
+		return nil, err
+	}
+	if hold, _ := s.engine.Hold(ctx); hold == nil { // else the verb itself says so; Settle reports any error again
 		s.warnUnsettled(s.engine.Settle(ctx))
 	}
-	return s, err
+	return s, nil
 }
 
 // openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
@@ -115,6 +118,9 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	if err != nil {
 		s.close()
 		return nil, err
+	}
+	if health.Hold != nil {
+		fmt.Fprint(a.Err, health.Hold.Text(a.Lang))
 	}
 	s.Client, s.at, s.isPast = s.At(at), at, asOf != "" || !health.Backup.At.IsZero()
 	return s, nil

@@ -75,18 +75,21 @@ type office struct {
 }
 
 func newOffice(t *testing.T) *office {
-	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
-		Procedures: func(string) ([]byte, error) { return []byte(leaflet), nil },
-	})
-	must(t, err)
-	must(t, eng.Advance(t.Context(), monday))
-	a, err := access.New(eng, access.Config{})
-	must(t, err)
-	o := &office{a, t, eng}
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
+	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)
 	o.load(ward)
 	return o
+}
+
+// officeOver opens an engine with a store and a clock of the test's own.
+func officeOver(t *testing.T, config engine.Config) *office {
+	config.Calendars, config.Procedures = procedures.Calendar, func(string) ([]byte, error) { return []byte(leaflet), nil }
+	eng, err := engine.Open(t.Context(), config)
+	must(t, err)
+	a, err := access.New(eng, access.Config{})
+	must(t, err)
+	return &office{a, t, eng}
 }
 
 func (o *office) load(file string) {

@@ -165,7 +165,15 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 		}
 		return who, acc, err
 	}
+	hold, err := a.engine.Hold(ctx)
+	if err != nil {
+		return who, acc, err
+	}
 	step := matchStep(acc.Factor, in.Code, now)
+	if step == 0 && hold != nil { // if the doubted clock is right, an administrator must sign in to say so
+		now = hold.Seen
+		step = matchStep(acc.Factor, in.Code, now)
+	}
 	if step == 0 {
 		return who, acc, errUnauthenticated()
 	}

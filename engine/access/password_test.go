@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -384,4 +385,25 @@ func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
 	if tokens := o.tokens("merged"); len(tokens) != 1 || tokens[0].ID != kept.ID {
 		t.Errorf("%v; want only %v", tokens, kept)
 	}
+}
+
+// After long downtime the engine doubts the clock, and the administrator's phone does not.
+func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
+	now := monday
+	clock := func() time.Time { return now }
+	st := memory.New(memory.Config{Now: clock})
+	o := officeOver(t, engine.Config{Store: st, Now: clock})
+	o.load(province)
+	o.load(ward)
+	now = now.Add(time.Second)
+	factor := o.accept("gam", "with a code")
+	now = now.AddDate(0, 2, 0)
+	o = officeOver(t, engine.Config{Store: st, Now: clock})
+	if hold, err := o.engine.Hold(t.Context()); hold == nil {
+		t.Fatal("the engine does not hold:", err)
+	}
+	in := access.Credentials{District: "ward", Login: "gam", Password: password, Code: access.Code(factor, now)}
+	_, _, err := o.SignIn(t.Context(), in)
+	must(t, err)
+	o.refused(engine.ErrUnauthenticated, in) // a code is still good only once
 }

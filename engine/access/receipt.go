@@ -3,7 +3,6 @@ package access
 import (
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -17,8 +16,7 @@ func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i1
 	if err != nil {
 		return doc, err
 	}
-	name := strings.ToUpper(strings.TrimSpace(number))
-	rates := map[string]rate{"receipts " + addressKey(from): perAddress, "receipt " + name[:min(len(name), maxNumberBytes)]: perLogin}
+	rates := map[string]rate{"receipts " + addressKey(from): perAddress, "receipt " + engine.ReceiptKey(number): perLogin}
 	if !a.limiter.take(now, rates) {
 		return doc, errTooManyAttempts()
 	}
@@ -27,6 +25,3 @@ func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i1
 	}
 	return doc, err
 }
-
-// maxNumberBytes bounds what the limiter remembers of a number.
-const maxNumberBytes = 100

@@ -2,6 +2,7 @@ package calendar
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -11,7 +12,19 @@ import (
 // Text formats the proof for a clerk, in local dates and hours. Every line ends with a
 // newline.
 func (p Proof) Text(lang i18n.Lang) string {
-	w := proofWriter{lang: lang, offset: p.Offset}
+	return p.write(&proofWriter{lang: lang, offset: p.Offset})
+}
+
+// Summary is [Proof.Text] for a clerk. It gives times to the minute, and leaves out the first
+// overdue instant and the version of the calendar.
+func (p Proof) Summary(lang i18n.Lang) string {
+	return withSeconds.ReplaceAllString(p.write(&proofWriter{lang: lang, offset: p.Offset, isSummary: true}), "$1")
+}
+
+var withSeconds = regexp.MustCompile(`(\d:\d\d):\d\d(?:\.\d+)?`)
+
+func (p Proof) write(w *proofWriter) string {
+	lang := w.lang
 	w.head(p)
 	for i, r := range p.Runs {
 		w.run(p, i, r)
@@ -28,7 +41,9 @@ func (p Proof) Text(lang i18n.Lang) string {
 	if !p.PauseSource.IsZero() {
 		w.line("Tạm dừng: %s", "Pauses: %s", p.PauseSource.In(lang))
 	}
-	w.line("Lịch: %s (giờ địa phương UTC%s)", "Calendar: %s (local time UTC%s)", p.Calendar, p.Offset)
+	if !w.isSummary {
+		w.line("Lịch: %s (giờ địa phương UTC%s)", "Calendar: %s (local time UTC%s)", p.Calendar, p.Offset)
+	}
 	if p.Provisional {
 		w.line("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: a year of the calendar has not been decided yet")
 	}
@@ -37,9 +52,10 @@ func (p Proof) Text(lang i18n.Lang) string {
 
 // proofWriter writes lines in one language.
 type proofWriter struct {
-	b      strings.Builder
-	lang   i18n.Lang
-	offset Offset
+	b         strings.Builder
+	lang      i18n.Lang
+	offset    Offset
+	isSummary bool
 }
 
 // pick returns the text in the writer's language.
@@ -56,7 +72,9 @@ func (w *proofWriter) head(p Proof) {
 		return
 	}
 	w.line("Hạn: %s", "Due: %s", w.endInstant(*p.Due))
-	w.line("Quá hạn kể từ: %s", "Overdue from: %s", w.endInstant(*p.Expires))
+	if !w.isSummary {
+		w.line("Quá hạn kể từ: %s", "Overdue from: %s", w.endInstant(*p.Expires))
+	}
 }
 
 func (w *proofWriter) run(p Proof, i int, r RunProof) {

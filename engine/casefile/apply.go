@@ -33,10 +33,18 @@ func Apply(c *Case, e *Entry) error {
 		c.takeBack(e)
 		return nil
 	}
+	if e.Kind == Reopened {
+		c.applyReopening(e)
+		return nil
+	}
 	c.recordLastMove(e)
 	if e.Kind == Opened {
 		c.applyOpening(e)
 	}
+	if e.Correction != nil {
+		c.applyPending(e)
+	}
+	c.applySupervision(e)
 	if e.Kind.IsAnnotation() {
 		c.Seq, c.At = e.Seq, e.At
 		return nil
@@ -79,6 +87,12 @@ func Apply(c *Case, e *Entry) error {
 		c.applyHolder(e)
 	case Reorganised:
 		c.applyHolder(e)
+	case Corrected:
+		c.correctBeforeEnding(e)
+	case ReceivedEarlier:
+		c.Arrived = e.Gap.From
+	case Voided:
+		c.applyVoid(e)
 	}
 	c.recordActivity(e)
 	c.Seq, c.At = e.Seq, e.At
@@ -98,7 +112,7 @@ func checkOrder(c *Case, e *Entry) string {
 		return "opens another case"
 	case !e.Kind.isKnown():
 		return fmt.Sprintf("unknown kind %q", e.Kind)
-	case c.Ended() && e.Kind != ChildEnded && e.Kind != Notified && !e.Kind.IsAnnotation() && e.Kind != Observed:
+	case c.Ended() && e.Kind != ChildEnded && e.Kind != Notified && !e.Kind.IsAnnotation() && e.Kind != Observed && e.Kind != Corrected && e.Kind != Reopened:
 		return "the case has ended"
 	case e.Kind.ChangesState() && e.To == "":
 		return "has no destination state"
@@ -115,6 +129,13 @@ func checkReferences(c *Case, e *Entry) string {
 			return "takes back a move that is final"
 		}
 		if last.before == nil || !last.before.Started() {
+			return ErrNeedsJournal.Error()
+		}
+	case Reopened:
+		if !c.isReopenable() || e.TakesBack != c.fold.ending.seq {
+			return "reopens an ending that is final"
+		}
+		if c.beforeEnding() == nil {
 			return ErrNeedsJournal.Error()
 		}
 	case Suspended, Resumed:
@@ -138,7 +159,7 @@ func checkReferences(c *Case, e *Entry) string {
 			return "lifts a deadline that was not recorded"
 		}
 	}
-	return ""
+	return checkCorrectionEntry(c, e)
 }
 
 func (c *Case) applyOpening(e *Entry) {
@@ -147,19 +168,20 @@ func (c *Case) applyOpening(e *Entry) {
 	c.Procedure, c.Version, c.Identity, c.Wording = o.Procedure, o.Version, o.Identity, o.Wording
 	c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
-	c.Opened, c.Calendar = e.At, e.Calendar
+	c.Opened, c.Arrived, c.Calendar = e.At, e.At, e.Calendar
 	c.reserve()
 }
 
 // applyData keeps the latest value of each field and document, and strikes the documents
-// from Lacks.
+// from Lacks unless they only correct earlier ones.
 func (c *Case) applyData(e *Entry) {
+	c.Items += len(e.Items)
 	for i := range e.Data {
 		c.Data = upsert(c.Data, e.Data[i].Name, e.Data[i], nameOfDatum)
 	}
 	for i := range e.Documents {
 		c.Documents = upsert(c.Documents, e.Documents[i].Name, e.Documents[i], nameOfDocument)
-		if at := slices.Index(c.Lacks, e.Documents[i].Name); at >= 0 {
+		if at := slices.Index(c.Lacks, e.Documents[i].Name); at >= 0 && e.Kind != Corrected {
 			c.Lacks = slices.Delete(c.Lacks, at, at+1)
 		}
 	}
@@ -205,9 +227,15 @@ func (c *Case) enterState(e *Entry) {
 			ID: req.ID, Name: req.Name, Procedure: req.Procedure, District: req.District, Unit: req.Unit, State: e.To,
 		})
 	}
-	f.finalUnit = ""
+	f.finalUnit, f.ending = "", ending{}
 	if c.Ended() {
 		f.finalUnit = c.Holder.Unit
+		if c.Pending != nil && c.Pending.Event != EventCorrect { // only an open case admits the others
+			c.Pending = nil
+		}
+		if e.Kind == Moved {
+			f.ending = ending{seq: e.Seq, actor: e.Actor}
+		}
 	}
 	c.applyHolder(e)
 }
@@ -215,6 +243,7 @@ func (c *Case) enterState(e *Entry) {
 func (c *Case) applyHolder(e *Entry) {
 	c.Holder = e.Holder
 	if h := e.Holder; !h.IsZero() {
+		c.fold.recordFormerUnit(h)
 		c.fold.lastUnits = upsert(c.fold.lastUnits, h.Role, roleUnit{h.Role, h.Unit}, func(d *roleUnit) string { return d.role })
 	}
 	if h := e.Handover; h.From != h.To {
@@ -227,6 +256,7 @@ func (c *Case) applyHolder(e *Entry) {
 func (c *Case) recordActivity(e *Entry) {
 	f := &c.fold
 	person := isPerson(e.Actor)
+	f.hasResult = f.hasResult || slices.Contains(e.Issued, procedure.Result)
 	if e.Kind == Opened {
 		f.recordMakers(EventOpen, e)
 	}

@@ -38,11 +38,12 @@ func (d *decider) authorise(by []string, now time.Time) (whom string, err error)
 
 // findPrincipal returns whom the actor acts for, such that this person passes the test: the
 // officer in Command.For, else the actor ("" is returned), else the first officer that the
-// actor substitutes for.
-func (d *decider) findPrincipal(now time.Time, test func(person string) bool) (whom string, ok bool) {
+// actor substitutes for. In a confidential case only readers pass.
+func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
+	test := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor, named := d.cmd.Actor, d.cmd.For
 	switch {
-	case actor == Engine || named == Applicant:
+	case actor == Engine || named == Applicant || d.c.isExcluded(actor):
 		return "", false
 	case !isOfficer(actor):
 		return "", named == "" && test(actor)
@@ -122,8 +123,14 @@ func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 // authoriseBuiltin checks that the actor may give the built-in command, and returns whom
 // they act for.
 func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
+	if IsCorrection(d.cmd.Event) {
+		return d.authoriseCorrection(now)
+	}
+	if d.isSupervision() {
+		return d.authoriseSupervision(now)
+	}
 	h := d.c.Holder
-	mayAssign := func(officer string) bool { return d.view.MayAssign(officer, h.Unit, now) }
+	mayAssign := func(officer string) bool { return d.view.Oversees(officer, h.Unit) }
 	require := func(test func(person string) bool, otherwise i18n.Text) (string, error) {
 		if whom, ok := d.findPrincipal(now, test); ok {
 			return whom, nil
@@ -155,10 +162,10 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	case EventTakeBack:
 		return d.authoriseTakeBack()
 	case EventAnswer:
-		if q := d.cmd.Question; q == nil || len(q.Parties) == 0 {
+		if len(d.cmd.Questions) == 0 || len(d.cmd.Questions[0].Parties) == 0 {
 			return "", d.refuse(CodeNoFinding, textNoFinding)
 		}
-		return require(d.isConcerned, textNotConcerned)
+		return require(func(person string) bool { return d.isConcerned(person, &d.cmd.Questions[0]) }, textNotConcerned)
 	}
 	return require(d.mayNote, textMayNotNote)
 }
@@ -178,10 +185,10 @@ func (d *decider) mayNote(person string) bool {
 	return false
 }
 
-// isConcerned reports whether a serving officer is a party to the question or heads a
+// isConcerned reports whether a serving officer is a party to a question or heads a
 // unit that is.
-func (d *decider) isConcerned(person string) bool {
-	return d.view.IsServing(person) && slices.ContainsFunc(d.cmd.Question.Parties, func(h Holder) bool {
+func (d *decider) isConcerned(person string, q *Question) bool {
+	return d.view.IsServing(person) && slices.ContainsFunc(q.Parties, func(h Holder) bool {
 		return h.Officer == person || d.view.Leads(person, h.Unit)
 	})
 }
@@ -199,34 +206,57 @@ func (d *decider) leadsHoldingUnit(officer string) bool {
 
 // MayAnswer reports whether a person may answer a question, in their own right or as a
 // substitute. whom is as in Command.For.
-func MayAnswer(m *procedure.Machine, org *organisation.Timeline, c *Case, q *Question, person, whom string, now time.Time) bool {
-	d := decider{m: m, org: org, c: c, cmd: &Command{Event: EventAnswer, Actor: person, For: whom, Question: q}}
+func MayAnswer(m *procedure.Machine, org *organisation.Timeline, c *Case, q Question, person, whom string, now time.Time) bool {
+	d := decider{m: m, org: org, c: c, cmd: &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}}
 	d.setView(now)
 	_, err := d.authoriseBuiltin(now)
 	return err == nil
 }
 
-// MayRead reports whether a person may read the personal values, reasons and notes of a
-// case. The applicant may, and so may the members of the unit that received the case, of any
-// unit that holds or once held it, or of their successors, and their substitutes.
-func MayRead(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
-	d := decider{org: org, cmd: &Command{Actor: person}}
+// Access tells why a person may read the personal values, reasons and notes of a case.
+type Access uint8
+
+// The kinds of access, from none to the closest.
+const (
+	NoAccess     Access = iota
+	LeaderAccess        // they head a unit above one that received or held the case
+	MemberAccess        // they are the applicant, or serve in such a unit or in its successor
+)
+
+// AccessOf returns the access of a person to a case, in their own right or as a substitute.
+// Only its readers have access to a confidential case.
+func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) Access {
+	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(now)
-	_, ok := d.findPrincipal(now, func(p string) bool {
-		isMember := func(unit string) bool { return d.view.IsMember(p, unit) }
-		belongs := func(unit string) bool {
-			return isMember(unit) || slices.ContainsFunc(d.view.Successors(unit), isMember)
-		}
-		return p == Applicant || belongs(c.Holder.Unit) || belongs(c.fold.finalUnit) ||
-			slices.ContainsFunc(c.fold.handovers, func(h lastHandover) bool { return belongs(h.a) || belongs(h.b) }) ||
-			slices.ContainsFunc(receivingUnits(m, org, c), belongs)
-	})
-	return ok
+	if _, ok := d.findPrincipal(now, d.isMember); ok {
+		return MemberAccess
+	}
+	if _, ok := d.findPrincipal(now, d.isLeader); ok {
+		return LeaderAccess
+	}
+	return NoAccess
 }
 
-// receivingUnits returns the units in which the officer who opened a case had the role to do so.
-// They need not ever hold it. There are none if the applicant or a parent opened it.
-func receivingUnits(m *procedure.Machine, org *organisation.Timeline, c *Case) (units []string) {
+// isMember reports whether a person has MemberAccess in their own right.
+func (d *decider) isMember(person string) bool {
+	servesIn := func(unit string) bool { return d.view.IsMember(person, unit) }
+	return person == Applicant || slices.ContainsFunc(d.heldUnits(), func(unit string) bool {
+		return servesIn(unit) || slices.ContainsFunc(d.view.Successors(unit), servesIn)
+	})
+}
+
+// ReceivingUnit returns the unit at whose desk a case was taken in, or "" if the applicant or a
+// parent opened it.
+func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) string {
+	if posts := receivingPosts(m, org, c); len(posts) > 0 {
+		return posts[0].unit
+	}
+	return ""
+}
+
+// receivingPosts returns the roles and units in which the officer who opened a case did so.
+// These need not ever hold it. There are none if the applicant or a parent opened it.
+func receivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) (posts []roleUnit) {
 	then := org.At(c.Opened)
 	for _, a := range c.fold.actions {
 		if a.event != EventOpen {
@@ -235,10 +265,10 @@ func receivingUnits(m *procedure.Machine, org *organisation.Timeline, c *Case) (
 		for _, role := range m.Open.By {
 			for _, unit := range then.BoundUnits(m.Name, role) {
 				if then.HasRole(a.person, unit, role) {
-					units = append(units, unit)
+					posts = append(posts, roleUnit{role, unit})
 				}
 			}
 		}
 	}
-	return units
+	return posts
 }

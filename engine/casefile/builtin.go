@@ -23,12 +23,30 @@ var BuiltinTitles = map[string]i18n.Text{
 	EventAnswer:   text("Trả lời dấu hiệu cần kiểm tra", "Answer a finding"),
 	EventResume:   text("Tiếp tục giải quyết", "Resume"),
 	EventTakeBack: text("Lấy lại bước vừa làm", "Take back the last move"),
+
+	EventCorrect:         text("Sửa nội dung hoặc giấy tờ nhập sai", "Correct a value or a paper"),
+	EventVoid:            text("Hủy hồ sơ tiếp nhận nhầm hoặc trùng", "Void a case entered by mistake or twice"),
+	EventReopen:          text("Mở lại hồ sơ kết thúc nhầm", "Reopen a case ended by mistake"),
+	EventReceivedEarlier: text("Ghi nhận đã nhận hồ sơ sớm hơn", "Record an earlier receipt"),
+	EventConfirm:         text("Xác nhận sửa sai sót", "Confirm the correction"),
+	EventDecline:         text("Không chấp nhận sửa sai sót", "Decline the correction"),
+
+	EventRemind:       text("Đôn đốc", "Send a reminder"),
+	EventAsk:          text("Yêu cầu giải trình", "Ask for an explanation"),
+	EventExplain:      text("Giải trình", "Give an explanation"),
+	EventAcceptAnswer: text("Chấp nhận giải trình", "Accept an answer"),
+	EventReturnAnswer: text("Yêu cầu giải trình lại", "Return an answer"),
+	EventExclude:      text("Không cho một công chức tiếp cận hồ sơ", "Exclude an officer"),
 }
 
 func builtinNeeds(event string) []procedure.Need {
 	switch event {
-	case EventForward, EventNote, EventAnswer, EventErase:
+	case EventForward, EventNote, EventAnswer, EventErase, EventDecline:
 		return []procedure.Need{{Name: procedure.NeedReason}}
+	case EventAsk, EventExplain, EventReturnAnswer, EventExclude:
+		return []procedure.Need{{Name: procedure.NeedReason}}
+	case EventConfirm, EventRemind, EventAcceptAnswer:
+		return []procedure.Need{{Name: procedure.NeedReason, Optional: true}}
 	case EventHandBack:
 		return []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}}
 	}
@@ -58,8 +76,14 @@ func (d *decider) takeBuiltin(e *Entry) error {
 	if d.cmd.Event == EventErase {
 		return d.erase(e)
 	}
+	if IsCorrection(d.cmd.Event) {
+		return d.takeCorrection(e)
+	}
 	if err := d.checkBuiltinInput(e); err != nil {
 		return err
+	}
+	if d.isSupervision() {
+		return d.supervise(e)
 	}
 	switch d.cmd.Event {
 	case EventClaim:
@@ -72,7 +96,7 @@ func (d *decider) takeBuiltin(e *Entry) error {
 		e.Kind, e.Holder = Forwarded, d.plan.holder
 		e.Handover = d.newHandover(e.Holder.Unit, false)
 	case EventAnswer:
-		e.Kind, e.Question = Answered, d.cmd.Question.clone()
+		e.Kind, e.Questions = Answered, d.questionsTo(cmp.Or(e.For, e.Actor))
 	case EventHandBack:
 		e.Kind = HandedBack
 		if err := d.resumeWait(e); err != nil {
@@ -112,7 +136,7 @@ func (d *decider) checkReceiver(now time.Time) error {
 	h := d.c.Holder
 	switch d.cmd.Event {
 	case EventAssign:
-		if d.cmd.Officer == "" || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
+		if d.cmd.Officer == "" || d.c.isExcluded(d.cmd.Officer) || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
 			reason := textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now))
 			return d.refuseWithNames(CodeNeeds, reason, officerName)
 		}
@@ -125,7 +149,7 @@ func (d *decider) checkReceiver(now time.Time) error {
 		for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
 			if unit != "" && unit != h.Unit && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
 				d.plan.holder = Holder{Unit: unit, Role: role}
-				return nil
+				return d.checkSomebodyIsLeft(d.plan.holder, "")
 			}
 		}
 		allowed := forwardTargets(d.m, d.view, state, d.c)
@@ -138,10 +162,10 @@ func (d *decider) checkReceiver(now time.Time) error {
 }
 
 // presentOfficers returns the officers of the holding unit who have the holder's role
-// and are not on leave.
+// and are neither on leave nor excluded.
 func (d *decider) presentOfficers(now time.Time) []string {
 	return slices.DeleteFunc(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
-		return !d.view.AwayUntil(officer, now).IsZero()
+		return !d.view.AwayUntil(officer, now).IsZero() || d.c.isExcluded(officer)
 	})
 }
 
@@ -176,8 +200,14 @@ type Question struct {
 	Parties []Holder
 }
 
-func (q *Question) clone() *Question {
-	return &Question{Indicator: q.Indicator, Cites: slices.Clone(q.Cites), Parties: slices.Clone(q.Parties)}
+// questionsTo returns copies of the command's questions that concern a person.
+func (d *decider) questionsTo(person string) (list []Question) {
+	for _, q := range d.cmd.Questions {
+		if d.isConcerned(person, &q) {
+			list = append(list, Question{Indicator: q.Indicator, Cites: slices.Clone(q.Cites), Parties: slices.Clone(q.Parties)})
+		}
+	}
+	return list
 }
 
 // erase completes and emits the draft of a person's command to erase personal values.

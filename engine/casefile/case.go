@@ -26,7 +26,8 @@ type Case struct {
 	Seq      int64     // of the last entry; 0 before the opening
 	At       time.Time // of the last entry
 	Opened   time.Time
-	Calendar string // calendar version under which the dues were counted
+	Arrived  time.Time // when the dossier was received: Opened, unless an earlier receipt was confirmed
+	Calendar string    // calendar version under which the dues were counted
 
 	State      string
 	Outcome    procedure.Outcome // "" while open
@@ -41,12 +42,18 @@ type Case struct {
 	Data        []Datum    // the latest value of each field
 	Documents   []Document // the latest version of each document
 	Lacks       []string   // requested documents that the current visit still waits for
+	Items       int        // how many papers were requested in free words
 	Supplied    bool       // all requested documents have arrived, and the holder owes the next move
 	StateCounts []Tally    // how often each state was entered
 	EventCounts []Tally    // how often each move was made
 	Children    []Child    // in the order in which they were requested
 
+	Prompts []Prompt // the open reminder and requests for explanations, the oldest first
+
 	Notified bool // this child case has been notified that its parent ended
+
+	Pending *PendingCorrection // the correction that waits for a head, or nil
+	Voided  bool               // a correction ended the case, in the state that it was in
 
 	fold foldState
 }
@@ -72,6 +79,11 @@ type foldState struct {
 	parentMove   string           // the move to take because the parent ended; "" for none
 	awaitsPapers bool             // the current visit began with a request for papers
 	finalUnit    string           // the unit that held the case when it ended
+	hasResult    bool             // a move issued the result
+	ending       ending           // the move that ended the case
+	formerUnits  []roleUnit       // the units that held the case in a role before those in lastUnits
+	excluded     []string         // the officers to whom a confidential case is closed
+	answers      []openAnswer     // the answers that await a leader's review
 	lastMove     lastMove         // the move that may be taken back
 }
 
@@ -192,7 +204,12 @@ func (c *Case) copyFrom(o *Case) {
 	tightened, data, documents, lacks := c.Tightened, c.Data, c.Documents, c.Lacks
 	states, events, children := c.StateCounts, c.EventCounts, c.Children
 	pauses, clocks, fold := c.Visit.Pauses, c.Clocks, c.fold
+	prompts := c.Prompts
 	*c = *o
+	c.Prompts = append(prompts[:0], o.Prompts...)
+	c.fold.formerUnits = append(fold.formerUnits[:0], o.fold.formerUnits...)
+	c.fold.excluded = append(fold.excluded[:0], o.fold.excluded...)
+	c.fold.answers = append(fold.answers[:0], o.fold.answers...)
 	c.Tightened = append(tightened[:0], o.Tightened...)
 	c.Data = append(data[:0], o.Data...)
 	c.Documents = append(documents[:0], o.Documents...)

@@ -132,7 +132,7 @@ func (d *decider) passToChild(req *ChildRequest, ch *procedure.Child) {
 			continue
 		}
 		if found := d.facts.document(p.From); found != nil {
-			req.Documents = append(req.Documents, Document{p.To, found.Commitment})
+			req.Documents = append(req.Documents, Document{p.To, found.Commitment, found.Files})
 		}
 	}
 }

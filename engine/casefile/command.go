@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -23,7 +24,7 @@ const (
 	EventTakeBack = procedure.TakeBackEvent
 	// EventErase erases the personal values whose commitments are in Command.Documents.
 	EventErase = procedure.EraseEvent
-	// EventAnswer answers the finding in Command.Question.
+	// EventAnswer answers the findings in Command.Questions.
 	EventAnswer = procedure.AnswerEvent
 
 	// EventChildEnded delivers the end of a child to its parent.
@@ -56,20 +57,33 @@ type Command struct {
 	// Unit is the next holder if several units are bound to the role, or the receiver of a
 	// forward.
 	Unit string
-	// Officer is the receiver of an assignment.
+	// Officer is the receiver of an assignment, who is asked for an explanation, or who is excluded.
 	Officer string
+	// Answer is the sequence number of the answer to accept or return. It may be 0 if the actor
+	// has only one to review.
+	Answer int64
 	// Units choose the unit of each child whose role is bound to several.
 	Units []ChildUnit
 
 	// Inputs are the values of fields, and the reason.
 	Inputs    []Input
 	Documents []Document
-	// Lacks names the declared documents that are requested from the applicant.
+	// Lacks names the declared documents and the items that are requested from the applicant.
 	Lacks []string
+	// Items are the papers of Lacks that the command names in free words. Each has the next
+	// [ItemName] of the case and the commitment to its words.
+	Items []Document
 	// Amounts extend clocks. A clock that is left out is extended by the declared amount.
 	Amounts []Amount
-	// Question is set for EventAnswer. If it has no parties, nobody may answer.
-	Question *Question
+	// Questions are set for EventAnswer. The first must concern the person who answers, and their
+	// answer covers each of the others that concerns them too.
+	Questions []Question
+
+	// Stated and Twin are as in [Correction].
+	Stated time.Time
+	Twin   string
+	// IsFollowed tells that another case follows this one, which then cannot be reopened.
+	IsFollowed bool
 
 	// End is set for EventChildEnded, and Reply for EventChildNotified.
 	End   *ChildEnd
@@ -95,6 +109,8 @@ type Input struct {
 	Name       string
 	Text       string
 	Commitment Commitment
+	// IsUnreadable says that a person wrote Text in a way that is in doubt. The command is refused.
+	IsUnreadable bool
 }
 
 // Amount is an amount to add to a clock's allowance.
@@ -147,10 +163,17 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	}
 	cmd := &Command{
 		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Event: e.Event, Actor: e.Actor, For: e.For,
-		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: e.Holder.Officer, Question: e.Question,
+		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: cmp.Or(e.Officer, e.Holder.Officer), Questions: e.Questions,
+		Answer: e.Answer, Items: e.Items,
 	}
-	for i := range e.Data {
-		cmd.Inputs = append(cmd.Inputs, e.Data[i].Input())
+	data := e.Data
+	if isAnswerToRequest(e.Event) { // the rest comes from the request
+		data, cmd.Documents = nil, nil
+	} else if x := e.Correction; x != nil {
+		cmd.Stated, cmd.Twin = x.Stated, x.Twin
+	}
+	for i := range data {
+		cmd.Inputs = append(cmd.Inputs, data[i].Input())
 	}
 	if !e.Reason.IsZero() {
 		cmd.Inputs = append(cmd.Inputs, Input{Name: procedure.NeedReason, Commitment: e.Reason})

@@ -3,6 +3,7 @@ package casefile
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -109,7 +110,7 @@ func matchesProcedure(m *procedure.Machine, c *Case) bool {
 	if s == nil || c.Suspended() && (s.Move(c.Suspension.Event) == nil || s.Move(c.Suspension.Event).Suspends == nil) {
 		return false
 	}
-	if c.Supplied && m.SupplementMove(s) == nil {
+	if c.Supplied && m.SupplementMove(s) == nil || c.Pending != nil && !slices.Contains(correctionEvents, c.Pending.Event) {
 		return false
 	}
 	for i := range c.Clocks {

@@ -53,6 +53,14 @@
 //   - Warnings and expiries after the move do not make it final, since only time has passed.
 //     Any other entry does: a claim, a note, a child's end, a change of the organisation.
 //
+// # Corrections
+//
+// Any later mistake is put right by a correction: an entry of its own, with a reason, at its true
+// instant. Most need a second person. The request is an entry that changes nothing and stops no
+// clock, and the case keeps it as [Case.Pending]. A head ([Confirmers]) confirms or declines it,
+// and the correction is checked again then. No correction lifts an overdue or sets off an
+// automatic move, and none can be taken back.
+//
 // # Encoding
 //
 // [EncodeEntry] writes the canonical bytes that are hashed, and its comment defines the

@@ -22,7 +22,9 @@ import (
 //	 9 digest (hash)    21 outcome               33 question {}
 //	10 rules            22 effective             34 channel
 //	11 register         23 wait                  35 takes back (seq)
-//	12 calendar         24 child request {} *
+//	12 calendar         24 child request {} *    36 correction {}
+//	                                             37 gap {}
+//	38 officer          39 answer (seq)
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the
@@ -109,12 +111,53 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.endOptional()
 	}
 	c.nums(32, &e.Cites)
-	if (c.isReading || e.Question != nil) && c.begin(33) {
-		c.question(&e.Question)
+	for i := 0; each(c, 33, &e.Questions, i); i++ {
+		c.question(&e.Questions[i])
 		c.end()
 	}
 	str(c, 34, &e.Channel)
 	num(c, 35, &e.TakesBack)
+	if (c.isReading || e.Correction != nil) && c.begin(36) {
+		if c.isReading {
+			e.Correction = new(Correction)
+		}
+		c.correction(e.Correction)
+		c.end()
+	}
+	if c.begin(37) {
+		c.instant(1, &e.Gap.From)
+		c.instant(2, &e.Gap.To)
+		c.holder(3, &e.Gap.Holder)
+		str(c, 4, &e.Gap.Wait)
+		c.endOptional()
+	}
+	str(c, 38, &e.Officer)
+	num(c, 39, &e.Answer)
+	c.documents(40, &e.Items)
+}
+
+func (c *codec) correction(x *Correction) {
+	str(c, 1, &x.Event)
+	num(c, 2, &x.Request)
+	str(c, 3, &x.By)
+	str(c, 4, &x.For)
+	c.boolean(5, &x.Alone)
+	c.instant(6, &x.Stated)
+	str(c, 7, &x.Twin)
+}
+
+func (c *codec) pending(at **PendingCorrection) {
+	if c.isReading {
+		*at = new(PendingCorrection)
+	}
+	p := *at
+	if c.begin(1) {
+		c.correction(&p.Correction)
+		c.endOptional()
+	}
+	c.instant(2, &p.At)
+	c.data(3, &p.Data)
+	c.documents(4, &p.Documents)
 }
 
 func (c *codec) opening(at **Opening) {
@@ -136,11 +179,7 @@ func (c *codec) opening(at **Opening) {
 	c.predecessor(12, &o.Predecessor)
 }
 
-func (c *codec) question(at **Question) {
-	if c.isReading {
-		*at = new(Question)
-	}
-	q := *at
+func (c *codec) question(q *Question) {
 	str(c, 1, &q.Indicator)
 	c.nums(2, &q.Cites)
 	for i := 0; each(c, 3, &q.Parties, i); i++ {
@@ -164,6 +203,8 @@ func (c *codec) timerChange(tc *TimerChange) {
 	c.boolean(12, &tc.DueAhead)
 	c.instant(13, &tc.Promised)
 	c.boolean(14, &tc.Timely)
+	c.boolean(15, &tc.Later)
+	c.instant(16, &tc.KeptStart)
 }
 
 func (c *codec) holder(tag uint64, h *Holder) {
@@ -198,6 +239,16 @@ func (c *codec) documents(tag uint64, list *[]Document) {
 	for i := 0; each(c, tag, list, i); i++ {
 		str(c, 1, &(*list)[i].Name)
 		hash(c, 2, &(*list)[i].Commitment)
+		files := (*list)[i].Files.List()
+		for j := 0; each(c, 3, &files, j); j++ {
+			hash(c, 1, &files[j])
+			c.end()
+		}
+		if (*list)[i].Files == "" { // they were being read
+			for _, file := range files {
+				(*list)[i].Files = (*list)[i].Files.With(file)
+			}
+		}
 		c.end()
 	}
 }
@@ -251,6 +302,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.instant(7, &pred.Ended)
 		c.instant(8, &pred.Since)
 		c.instant(9, &pred.Due)
+		c.instant(10, &pred.Receipt)
 		c.endOptional()
 	}
 }
@@ -291,7 +343,7 @@ func (c *codec) deadline(tag uint64, m *DeadlineEvent) {
 
 // CaseCodecVersion is the version of EncodeCase and of the fold that it caches. A case
 // encoded under another version must be folded again from its journal.
-const CaseCodecVersion = 5
+const CaseCodecVersion = 6
 
 // EncodeCase appends the case, unexported state included, to dst in the format of
 // package journal. The bytes are a cache and not part of the hash chain.
@@ -368,6 +420,22 @@ func (c *codec) caseFields(x *Case) {
 	c.predecessor(32, &x.Predecessor)
 	strs(c, 33, &x.Lacks)
 	c.boolean(34, &x.Supplied)
+	if (c.isReading || x.Pending != nil) && c.begin(35) {
+		c.pending(&x.Pending)
+		c.end()
+	}
+	c.boolean(36, &x.Voided)
+	c.instant(37, &x.Arrived)
+	for i := 0; each(c, 38, &x.Prompts, i); i++ {
+		p := &x.Prompts[i]
+		num(c, 1, &p.Seq)
+		c.instant(2, &p.At)
+		str(c, 3, &p.Kind)
+		str(c, 4, &p.By)
+		str(c, 5, &p.Officer)
+		c.end()
+	}
+	num(c, 39, &x.Items)
 }
 
 func (c *codec) timer(t *Timer) {
@@ -390,6 +458,7 @@ func (c *codec) timer(t *Timer) {
 	c.instant(13, &t.Promised)
 	c.boolean(14, &t.Expired)
 	c.boolean(15, &t.TargetMissed)
+	num(c, 16, &t.FirstLimitIndex)
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {
@@ -471,6 +540,21 @@ func (c *codec) foldState(m *foldState) {
 		c.boolean(5, &m.lastMove.isFinal)
 		c.endOptional()
 	}
+	c.boolean(15, &m.hasResult)
+	num(c, 16, &m.ending.seq)
+	str(c, 17, &m.ending.actor)
+	for i := 0; each(c, 18, &m.answers, i); i++ {
+		a := &m.answers[i]
+		num(c, 1, &a.seq)
+		str(c, 2, &a.kind)
+		str(c, 3, &a.person)
+		c.end()
+	}
+	for i := 0; each(c, 19, &m.formerUnits, i); i++ {
+		c.stringPair(&m.formerUnits[i].role, &m.formerUnits[i].unit)
+		c.end()
+	}
+	strs(c, 20, &m.excluded)
 }
 
 func (c *codec) stringPair(a, b *string) {

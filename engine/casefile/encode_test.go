@@ -33,6 +33,9 @@ func fill(v reflect.Value, n *int) {
 	case Kind:
 		v.SetString(string(Moved))
 		return
+	case Files:
+		v.SetString(string(Files("").With(Commitment{1, byte(*n)}).With(Commitment{2, byte(*n)})))
+		return
 	case *Case:
 		return // the snapshot is not encoded
 	}

@@ -38,6 +38,7 @@ type Entry struct {
 	Reason    Commitment
 	Documents []Document
 	Lacks     []string
+	Items     []Document // those of Lacks that are new and in free words, as in Command
 	Issued    []procedure.IssuedDocument
 
 	// Fields of a move. Branch counts from 1 and is 0 if the move has only one. To is "" if
@@ -59,10 +60,18 @@ type Entry struct {
 	Child      FamilyEvent   // for ChildEnded and Notified; only the ID for a move triggered by any child
 	// Cites holds the sequence numbers of the returns that a RefusedByPolicy counts.
 	Cites []int64
-	// TakesBack is the sequence number of the move that a TakenBack undoes.
+	// TakesBack is the sequence number of the move that a TakenBack or a Reopened undoes.
 	TakesBack int64
-	// Question is set for Answered only.
-	Question *Question
+	// Questions are the findings that an Answered entry answers, at least one.
+	Questions []Question
+	// Correction is set if Kind.IsCorrection.
+	Correction *Correction
+	// Gap is set for Reopened and ReceivedEarlier.
+	Gap Gap
+	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Excluded.
+	Officer string
+	// Answer is the sequence number of the answer that an AnswerAccepted or AnswerReturned reviews.
+	Answer int64
 }
 
 // EffectiveAt returns the instant from which the entry takes effect: Effective if set,
@@ -85,6 +94,15 @@ type Handover struct {
 	// a return. Reverses is the sequence number of the handover that a return reverses.
 	ReturnNumber int
 	Reverses     int64
+}
+
+// Gap is a time in which the clocks of a case count although the journal showed no holder: from a
+// false ending to the reopening, or from a receipt on paper to the opening.
+type Gap struct {
+	From, To time.Time
+	// Holder is charged with the time. Wait is as in Share.
+	Holder Holder
+	Wait   string
 }
 
 // Opening holds the fields that only the first entry of a journal has.
@@ -249,9 +267,34 @@ const (
 	// Answered records the explanation of somebody whom a finding concerns. It may follow
 	// the end of the case.
 	Answered Kind = "answered"
+	// Reminded records that a leader reminded the holder. Unlike Warned, a person sent it.
+	Reminded Kind = "reminded"
+	// Asked records that a leader asked an officer for an explanation. It may follow the end of
+	// the case, and so may the three kinds below.
+	Asked Kind = "asked"
+	// Explained records the explanation that an officer was asked for.
+	Explained Kind = "explained"
+	// AnswerAccepted records that a leader accepted an Answered or an Explained. A finding stays.
+	AnswerAccepted Kind = "answer_accepted"
+	// AnswerReturned records that a leader wants a better one.
+	AnswerReturned Kind = "answer_returned"
+	// Excluded closes a confidential case to an officer, and releases it if they held it.
+	Excluded Kind = "excluded"
 	// TakenBack restores the case to what it was before its last move. Both entries stay in
 	// the journal.
 	TakenBack Kind = "taken_back"
+	// CorrectionRequested records a correction that waits for a head. It changes nothing yet.
+	CorrectionRequested Kind = "correction_requested"
+	// CorrectionDeclined records that the head declined that request, or its author withdrew it.
+	CorrectionDeclined Kind = "correction_declined"
+	// Corrected replaces values or papers. It may follow the end of the case.
+	Corrected Kind = "corrected"
+	// Voided ends, as cancelled, a case that should never have been opened. It enters no state.
+	Voided Kind = "voided"
+	// Reopened restores a case to what it was before its ending.
+	Reopened Kind = "reopened"
+	// ReceivedEarlier counts the clocks that reception started from the stated instant.
+	ReceivedEarlier Kind = "received_earlier"
 	// Observed puts a case into the state that a foreign log reports, although the procedure
 	// does not allow it. No store accepts it.
 	Observed Kind = "observed"
@@ -259,8 +302,10 @@ const (
 
 var kinds = [...]Kind{
 	Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Noted,
+	Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Excluded,
 	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
 	TargetMissed, Lifted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack, Observed,
+	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier,
 }
 
 // ChangesState reports whether entries of this kind enter a state.
@@ -270,7 +315,19 @@ func (k Kind) ChangesState() bool {
 
 // IsAnnotation reports whether entries of this kind refer to earlier entries and say
 // nothing about a holder's time or conduct. Among them only [TakenBack] changes the
-// case.
-func (k Kind) IsAnnotation() bool { return k == Erased || k == Answered || k == TakenBack }
+// state, the holder or a value.
+func (k Kind) IsAnnotation() bool {
+	return k == Erased || k == Answered || k == TakenBack || k == CorrectionRequested || k == CorrectionDeclined || k.isSupervision()
+}
+
+func (k Kind) isSupervision() bool {
+	return k == Reminded || k == Asked || k == Explained || k == AnswerAccepted || k == AnswerReturned || k == Excluded
+}
+
+// IsCorrection reports whether entries of this kind request, decline or carry out a correction.
+// None of them is work on the case.
+func (k Kind) IsCorrection() bool {
+	return k == CorrectionRequested || k == CorrectionDeclined || k == Corrected || k == Voided || k == Reopened || k == ReceivedEarlier
+}
 
 func (k Kind) isKnown() bool { return slices.Contains(kinds[:], k) }

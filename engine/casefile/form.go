@@ -48,12 +48,12 @@ const (
 	ValueField     FieldKind = "value"      // the value of a data field; in Command.Given
 	ReasonField    FieldKind = "reason"     // a reason or note, as any text; in Command.Given
 	DocumentField  FieldKind = "document"   // a document to hand in; in Command.Documents
-	LacksField     FieldKind = "lacks"      // the documents to ask for, one or more of the choices; in Command.Lacks
+	LacksField     FieldKind = "lacks"      // the documents to ask for, among the choices or in free words; in Command.Lacks and Items
 	AmountField    FieldKind = "amount"     // how much to extend a limit, by default the most allowed; in Command.Amounts
 	UnitField      FieldKind = "unit"       // the unit that gets the case; in Command.Unit
 	ChildUnitField FieldKind = "child_unit" // the unit that gets a child case; in Command.Units
-	OfficerField   FieldKind = "officer"    // the officer who gets the case; in Command.Officer
-	FindingField   FieldKind = "finding"    // the finding to answer; in Command.Question, and package engine supplies the choices
+	OfficerField   FieldKind = "officer"    // the officer whom the command concerns; in Command.Officer
+	AnswerField    FieldKind = "answer"     // the answer to accept or return; in Command.Answer
 )
 
 // FieldNeed tells whether a field must be filled in.
@@ -73,7 +73,8 @@ func (f *Field) IsMissing() bool { return f.Need == Required && !f.Filled }
 
 // Forms returns the options of cmd's actor, each with its form filled in from cmd. If
 // cmd names an event, only that option is returned. An option without a Refusal will be
-// accepted once none of its fields IsMissing. Input that a form does not ask for is
+// accepted once none of its fields IsMissing, if a correction then changes something and
+// sets off no automatic move. Input that a form does not ask for is
 // ignored here and must be left out of the real command. The actor Engine means anybody,
 // and skips the checks of persons.
 //
@@ -87,7 +88,8 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 		f.c = f.buf.After().Clone()
 	}
 	f.now = calendar.Later(f.now, f.c.At)
-	list := append(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now)...)
+	list := slices.Concat(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now),
+		supervisionOptions(m, org, f.c, cmd, f.now), correctionOptions(m, f.c))
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
 		if len(list) == 0 {
@@ -156,11 +158,11 @@ func (f *formBuilder) commandFor(o *Option, cmd *Command) *Command {
 		return !acceptsInput(mv, in.Name) && (in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil)
 	})
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool {
-		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil
+		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil || f.c.hasItem(x.Name) && o.Move != nil && !takesItems(f.m, f.c, mv)
 	})
 	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), func(a Amount) bool { return findExtension(mv, a.Clock) == nil })
 	if !acceptsInput(mv, procedure.NeedLacks) {
-		out.Lacks = nil
+		out.Lacks, out.Items = nil, nil
 	}
 	return &out
 }
@@ -175,7 +177,7 @@ func trimToForm(o *Option, cmd *Command) *Command {
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool { return !has(x.Name, DocumentField) })
 	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(u ChildUnit) bool { return !has(u.Child, ChildUnitField) })
 	if !has(procedure.NeedLacks, LacksField) {
-		out.Lacks = nil
+		out.Lacks, out.Items = nil, nil
 	}
 	if !has(unitName, UnitField) {
 		out.Unit = ""
@@ -187,6 +189,7 @@ func trimToForm(o *Option, cmd *Command) *Command {
 const (
 	unitName    = "unit"
 	officerName = "officer"
+	answerName  = "answer"
 )
 
 // buildForm lists the option's fields. It returns a refusal if one is certain before the
@@ -204,14 +207,25 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 		err = d.refuse(CodeAtMost, textAtMost(o.Move))
 	}
 	for _, n := range o.Needs {
-		o.Fields = append(o.Fields, d.needField(o.Move, n, now))
+		if !d.isForParent(n.Name) {
+			o.Fields = append(o.Fields, d.needField(o.Move, n, now))
+		}
 	}
 	if o.Move != nil {
 		for _, n := range o.Move.Contact {
 			o.Fields = append(o.Fields, d.needField(o.Move, n, now))
 		}
+		for _, name := range d.c.Lacks {
+			if d.c.hasItem(name) && takesItems(d.m, d.c, o.Move) {
+				o.Fields = append(o.Fields, d.needField(o.Move, procedure.Need{Name: name, Optional: true}, now))
+			}
+		}
 		return cmp.Or(err, d.addMoveFields(o, d.draft(now, Moved)))
 	}
+	if IsCorrection(o.Event) {
+		return d.addCorrectionForm(o, err, now)
+	}
+	d.addSupervisionFields(o)
 	switch o.Event {
 	case EventAssign:
 		f := Field{Name: officerName, Title: labelOfficer, Kind: OfficerField, Need: Required, Filled: d.cmd.Officer != ""}
@@ -249,7 +263,7 @@ func (d *decider) addMoveFields(o *Option, e *Entry) error {
 	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && guardsRead(mv, f.Name) }) {
 		for i := range mv.Branches {
 			for _, n := range mv.Branches[i].Needs {
-				if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == n.Name }) {
+				if !d.isForParent(n.Name) && !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == n.Name }) {
 					f := d.needField(mv, n, e.At)
 					f.Need = Conditional
 					o.Fields = append(o.Fields, f)
@@ -262,7 +276,7 @@ func (d *decider) addMoveFields(o *Option, e *Entry) error {
 		return err
 	}
 	for _, n := range d.plan.branch.Needs {
-		if !hasNeed(mv.Needs, n.Name) {
+		if !hasNeed(mv.Needs, n.Name) && !d.isForParent(n.Name) {
 			o.Fields = append(o.Fields, d.needField(mv, n, e.At))
 		}
 	}
@@ -327,7 +341,7 @@ func (d *decider) unitField(name string, title i18n.Text, kind FieldKind, bound 
 // needField returns the field for one need. mv is nil for a built-in event.
 func (d *decider) needField(mv *procedure.Move, n procedure.Need, now time.Time) Field {
 	f := Field{Name: n.Name, Need: Required, Filled: d.hasInput(n.Name)}
-	if n.Optional {
+	if n.Optional || d.isSpared(n.Name) {
 		f.Need = Optional
 	}
 	def := d.m.Field(n.Name)
@@ -337,15 +351,19 @@ func (d *decider) needField(mv *procedure.Move, n procedure.Need, now time.Time)
 		return f
 	case n.Name == procedure.NeedLacks:
 		f.Kind, f.Title = LacksField, labelLacks
-		for i := range d.m.Documents {
-			f.Choices = append(f.Choices, Choice{d.m.Documents[i].Name, d.m.Documents[i].Title})
+		for _, doc := range d.m.Documents {
+			if !isOfficesOwn(d.m, doc.Name) {
+				f.Choices = append(f.Choices, Choice{doc.Name, doc.Title})
+			}
+		}
+		for _, doc := range d.c.Documents {
+			if d.c.hasItem(doc.Name) {
+				f.Choices = append(f.Choices, Choice{doc.Name, d.titleOf(doc.Name)})
+			}
 		}
 		return f
 	case def == nil:
-		f.Kind = DocumentField
-		if doc := d.m.Document(n.Name); doc != nil {
-			f.Title = doc.Title
-		}
+		f.Kind, f.Title = DocumentField, d.titleOf(n.Name)
 		return f
 	}
 	f.Kind, f.Title, f.Type = ValueField, def.Title, def.Type

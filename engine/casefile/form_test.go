@@ -78,7 +78,7 @@ func TestWhatIsNotOfferedIsRefused(t *testing.T) {
 	}
 	w.do(t, "2026-03-02 10:00", "dao withdraw")
 	refused("2026-03-02 11:00", CodeClosed, append(builtin, "checked", EventOpen)...)
-	if list := w.forms(t, &Command{Actor: "dao"}, at("2026-03-02 11:00")); len(list) != 0 {
+	if list := w.forms(t, &Command{Actor: "dao"}, at("2026-03-02 11:00")); slices.ContainsFunc(list, func(o Option) bool { return !IsCorrection(o.Event) }) {
 		t.Errorf("an ended case offers %+v", list)
 	}
 }
@@ -107,7 +107,8 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 	for range 5 {
 		o := h.forms(tb, cmd, now)[0]
 		if o.Refusal != nil {
-			if slices.Contains([]Code{CodeNeeds, CodePastDate, CodeClock, CodeNameTheUnit, CodeAway}, o.Refusal.Code) {
+			// No form can say that a correction must change something, and set off no automatic move.
+			if c.event != EventCorrect && slices.Contains([]Code{CodeNeeds, CodePastDate, CodeClock, CodeNameTheUnit, CodeAway}, o.Refusal.Code) {
 				r.Fatalf("%+v: %v", cmd, o.Refusal)
 			}
 			return trimToForm(&o, cmd), o.Refusal
@@ -117,7 +118,7 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 			return cmd, nil
 		}
 		for i := range o.Fields {
-			if f := &o.Fields[i]; f.IsMissing() || f.Need == Optional && !f.Filled && rapid.Bool().Draw(r, "optional") {
+			if f := &o.Fields[i]; f.IsMissing() || f.Need == Optional && !f.Filled && f.Name != TwinName && rapid.Bool().Draw(r, "optional") {
 				fillIn(r, cmd, f, now)
 			}
 		}
@@ -134,7 +135,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 	}
 	switch f.Kind {
 	case DocumentField:
-		cmd.Documents = append(cmd.Documents, Document{f.Name, committed(f.Name)})
+		cmd.Documents = append(cmd.Documents, Document{Name: f.Name, Commitment: committed(f.Name)})
 	case LacksField:
 		cmd.Lacks = []string{text}
 	case AmountField:
@@ -165,6 +166,8 @@ func drawText(r *rapid.T, f *Field, now time.Time) string {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
 		return fmt.Sprint(rapid.Int64Range(0, 1<<40).Draw(r, f.Name))
+	case procedure.PersonalNumber:
+		return fmt.Sprintf("001090%06d", rapid.IntRange(1, 999999).Draw(r, f.Name))
 	case procedure.Boolean:
 		return fmt.Sprint(rapid.Bool().Draw(r, f.Name))
 	case procedure.Date:

@@ -50,7 +50,10 @@ func (d *decider) assignHolder(named string) error {
 		return err
 	}
 	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: to.Owner})
-	return nil
+	if d.plan.isAutomatic {
+		return nil
+	}
+	return d.checkSomebodyIsLeft(d.plan.holder, "")
 }
 
 // pickUnit chooses among the units bound to a role.

@@ -3,6 +3,7 @@ package casefile
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -39,10 +40,27 @@ func (d *Datum) Input() Input {
 	return in
 }
 
-// Document is a declared document with the commitment to its bytes.
+// Document is a paper of a case. Commitment is to the private list of its files, with their
+// names. A paper without Files was received on paper.
 type Document struct {
 	Name       string
 	Commitment Commitment
+	Files      Files
+}
+
+// Files holds the commitments to the bytes of a paper's files, in order. It is a string so
+// that a Document can be copied and compared.
+type Files string
+
+// With returns the files with one more at the end.
+func (f Files) With(file Commitment) Files { return f + Files(file[:]) }
+
+// List returns the commitment to each file.
+func (f Files) List() (files []Commitment) {
+	for size := len(Commitment{}); len(f) >= size; f = f[size:] {
+		files = append(files, Commitment([]byte(f[:size])))
+	}
+	return files
 }
 
 func findDatum(list []Datum, field string) *Datum {
@@ -79,7 +97,7 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 		return err
 	}
 	for _, name := range d.inputNames(e) {
-		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) {
+		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) && !(d.c.hasItem(name) && takesItems(d.m, d.c, mv)) {
 			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(name)), name)
 		}
 	}
@@ -104,23 +122,29 @@ func (d *decider) copyInput(e *Entry) error {
 			continue
 		}
 		f := d.m.Field(in.Name)
-		if f == nil || findDatum(e.Data, in.Name) != nil {
+		if f == nil || findDatum(e.Data, in.Name) != nil || d.waive&WaiveNeeds == 0 && d.isForParent(in.Name) {
 			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
 		}
 		datum, ok := parseInput(f, in)
+		if in.IsUnreadable {
+			return d.refuse(CodeNeeds, textUnreadable(f), in.Name)
+		}
 		if !ok {
 			return d.refuse(CodeNeeds, textIllTyped(f), in.Name)
 		}
 		e.Data = upsert(e.Data, datum.Name, datum, nameOfDatum)
 	}
 	for _, doc := range d.cmd.Documents {
-		if d.m.Document(doc.Name) == nil || doc.Commitment.IsZero() || findDocument(e.Documents, doc.Name) != nil {
+		if d.m.Document(doc.Name) == nil && !d.c.hasItem(doc.Name) || doc.Commitment.IsZero() || findDocument(e.Documents, doc.Name) != nil {
 			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(doc.Name)), doc.Name)
 		}
 		e.Documents = upsert(e.Documents, doc.Name, doc, nameOfDocument)
 	}
+	if err := d.copyItems(e); err != nil {
+		return err
+	}
 	for _, name := range d.cmd.Lacks {
-		if d.m.Document(name) == nil {
+		if d.m.Document(name) == nil && !d.c.hasItem(name) && findDocument(e.Items, name) == nil {
 			return d.refuse(CodeNeeds, textNoDocument(name), name)
 		}
 	}
@@ -130,6 +154,12 @@ func (d *decider) copyInput(e *Entry) error {
 	return nil
 }
 
+// isForParent reports whether only a parent case may give a field, and the actor is none.
+func (d *decider) isForParent(name string) bool {
+	f := d.m.Field(name)
+	return f != nil && f.FromParent && d.cmd.Actor != Parent
+}
+
 // checkRequired refuses the command if it lacks a need that is not optional.
 func (d *decider) checkRequired(needs []procedure.Need) error {
 	if d.waive&WaiveNeeds != 0 {
@@ -137,7 +167,7 @@ func (d *decider) checkRequired(needs []procedure.Need) error {
 	}
 	var missing []string
 	for _, n := range needs {
-		if !n.Optional && !d.hasInput(n.Name) {
+		if !n.Optional && !d.hasInput(n.Name) && !d.isSpared(n.Name) {
 			missing = append(missing, n.Name)
 		}
 	}
@@ -264,6 +294,9 @@ func findExtension(mv *procedure.Move, clock string) *procedure.Extension {
 // maxTextBytes bounds the text of a value.
 const maxTextBytes = 4096
 
+// personalNumberDigits is the length of a personal identification number (Luật Căn cước 2023, art. 12).
+const personalNumberDigits = 12
+
 // parseInput converts an input to its field's type. A personal value becomes its
 // commitment, and its text is checked if present.
 func parseInput(f *procedure.Field, in *Input) (Datum, bool) {
@@ -292,6 +325,10 @@ func parseValue(f *procedure.Field, text string) (procedure.Value, bool) {
 	case procedure.Integer, procedure.Money:
 		n, err := strconv.ParseInt(text, 10, 64)
 		v.Int, ok = n, err == nil && strconv.FormatInt(n, 10) == text
+	case procedure.Decimal:
+		v.Text, ok = procedure.ParseDecimal(text)
+	case procedure.PersonalNumber:
+		v.Text, ok = text, len(text) == personalNumberDigits && strings.Trim(text, "0123456789") == ""
 	case procedure.Boolean:
 		ok = text == "true" || text == "false"
 		if text == "true" {

@@ -44,12 +44,21 @@ func (l *Ledger) Step(e *Entry) {
 	case TakenBack:
 		l.takeBack(e)
 		return
+	case ReceivedEarlier:
+		l.spans = slices.Insert(l.spans, 0, spanOf(&e.Gap, 0))
+		return
+	case Reopened:
+		l.cut(e.Gap.From)
+		l.spans = append(l.spans, spanOf(&e.Gap, e.Seq))
+		if wait, l.wait = string(e.Wait), string(e.Wait); e.Gap.Wait == WaitSuspended {
+			wait = WaitSuspended
+		}
 	case Opened, Moved, Observed, Supplied, HandedBack:
 		wait = string(e.Wait)
 		l.wait = wait
 	case Suspended:
 		wait = WaitSuspended
-	case Claimed, Released, Assigned, Forwarded, Resumed:
+	case Claimed, Released, Assigned, Forwarded, Resumed, Voided:
 	case Recomputed, Reorganised: // these may also happen during a suspension
 		if n := len(l.spans); n > 0 {
 			wait = l.spans[n-1].Wait
@@ -58,12 +67,26 @@ func (l *Ledger) Step(e *Entry) {
 		return
 	}
 	at := e.EffectiveAt()
-	if n := len(l.spans); n > 0 && l.spans[n-1].to.IsZero() {
-		l.spans[n-1].to = at
-	}
+	l.cut(at)
 	if h := e.Holder; !h.IsZero() {
 		l.spans = append(l.spans, span{Share{Unit: h.Unit, Role: h.Role, Officer: h.Officer, Wait: wait}, e.Seq, at, time.Time{}})
 	}
+}
+
+// cut ends the charged time at an instant. Spans begin later only if a reopened case turns out to
+// have been supplied before them.
+func (l *Ledger) cut(at time.Time) {
+	n := len(l.spans)
+	for n > 0 && l.spans[n-1].from.After(at) {
+		n--
+	}
+	if l.spans = l.spans[:n]; n > 0 && (l.spans[n-1].to.IsZero() || l.spans[n-1].to.After(at)) {
+		l.spans[n-1].to = at
+	}
+}
+
+func spanOf(g *Gap, seq int64) span {
+	return span{Share{Unit: g.Holder.Unit, Role: g.Holder.Role, Officer: g.Holder.Officer, Wait: g.Wait}, seq, g.From, g.To}
 }
 
 // takeBack charges the time since a move as if it had not been made.
@@ -106,8 +129,8 @@ func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 }
 
 // Total returns the working time of the case until an instant or its end, whichever is
-// earlier. It leaves out the time between an end and a reopening, which a foreign log
-// may have.
+// earlier. It leaves out the time between an end and a later event, which a foreign
+// log may have.
 func (l *Ledger) Total(cal *calendar.Calendar, until time.Time) time.Duration {
 	var total time.Duration
 	for i := 0; i < len(l.spans); {

@@ -53,6 +53,9 @@ func (d *decider) decideCommand(now time.Time) error {
 // nil for a built-in command.
 func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 	c, event := d.c, d.cmd.Event
+	if err := d.checkConfidential(now); err != nil {
+		return nil, err
+	}
 	if !c.Started() {
 		if event != EventOpen {
 			return nil, d.refuse(CodeClosed, textNotOpened)
@@ -63,8 +66,14 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 		}
 		return d.m.Open, nil
 	}
+	if d.isSupervision() {
+		return nil, d.checkRemindable()
+	}
 	if event == EventErase || event == EventAnswer {
 		return nil, nil
+	}
+	if IsCorrection(event) {
+		return nil, d.resolveCorrection()
 	}
 	if c.Ended() {
 		return nil, d.refuse(CodeClosed, textEnded(d.m, c))
@@ -72,8 +81,8 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 	if c.Suspended() && event != EventResume && event != EventNote && event != EventTakeBack {
 		return nil, d.refuse(CodeSuspended, textSuspended)
 	}
-	if x := d.cmd.Expect; x != 0 && (x < c.fold.minExpect || x > c.Seq) {
-		return nil, d.refuse(CodeStale, textStale(c))
+	if err := d.checkExpect(); err != nil {
+		return nil, err
 	}
 	if event == EventTakeBack {
 		return nil, d.checkTakeBack(now)
@@ -88,6 +97,14 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 		return nil, d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, c, event))
 	}
 	return nil, nil
+}
+
+// checkExpect refuses a command whose sender has not seen what people did to the case since.
+func (d *decider) checkExpect() error {
+	if x := d.cmd.Expect; x != 0 && (x < d.c.fold.minExpect || x > d.c.Seq) {
+		return d.refuse(CodeStale, textStale(d.c))
+	}
+	return nil
 }
 
 // stampCommand copies the command's event, actor and identity into the draft.
@@ -194,6 +211,9 @@ func (d *decider) chooseBranch(mv *procedure.Move, e *Entry, instant time.Time) 
 // makeOpening turns the draft into the first entry of the journal.
 func (d *decider) makeOpening(e *Entry) {
 	e.Kind = Opened
+	if !d.c.Predecessor.TakesOver(d.cal, e.At) {
+		d.c.Predecessor.Receipt = time.Time{}
+	}
 	e.Opening = &Opening{
 		Case: d.c.ID, District: d.c.District,
 		Procedure: d.m.Name, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording,

@@ -16,7 +16,7 @@ type Option struct {
 	Event string
 	Title i18n.Text
 	// By lists who may do it: roles, or holder, applicant or parent. Built-in events also
-	// use ByHead, ByOfficer, ByMaker and ByRespondent.
+	// use ByHead, ByLeader, ByOfficer, ByMaker, ByReceiver and ByRespondent.
 	By []string
 	// Needs lists the input that the command must carry.
 	Needs []procedure.Need
@@ -30,6 +30,9 @@ type Option struct {
 	// Forms fills them in.
 	Fields  []Field
 	Refusal *Refusal
+	// Preview is set by Forms for a correction, once nothing but its reason is missing, and for
+	// EventConfirm.
+	Preview *Preview
 }
 
 // Values of Option.By that only built-in events use.
@@ -37,12 +40,16 @@ const (
 	ByHead    = "head"    // the head of the holding unit
 	ByOfficer = "officer" // any officer with a role of the procedure
 	ByMaker   = "maker"   // the person who made the last move
-	// ByRespondent is an officer whom a finding concerns, or the head of a unit that it concerns.
+	ByLeader  = "leader"  // the head of a unit that holds or held the case, or of a unit above
+	// ByReceiver is an officer of the unit that received the case.
+	ByReceiver = "receiver"
+	// ByRespondent is an officer whom a finding concerns, the head of a unit that it concerns, or
+	// whoever was asked for an explanation.
 	ByRespondent = "respondent"
 )
 
 // Options lists what anybody can do to a case: the moves of its state, then the built-in
-// events.
+// events. It leaves out corrections, which are no way forward; [Forms] offers them.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
 	builtin := func(event string, by ...string) {
 		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})

@@ -1,14 +1,16 @@
 package casefile
 
 import (
+	"cmp"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Predecessor is a snapshot of the earlier case that a new case follows, taken at the
 // opening. It lets a resubmitted case show its true age from its own journal. It is zero
-// if the earlier case ran another procedure, as before an appeal.
+// if the earlier case ran another procedure, as before an appeal, unless it was voided.
 type Predecessor struct {
 	// Inferred means that nobody named the earlier case: it was found by its applicant.
 	Inferred bool
@@ -27,6 +29,35 @@ type Predecessor struct {
 	// clock's run started. Both are zero if no clock was running.
 	Since time.Time
 	Due   time.Time
+	// Receipt is set if the earlier case was voided, and not as a duplicate. It is when that case
+	// was received. The new case counts from then, so that the mistake wins the office no time.
+	Receipt time.Time
+}
+
+// followWithin is how long after a case is voided another one takes over its time of receipt.
+var followWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+
+// TakesOver reports whether a case that is opened at an instant counts from Receipt.
+func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
+	if p.Receipt.IsZero() {
+		return false
+	}
+	last, _, err := cal.Due(followWithin, p.Ended, nil)
+	return err != nil || !opened.After(last)
+}
+
+// keptStart returns the earlier instant from which a timer that starts now is counted, or zero.
+// Only the first clocks of a case that follows a voided one have one: its receipt if they start
+// at the opening, and otherwise the start of its own clock.
+func (d *decider) keptStart(timer string) time.Time {
+	switch p := &d.c.Predecessor; {
+	case p.Receipt.IsZero() || timer == procedure.VisitClock || len(d.c.Clocks) > 0:
+		return time.Time{}
+	case d.c.Started():
+		return p.Since
+	default:
+		return p.Receipt
+	}
 }
 
 // PredecessorBuilder computes a Predecessor from a case's journal. The zero value is
@@ -35,6 +66,7 @@ type PredecessorBuilder struct {
 	c       Case
 	last    Holder   // the last holder at a time when the case was not waiting
 	history []Holder // the value of last after each entry
+	isTwin  bool     // the case was voided as a duplicate
 }
 
 // Step adds the next entry. It returns the error of Apply.
@@ -48,13 +80,14 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 		p.last = h
 	}
 	p.history = append(p.history, p.last)
+	p.isTwin = p.isTwin || e.Kind == Voided && e.Correction.Twin != ""
 	return nil
 }
 
 // Predecessor returns the snapshot for a new case of the named procedure.
 func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 	c := &p.c
-	if c.Procedure != procedureName {
+	if c.Procedure != procedureName && (!c.Voided || p.isTwin) {
 		return Predecessor{}
 	}
 	pred := Predecessor{FirstOpened: c.Received(), Seq: c.Seq, Unit: p.last.Unit, Officer: p.last.Officer, Outcome: c.Outcome}
@@ -62,6 +95,14 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 		return pred
 	}
 	pred.Ended = c.Visit.Stopped
+	if c.Voided && !p.isTwin {
+		pred.Receipt = cmp.Or(c.Predecessor.Receipt, c.Opened)
+		for i := range c.Clocks {
+			if since := c.Clocks[i].FirstStarted; since.Before(pred.Receipt) {
+				pred.Receipt = since
+			}
+		}
+	}
 	for i := range c.Clocks {
 		if t := &c.Clocks[i]; t.Stopped.Equal(pred.Ended) && !t.Due.IsZero() && (pred.Due.IsZero() || t.Due.Before(pred.Due)) {
 			pred.Since, pred.Due = t.Started, t.Due
@@ -70,11 +111,11 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 	return pred
 }
 
-// Received returns when the case was first received: its opening or, if it has a
-// predecessor, the opening of the first case of the chain.
+// Received returns when the case was first received: its own receipt or, if it has a
+// predecessor, that of the first case of the chain.
 func (c *Case) Received() time.Time {
-	if c.Predecessor.FirstOpened.IsZero() {
-		return c.Opened
+	if c.Predecessor.FirstOpened.IsZero() || c.Arrived.Before(c.Predecessor.FirstOpened) {
+		return c.Arrived
 	}
 	return c.Predecessor.FirstOpened
 }

@@ -19,7 +19,7 @@ const (
 	CodeStale       Code = "stale"                // the case changed after the caller read it
 	CodeNoSuchMove  Code = "no_such_move"         // this state has no such event
 	CodeAutomatic   Code = "automatic"            // only the engine takes this move
-	CodeFinal       Code = "final"                // the last move can no longer be taken back
+	CodeFinal       Code = "final"                // it is too late to take the last move back, or for this correction
 	CodeNotYours    Code = "not_yours"            // the actor may not make this move
 	CodeAway        Code = "away"                 // the assignee is on leave
 	CodeSeparation  Code = "separation_of_duties" // the actor made an earlier move that bars this one
@@ -32,6 +32,7 @@ const (
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
 	CodeLoopPolicy  Code = "loop_policy"          // one return too many
 	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
+	CodePending     Code = "pending"              // another correction waits for a head
 	CodeWatched     Code = "watched"              // the dossier is only watched: an official system moves it
 )
 
@@ -131,6 +132,9 @@ func (d *decider) titleOf(name string) i18n.Text {
 	}
 	if clock := d.m.Clock(name); clock != nil {
 		return clock.Title
+	}
+	if title, ok := ItemTitle(name); ok {
+		return title
 	}
 	return i18n.Verbatim(name)
 }

@@ -136,7 +136,7 @@ func (d *decider) recomputeTimer(e *Entry, t *Timer) (err error) {
 		return err
 	}
 	if own := d.allowance(t.Name).Limits; len(own) > 0 && t.Limit.Until == "" && (t.Run == 1 || t.Name == procedure.VisitClock) {
-		if change.FirstDue, err = d.limitDue(own[t.LimitIndex].Limit, t.Started, nil); err != nil {
+		if change.FirstDue, err = d.limitDue(own[t.FirstLimitIndex].Limit, t.Started, nil); err != nil {
 			return err
 		}
 	}

@@ -39,6 +39,9 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 	}
 	state := m.State(c.State)
 	s := Status{Title: state.Title}
+	if c.Voided {
+		s.Title = VoidedTitle
+	}
 	if c.Ended() {
 		return s
 	}

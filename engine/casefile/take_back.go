@@ -14,8 +14,8 @@ import (
 const TakeBackWithin = 10 * time.Minute
 
 // ErrNeedsJournal means that a case decoded from bytes lacks the snapshot from before
-// its last move. Fold the case from its journal to take that move back or to call
-// [Forms].
+// its last move. Fold the case from its journal to take that move back, to reopen the case
+// or to call [Forms].
 var ErrNeedsJournal = errors.New("casefile: the journal is needed to restore the case to before its last move")
 
 // lastMove is a person's latest move, as long as nobody has acted since. The zero value
@@ -26,27 +26,27 @@ type lastMove struct {
 	actor     string
 	principal string // as in Entry.For
 	isFinal   bool   // others rely on it
-	// before is the case before the move, unless the move is final. It is not encoded,
-	// because few moves are taken back; see ErrNeedsJournal.
+	// before is the case before the move, unless the move is final, or the case before its
+	// ending. It is not encoded, because few moves are undone; see ErrNeedsJournal.
 	before *Case
 }
 
 // recordLastMove remembers the entry's move together with a snapshot of the case before
 // it. Warnings and expiries keep the previous move revocable, and any other entry
-// replaces it.
+// replaces it. An ended case keeps the snapshot from before its ending, to be reopened.
 func (c *Case) recordLastMove(e *Entry) {
-	if e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed {
+	if e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed || c.Ended() {
 		return
 	}
 	before := c.fold.lastMove.before
 	c.fold.lastMove = lastMove{} // so that the snapshot has no last move of its own
 	before = before.snapshot(nil)
-	if e.isMove() && isPerson(e.Actor) {
-		final := e.isBinding()
-		if !final {
-			before = before.snapshot(c)
-		}
-		c.fold.lastMove = lastMove{seq: e.Seq, at: e.At, actor: e.Actor, principal: e.For, isFinal: final}
+	isPersonsMove := e.isMove() && isPerson(e.Actor)
+	if isPersonsMove && !e.isBinding() || e.Kind == Moved && e.Outcome != "" {
+		before = before.snapshot(c)
+	}
+	if isPersonsMove {
+		c.fold.lastMove = lastMove{seq: e.Seq, at: e.At, actor: e.Actor, principal: e.For, isFinal: e.isBinding()}
 	}
 	c.fold.lastMove.before = before
 }
@@ -161,10 +161,14 @@ func (d *decider) takeBack(e *Entry) error {
 }
 
 // WithoutTakenBack returns a journal without its TakenBack entries, the moves they undo
-// and the entries in between. The result has gaps in its sequence numbers.
+// and the entries in between, and without the endings that were reopened. The result has gaps
+// in its sequence numbers.
 func WithoutTakenBack(entries []Entry) []Entry {
 	var kept []Entry
 	for _, e := range entries {
+		if e.Kind == Reopened {
+			kept = slices.DeleteFunc(kept, func(x Entry) bool { return x.Seq == e.TakesBack })
+		}
 		if e.Kind != TakenBack {
 			kept = append(kept, e)
 			continue

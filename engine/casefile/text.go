@@ -16,6 +16,7 @@ var (
 	labelLacks   = text("Giấy tờ còn thiếu", "Missing papers")
 	labelOfficer = text("Giao cho công chức", "Assign to officer")
 	labelUnit    = text("Đơn vị xử lý tiếp theo", "Next unit")
+	labelTwin    = text("Trùng với mã hồ sơ", "Duplicate of case number")
 	labelVisit   = text("Hạn của bước", "Step time limit")
 )
 
@@ -36,8 +37,8 @@ var (
 	textReorganised = text("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được",
 		"the unit or post that made the move has changed, so the move cannot be taken back")
 	textTooLate  = text("chỉ lấy lại được trong 10 phút sau khi làm", "a move can only be taken back within ten minutes")
-	textHeadOnly = text("chỉ người đứng đầu đơn vị đang giữ hồ sơ được phân công; khi người đó nghỉ thì người đứng đầu cấp trên trực tiếp",
-		"only the head of the holding unit may assign the case or, while they are away, the next head above them")
+	textHeadOnly = text("chỉ người đứng đầu đơn vị đang giữ hồ sơ hoặc đơn vị cấp trên được phân công",
+		"only the head of the holding unit, or of a unit above it, may assign the case")
 	textMayNotNote = text("chỉ công chức có vai trò trong thủ tục này, hoặc người nộp hồ sơ, được ghi chú",
 		"only the applicant or an officer with a role in this procedure may add a note")
 	textNoUnit       = text("bước này không chuyển hồ sơ đi đâu nên không nêu đơn vị", "this move does not send the case to a unit; leave the unit out")
@@ -49,6 +50,51 @@ var (
 		"only the head of the unit that holds the case, or held it last, may erase personal data")
 	textNoneToErase = text("không còn dữ liệu cá nhân nào mang tên ấy", "there is no personal data with that name")
 )
+
+// Reasons for refusing a correction.
+var (
+	textMayNotCorrect = text("chỉ đơn vị đã tiếp nhận hoặc người giữ hồ sơ được đề nghị sửa sai sót",
+		"only the unit that received the case, or its holder, may ask for this correction")
+	textNothingPending = text("không có đề nghị sửa sai sót nào đang chờ xác nhận", "no correction is waiting to be confirmed")
+	textPending        = text("một đề nghị sửa khác đang chờ xác nhận; xác nhận hoặc rút đề nghị đó trước",
+		"another correction is waiting to be confirmed; have it confirmed or withdraw it first")
+	textNoHead = text("việc sửa này cần người đứng đầu xác nhận, nhưng đơn vị giữ hồ sơ và cấp trên đều chưa có; bổ sung vào tệp địa phương",
+		"a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
+	textStatedAhead    = text("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
+	textVoided         = text("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
+	textNothingEntered = text("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or paper to correct")
+	textNameWhat       = text("nêu nội dung hoặc giấy tờ đúng", "give the right value or paper")
+	textWaitShrinks    = text("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
+	textVoidTooLate    = text("hồ sơ đã có kết quả hoặc đã kết thúc nên không hủy được", "the case has a result or has ended, so it cannot be voided")
+	textVoidChild      = text("không hủy riêng hồ sơ thành phần; hủy hồ sơ mẹ nếu cần", "a child case cannot be voided by itself; void its parent if needed")
+)
+
+func textNotConfirmer(heads []string) reasonFunc {
+	return func(nameOf func(string) string) i18n.Text {
+		if len(heads) == 0 {
+			return textNoHead
+		}
+		var names []string
+		for _, head := range heads {
+			names = append(names, nameOf(head))
+		}
+		return i18n.Textf("đề nghị này chờ %s xác nhận", "this request is for %s to confirm", strings.Join(names, ", "))
+	}
+}
+
+func textNotCorrectable(what i18n.Text) i18n.Text {
+	return i18n.Textf("không sửa được «%s» ở đây: hồ sơ chưa có mục này, việc sửa này không nhận nó, hoặc nó do hồ sơ thành phần trả về và phải sửa ở đó",
+		"«%s» cannot be corrected here: the case does not have it, this correction does not take it, or a child case returned it and must correct it", what)
+}
+
+func textUnchanged(what i18n.Text) i18n.Text {
+	return i18n.Textf("«%s» đang ghi đúng như vậy", "«%s» already has this value", what)
+}
+
+func textWouldTrigger(move i18n.Text) i18n.Text {
+	return i18n.Textf("sửa như vậy thì «%s» tự diễn ra ngay; giải quyết hồ sơ bằng các bước của thủ tục",
+		"this correction would trigger «%s» at once; use the moves of the procedure instead", move)
+}
 
 func textNotMaker(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
@@ -63,7 +109,7 @@ func textRanOut(at time.Time) i18n.Text {
 }
 
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
-	t := m.State(c.State).Title
+	t := StatusOf(m, c).Title
 	return i18n.Textf("hồ sơ đã kết thúc: %s; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần",
 		"the case has ended: %s; open a follow-up case if needed", t)
 }
@@ -142,6 +188,10 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 		want = i18n.Textf("văn bản không quá %d byte", "text of at most %d bytes", maxTextBytes)
 	}
 	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, want)
+}
+
+func textUnreadable(f *procedure.Field) i18n.Text {
+	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, f.Type.TypedText())
 }
 
 func textNoDocument(name string) i18n.Text {

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -17,6 +18,8 @@ type Timer struct {
 	// the allowance only in words. LimitIndex is its index in the procedure's list of limits.
 	Limit      procedure.Limit
 	LimitIndex int
+	// FirstLimitIndex is the LimitIndex with which the run started, before any correction.
+	FirstLimitIndex int
 	// Started and Stopped belong to the latest run. FirstStarted is the start of run 1.
 	Started, Stopped, FirstStarted time.Time
 	// Pauses belong to the latest run. They are sorted and disjoint, and the last may be open.
@@ -61,6 +64,10 @@ type TimerChange struct {
 	// Promised is the date given in an apology. Timely means it was given before the due date.
 	Promised time.Time
 	Timely   bool
+	// Later means that a correction allows more time, even if a pause holds both dues off.
+	Later bool
+	// KeptStart is set for a start that counts from an earlier instant; see Predecessor.Receipt.
+	KeptStart time.Time
 }
 
 // TimerChangeKind names a change of a timer.
@@ -79,10 +86,15 @@ const (
 	TimerExtend TimerChangeKind = "extend"
 	// TimerMove moves an "until" limit to the new value of its field.
 	TimerMove TimerChangeKind = "move"
+	// TimerCorrect sets the limit that corrected values choose, and counts it
+	// from the same start.
+	TimerCorrect TimerChangeKind = "correct"
 	// TimerPromise sets the promised date and leaves the due alone.
 	TimerPromise TimerChangeKind = "promise"
 	// TimerRecompute recounts the dues under a corrected calendar.
 	TimerRecompute TimerChangeKind = "recompute"
+	// TimerBackdate counts run 1 from an earlier receipt, even if that run is over.
+	TimerBackdate TimerChangeKind = "backdate"
 )
 
 // applyTimerChanges applies the entry's timer changes. It returns why one does not fit,
@@ -98,11 +110,15 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 			c.Clocks = upsert(c.Clocks, change.Timer, Timer{Name: change.Timer}, func(t *Timer) string { return t.Name })
 			t = c.Clock(change.Timer)
 		}
-		if change.Kind != TimerStart && !t.Active {
+		if change.Kind != TimerStart && change.Kind != TimerBackdate && !t.Active {
 			return "changes a timer that is not active"
 		}
 		if t.Expired && change.Kind != TimerStart && !change.DueAhead {
 			c.fold.moveUsedDue(t, change.Due)
+		}
+		if change.Kind == TimerBackdate {
+			t.backdate(change, e.Gap.From)
+			continue
 		}
 		t.apply(change, e.EffectiveAt())
 	}
@@ -123,7 +139,7 @@ func (f *foldState) moveUsedDue(t *Timer, due time.Time) {
 func (t *Timer) apply(change *TimerChange, at time.Time) {
 	switch change.Kind {
 	case TimerStart:
-		t.start(change, at)
+		t.start(change, cmp.Or(change.KeptStart, at))
 		return
 	case TimerStop:
 		t.resume(at)
@@ -138,6 +154,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.resume(at)
 	case TimerExtend:
 		t.Limit = change.Limit
+	case TimerCorrect:
+		t.Limit, t.LimitIndex = change.Limit, change.LimitIndex
 	case TimerRecompute:
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
@@ -161,8 +179,16 @@ func (t *Timer) start(change *TimerChange, at time.Time) {
 	}
 	*t = Timer{
 		Name: change.Timer, Active: true, Run: change.Run, Limit: change.Limit, LimitIndex: change.LimitIndex, Started: at, FirstStarted: since,
-		Pauses: pauses, FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
+		FirstLimitIndex: change.LimitIndex, Pauses: pauses, FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
 	}
+}
+
+// backdate moves the start of run 1 to an earlier instant.
+func (t *Timer) backdate(change *TimerChange, start time.Time) {
+	if t.Run == 1 {
+		t.Started = start
+	}
+	t.FirstStarted, t.FirstDue, t.Due, t.Target = start, change.FirstDue, change.Due, change.Target
 }
 
 // pause opens a pause, or reopens one that ended at this instant.

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -75,7 +76,8 @@ func (d *decider) startTimer(e *Entry, name string, run int, a *procedure.Allowa
 	if err != nil {
 		return err
 	}
-	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index}
+	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index, KeptStart: d.keptStart(name)}
+	at = cmp.Or(change.KeptStart, at)
 	if change.FirstDue, err = d.limitDue(limit, at, nil); err != nil {
 		return err
 	}

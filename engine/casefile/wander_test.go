@@ -86,7 +86,7 @@ func (h *history) give(r *rapid.T, cmd *Command, name string, now time.Time) {
 		cmd.Inputs = append(cmd.Inputs, Input{Name: name, Commitment: committed("x")})
 		return
 	case f == nil:
-		cmd.Documents = append(cmd.Documents, Document{name, committed(name)})
+		cmd.Documents = append(cmd.Documents, Document{Name: name, Commitment: committed(name)})
 		return
 	}
 	g := Input{Name: name}

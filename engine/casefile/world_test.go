@@ -187,7 +187,7 @@ func (w *world) cmd(line string) *Command {
 		case key == "lacks":
 			c.Lacks = strings.Split(value, ",")
 		case w.m.Document(key) != nil:
-			c.Documents = append(c.Documents, Document{key, committed(key)})
+			c.Documents = append(c.Documents, Document{Name: key, Commitment: committed(key)})
 		default:
 			g := Input{Name: key, Text: value}
 			if f := w.m.Field(key); key == "reason" || f != nil && f.Personal {

@@ -62,12 +62,22 @@ func indexByCites(found []Finding, indicator string, cites []int64) int {
 	return best
 }
 
-// AnswerEntries returns all answers to findings that were given in a case.
+// AnswerEntries returns the answers to findings that were given in a case, less those that a
+// leader returned.
 func AnswerEntries(h *history.History) (answers []*casefile.Entry) {
 	for i := range h.Entries {
-		if h.Entries[i].Kind == casefile.Answered {
-			answers = append(answers, h.Entries[i].Entry)
-		}
+		answers = withAnswer(answers, h.Entries[i].Entry)
+	}
+	return answers
+}
+
+// withAnswer returns the answers that stand after one more entry.
+func withAnswer(answers []*casefile.Entry, e *casefile.Entry) []*casefile.Entry {
+	switch e.Kind {
+	case casefile.Answered:
+		return append(answers, e)
+	case casefile.AnswerReturned:
+		return slices.DeleteFunc(answers, func(answer *casefile.Entry) bool { return answer.Seq == e.Answer })
 	}
 	return answers
 }
@@ -86,9 +96,12 @@ func Unanswered(r interface{ FrameworkVersion(string) *Framework }, found []Find
 
 // AnswersTo selects the answers to found[i] from all answers given in the case.
 func AnswersTo(found []Finding, i int, given []*casefile.Entry) (answers []*casefile.Entry) {
+	isAbout := func(q casefile.Question) bool {
+		at := indexByCites(found, q.Indicator, q.Cites)
+		return at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
+	}
 	for _, e := range given {
-		at := indexByCites(found, e.Question.Indicator, e.Question.Cites)
-		if at == i || at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites) {
+		if slices.ContainsFunc(e.Questions, isAbout) {
 			answers = append(answers, e)
 		}
 	}

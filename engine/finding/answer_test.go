@@ -30,12 +30,12 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		}
 		i := rapid.IntRange(0, len(found)-1).Draw(r, "finding")
 		f := found[i]
-		q := &casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
+		q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
 		for _, p := range f.Parties {
 			q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
 		}
 		before := len(w.entries)
-		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Answerable()[0].Unit + "-a", Question: q,
+		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Answerable()[0].Unit + "-a", Questions: []casefile.Question{q},
 			Inputs: []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}})
 		if len(w.entries) != before+1 {
 			r.Fatalf("the head of %q cannot answer", f.Answerable()[0].Unit)

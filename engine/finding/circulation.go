@@ -10,11 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// IsCirculation reports whether an indicator of the standard framework, named by its id, finds
-// cases that are passed around between units.
-func IsCirculation(indicator string) bool {
+// IsLoop reports whether an indicator of the standard framework, named by its id, finds work that
+// came back. A case that was only handed on, however quickly or often, is in no loop.
+func IsLoop(indicator string) bool {
 	return slices.Contains([]string{
-		"ping-pong", "ping-pong-divisions", "cycle", "return-to-sender", "push-across", "push-up", "hot-potato", "pass-through",
+		"ping-pong", "ping-pong-officers", "ping-pong-divisions", "cycle", "return-to-sender", "repeated-return", "loop-refused",
 	}, indicator)
 }
 

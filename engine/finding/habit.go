@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -84,6 +85,7 @@ type tooGood struct {
 func (d *tooGood) fresh() officeDetector { return new(*d) }
 
 func (d *tooGood) observe(s *officeScan) {
+	d.series.dropReopened(s)
 	k := lastClock(s.entry.Before)
 	if !s.entry.Settles || !s.entry.ByOfficer() || k == nil {
 		return
@@ -133,6 +135,9 @@ func (d *voidRate) observe(s *officeScan) {
 			d.receiver[s.history] = s.actorUnit(e.Holder.Unit)
 		}
 	}
+	if e.Kind == casefile.Reopened {
+		d.undoEnding(s)
+	}
 	if !e.Settles {
 		return
 	}
@@ -152,6 +157,17 @@ func (d *voidRate) observe(s *officeScan) {
 		ended = nil
 	}
 	d.ended[unit] = ended
+}
+
+// undoEnding takes the false ending of a reopened case out of its unit's series. The true one will count.
+func (d *voidRate) undoEnding(s *officeScan) {
+	for _, unit := range slices.Sorted(maps.Keys(d.ended)) {
+		ended := d.ended[unit]
+		n := len(ended)
+		if ended.dropReopened(s); len(ended) < n {
+			d.ended[unit], d.receiver[s.history] = ended, unit
+		}
+	}
 }
 
 // isVoidedLate reports whether unit, which received the current case, voids it with

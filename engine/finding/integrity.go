@@ -13,7 +13,8 @@ import (
 
 // dueMoved finds a due that was postponed, by an extension or a new date, after it had
 // passed, more often than is lawful, or without a ground where the procedure asks for
-// one. A move that the procedure allows several times may postpone it as often. It
+// one. A move that the procedure allows several times may postpone it as often. A
+// correction that postpones it is always reported. It
 // cannot know whether a ground is good.
 type dueMoved struct{ times int }
 
@@ -32,7 +33,7 @@ func (d dueMoved) find(s *search) {
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
 			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
-			if reported || !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
+			if reported || !u.Later && !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
 				continue
 			}
 			if len(before) > 0 {
@@ -54,7 +55,7 @@ func postpones(e *history.Entry, u *casefile.TimerChange) bool {
 	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded {
 		return false
 	}
-	return u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
+	return u.Later || u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
 }
 
 // lacksGround reports whether a move could have carried a ground but did not.
@@ -176,103 +177,37 @@ func (d early) hasMuchLeft(s *search, t *casefile.Timer, at time.Time) bool {
 	return err == nil && !ahead.After(t.Due) && left*100 >= runningTime(s.Calendar, t.Started, t.Due, t.Pauses)*time.Duration(d.left)
 }
 
-// misdated finds a date of receipt, entered by an officer, that is further from the
-// opening of the case than a limit allows. Clocks run from the opening whatever is
-// entered. The officer is answerable, and the time lost is the working time between the
-// two dates.
-//
-// A date before the opening (backdated) means that the dossier lay around for a time
-// that no clock counted. A date after it (postdated) means that the result was promised
-// later than the law allows. One working day either way is lawful: papers that come as
-// the desk closes or on a closed day are entered on the next open day, and those that
-// come after the cut-off count as received on the next. The date of an earlier case that
-// this one follows is lawful too, as is the date of papers that the applicant was asked
-// for. A date that has been corrected is no longer reported.
-//
-// A procedure in which the field is missing, or is not a date or an instant, is not
-// measured. The detector cannot know why a dossier was entered late: a system may have
-// been down for days.
-type misdated struct {
-	field string
-	apart calendar.Limit
-	after bool // look for dates after the opening instead of before it
-}
+// backdated finds a dossier that was entered later than a limit allows after its receipt on paper.
+// The clocks count the time in between, and the unit that received the dossier is answerable for
+// it. One working day is lawful: papers that come as the desk closes or on a closed day are entered
+// on the next open day. It cannot know why a dossier was entered late: a system may have been down
+// for days.
+type backdated struct{ apart calendar.Limit }
 
-func (d misdated) find(s *search) {
-	for _, e := range slices.Backward(s.Entries) {
-		i := slices.IndexFunc(e.Data, func(g casefile.Datum) bool { return g.Name == d.field })
-		if i < 0 || e.Kind == casefile.RefusedByPolicy || e.Data[i].Value == s.ValueBefore(d.field, e.Seq) {
-			continue
-		}
-		if f, isMisdated := d.compare(s, &e, e.Data[i].Value); isMisdated && e.ByOfficer() {
-			f.Parties = []Party{s.author(&e)}
-			s.report(&e, f)
-		}
+func (d backdated) find(s *search) {
+	from, to := s.Case.Arrived, s.Case.Opened
+	if !from.Before(to) {
 		return
 	}
-}
-
-// compare checks a date of receipt against the opening of the case.
-func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) (f Finding, isMisdated bool) {
-	date, ok := s.dateOf(written)
-	if !ok {
-		return f, false
+	if full, _, err := s.Calendar.Due(d.apart, s.endOf(s.Calendar.DateOf(from)), nil); err != nil || s.Calendar.DueDate(full) >= s.Calendar.DateOf(to) {
+		return
 	}
-	// A lawful date lies between the opening of the first case that this one follows and the
-	// opening of this one, or this entry once the applicant has been asked for papers.
-	f.From, f.To = s.endOf(date), s.Case.Received()
-	if d.after {
-		f.From, f.To = s.Case.Opened, f.From
-		if slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool { return x.RequestsSupplement() }) {
-			f.From = e.EffectiveAt()
+	for _, e := range slices.Backward(s.Entries) {
+		if e.Kind == casefile.ReceivedEarlier {
+			s.report(&e, Finding{Cites: []int64{1}, From: from, To: to, Parties: []Party{gapHolder(&e)}})
+			return
 		}
 	}
-	from, to := s.Calendar.DateOf(f.From), s.Calendar.DateOf(f.To)
-	if from >= to {
-		return f, false
-	}
-	f.Lost = s.Calendar.Between(s.endOf(from), s.endOf(to))
-	full, _, err := s.Calendar.Due(d.apart, f.From, nil)
-	return f, err == nil && s.Calendar.DueDate(full) < to
 }
 
-// dateOf returns the date of a value, clamped to the calendar's validity. ok is false if
-// the value is not a date or an instant.
-func (s *search) dateOf(v procedure.Value) (d calendar.Date, ok bool) {
-	switch v.Type {
-	case procedure.Date:
-		d, _ = calendar.ParseDate(v.Text)
-	case procedure.Instant:
-		d = s.Calendar.DateOf(v.Time)
-	default:
-		return d, false
-	}
-	valid := s.Calendar.Data()
-	return min(max(d, valid.From), valid.To), true
+// gapHolder returns who is charged with the gap of an entry.
+func gapHolder(e *history.Entry) Party {
+	return Party{Part: Held, Unit: e.Gap.Holder.Unit, Officer: e.Gap.Holder.Officer}
 }
 
 // endOf returns the last instant of a date.
 func (s *search) endOf(d calendar.Date) time.Time {
 	return s.Calendar.Midnight(d + 1).Add(-calendar.Tick)
-}
-
-// author returns the officer who made an entry, with the unit that entitles them to the
-// move. For a move of the holder that is the holding unit.
-func (s *search) author(e *history.Entry) Party {
-	p := Party{Part: Held, Unit: e.Before.Holder.Unit, Officer: e.Actor}
-	if e.Move == nil || slices.Contains(e.Move.By, procedure.ByHolder) {
-		return p
-	}
-	view := s.Register.Organisation().At(e.At)
-	for _, role := range e.Move.By {
-		for _, unit := range view.BoundUnits(s.Machine.Name, role) {
-			if view.HasRole(e.Actor, unit, role) || view.HasRole(e.For, unit, role) {
-				p.Unit = unit
-				return p
-			}
-		}
-	}
-	return p
 }
 
 // refiled finds a case that was withdrawn or refused when its time was nearly out and
@@ -314,14 +249,19 @@ func (d mutualRefusal) find(s *search) {
 // turnsAway reports whether an outcome sends the applicant elsewhere.
 func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
 
-// reopened finds a case that reached its result and was soon continued by another case
-// of the same procedure, which suggests that the result was not one. An appeal is a
-// different procedure. It cannot know whose fault the new work is.
+// reopened finds every ending that was undone, and a case that reached its result and was
+// soon continued by another case of the same procedure, which suggests that the result was
+// not one. An appeal is a different procedure. It cannot know whose fault the new work is.
 type reopened struct{ within calendar.Limit }
 
 func (d reopened) find(s *search) {
 	if b := s.predecessor(d.within); b != nil && b.Outcome == procedure.Done {
 		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastHolder(b)})
+	}
+	for i := range s.Entries {
+		if e := &s.Entries[i]; e.Kind == casefile.Reopened {
+			s.report(e, Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}})
+		}
 	}
 }
 

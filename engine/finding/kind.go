@@ -50,7 +50,7 @@ var detectorKinds = []kind{
 	{"warning-ignored", func(p *params) any { return warningIgnored{p.limit("after")} }},
 
 	// Integrity: clocks that were stopped, restarted or moved to look good.
-	{"backdated-receipt", func(p *params) any { return misdated{p.field("field"), p.limit("apart"), false} }},
+	{"backdated-receipt", func(p *params) any { return backdated{p.limit("apart")} }},
 	{"due-moved", func(p *params) any { return dueMoved{p.count("times")} }},
 	{"early", func(p *params) any { return early{p.percent("left"), p.limit("least")} }},
 	{"empty-step", func(p *params) any { return emptyStep{p.limit("under")} }},
@@ -60,7 +60,6 @@ var detectorKinds = []kind{
 	{"missing-apology", func(*params) any { return missingApology{} }},
 	{"mutual-refusal", func(p *params) any { return mutualRefusal{p.limit("within")} }},
 	{"piecemeal-supplement", func(*params) any { return piecemealSupplement{} }},
-	{"postdated-receipt", func(p *params) any { return misdated{p.field("field"), p.limit("apart"), true} }},
 	{"refiled", func(p *params) any { return refiled{p.limit("within"), p.percent("left")} }},
 	{"reopened", func(p *params) any { return reopened{p.limit("within")} }},
 	{"second-apology", func(*params) any { return secondApology{} }},
@@ -209,15 +208,6 @@ func (p *params) procedure(name string) string {
 	s, ok := p.value(name)
 	if ok && !idPattern.MatchString(s) {
 		p.fault(p.path+"."+name, "cần tên một thủ tục, như «assigned-task»", "must be the name of a procedure, such as «assigned-task»")
-	}
-	return s
-}
-
-// field reads the name of a case field. A procedure need not have that field.
-func (p *params) field(name string) string {
-	s, ok := p.value(name)
-	if ok && !idPattern.MatchString(strings.ReplaceAll(s, "_", "-")) {
-		p.fault(p.path+"."+name, "cần tên một trường dữ liệu, như «received_on»", "must be the name of a field, such as «received_on»")
 	}
 	return s
 }

@@ -166,6 +166,13 @@ func (w *window) add(s *officeScan, suspect bool, size int) {
 	*w = append(*w, windowCase{s.citation(), s.now, suspect})
 }
 
+// dropReopened removes the ending that the scan's current entry undoes, if it is a reopening.
+func (w *window) dropReopened(s *officeScan) {
+	if e := s.entry; e.Kind == casefile.Reopened {
+		*w = slices.DeleteFunc(*w, func(c windowCase) bool { return c.Citation == Citation{s.history.Case.ID, e.TakesBack} })
+	}
+}
+
 // finding counts and cites the suspect cases. The window must not be empty.
 func (w window) finding(now time.Time) OfficeFinding {
 	f := OfficeFinding{At: now, From: w[0].at, To: now}

@@ -250,6 +250,23 @@ func TestVoidedLate(t *testing.T) {
 	}
 }
 
+// An ending that was reopened counts in no series.
+func TestVoidedLateAndReopened(t *testing.T) {
+	w := newTown(t)
+	for day := range 12 {
+		morning := w.after(at("02/03/2026 09:00"), 8*day)
+		done, mistaken, late := fmt.Sprint("done", day), fmt.Sprint("mistaken", day), at(morning.Format("02/01/2006 ")+"15:30")
+		w.receive(done, "copy", morning, "desk")
+		w.receive(mistaken, "copy", morning, "desk")
+		w.do(done, w.after(morning, 1), "expert", "certify")
+		w.do(mistaken, late, "desk", "void", "reason=x")
+		w.do(mistaken, late, "desk", "correction.reopen", "reason=x")
+		w.do(mistaken, late, "expert", "correction.confirm")
+		w.do(mistaken, late, "expert", "certify")
+	}
+	w.offices("31/03/2026 17:00")
+}
+
 // Office findings depend only on what people did. They are the same whether the cases
 // were swept every evening or never.
 func TestLookingChangesNothingInOffices(t *testing.T) {

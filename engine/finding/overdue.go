@@ -39,9 +39,16 @@ func (d overdue) find(s *search) {
 	}
 }
 
-// stepHolder returns the party answerable for the step that e records as overdue.
+// stepHolder returns the party answerable for the step that e records as overdue. That is whoever
+// ended the case by mistake if the limit ran out before it was reopened, or the gap took most of it.
 func (s *search) stepHolder(e *history.Entry) Party {
 	v := &e.Before.Visit
+	for i := range s.Entries[:e.Seq-1] {
+		x, due := &s.Entries[i], e.Deadline.Due
+		if lost := s.gapTime(&x.Gap, v.Started, due); lost > 0 && (x.Gap.To.After(due) || 2*lost > runningTime(s.Calendar, v.Started, due, v.Pauses)) {
+			return gapHolder(x)
+		}
+	}
 	return s.longestHolder(e, v.Started, e.Deadline.Due, v.Pauses)
 }
 
@@ -67,10 +74,21 @@ func (s *search) stepEnd(e *history.Entry, until time.Time) time.Time {
 	return until
 }
 
+// gapTime returns the working time of a gap in [since, until] in which an office owed work.
+func (s *search) gapTime(g *casefile.Gap, since, until time.Time) time.Duration {
+	if g.From.IsZero() || g.Wait != "" {
+		return 0
+	}
+	if g.To.Before(until) {
+		until = g.To
+	}
+	return s.Calendar.Between(calendar.Later(g.From, since), until)
+}
+
 // worstDelay finds the step that overran its limit by most in [since, until] and returns
 // the start and length of the overrun, the entry that records it, and its holder. The
 // holder before e is added as Received if it is another unit, unless its desk was
-// vacant.
+// vacant. A gap counts as an overrun from its start.
 func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time.Time, lost time.Duration, cites []int64, parties []Party) {
 	from = until
 	for _, x := range s.overdueSteps(since, until) {
@@ -79,6 +97,12 @@ func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time
 			if x.Seq < e.Seq { // otherwise it is written after e, at the same instant
 				cites = []int64{x.Seq}
 			}
+		}
+	}
+	for i := range s.Entries[:e.Seq-1] {
+		x := &s.Entries[i]
+		if over := s.gapTime(&x.Gap, since, until); over > lost {
+			from, lost, cites, parties = calendar.Later(x.Gap.From, since), over, []int64{x.Seq}, []Party{gapHolder(x)}
 		}
 	}
 	if h := holder(Received, e); (len(parties) == 0 || parties[0].Unit != h.Unit) && !s.isVacant(&e.Before.Holder, until) {

@@ -180,16 +180,16 @@ func (s *search) countEligible(h *casefile.Holder, at time.Time) (n int) {
 	return n
 }
 
-// warningIgnored finds a warning after which the holder did nothing for a time, not even
+// warningIgnored finds a leader's reminder after which the holder did nothing for a time, not even
 // claim the case, and the step's own limit passed as well. It is reported once until
-// somebody acts. It cannot know who read the warning.
+// somebody acts. The engine's own warnings are sent to nobody, and do not count.
 type warningIgnored struct{ after calendar.Limit }
 
 func (d warningIgnored) find(s *search) {
 	s.eachSpan(isTouch, func(x span) {
 		for i := x.from.Seq; i < int64(len(s.Entries)) && &s.Entries[i] != x.to; i++ {
 			warned := &s.Entries[i]
-			if warned.Kind != casefile.Warned || warned.Refuted || warned.Before.Wait != "" {
+			if warned.Kind != casefile.Reminded {
 				continue
 			}
 			pauses := s.withVacancies(&x, warned.At, x.pauses())

@@ -47,18 +47,25 @@ func TestStandingStillAndItsHonestTwin(t *testing.T) {
 		{"named within two days", "unclaimed", `
 			04/05/2026 08:00 desk open
 			05/05/2026 17:00 expert claim`, nil},
-		{"a warning changes nothing", "warning-ignored", `
+		{"a warning that nobody sent", "warning-ignored", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
+			20/05/2026 09:00 expert submit draft`, nil},
+		{"a reminder changes nothing", "warning-ignored", `
+			04/05/2026 08:00 desk open
+			04/05/2026 09:00 expert claim
+			11/05/2026 17:00 desk send_reminder
 			20/05/2026 09:00 expert submit draft`,
-			[]string{"3 18/05/2026 17:00 40h0m0s"}},
-		{"warned, then at work", "warning-ignored", `
+			[]string{"4 18/05/2026 17:00 40h0m0s"}},
+		{"reminded, then at work", "warning-ignored", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
+			11/05/2026 17:00 desk send_reminder
 			18/05/2026 15:00 expert note reason=x
 			19/05/2026 09:00 expert submit draft`, nil},
-		{"warned, then taken", "warning-ignored", `
+		{"reminded, then taken", "warning-ignored", `
 			04/05/2026 08:00 desk open
+			11/05/2026 17:00 desk send_reminder
 			18/05/2026 15:00 expert claim
 			19/05/2026 09:00 expert submit draft`, nil},
 		{"a deputy during leave", "idle", `

@@ -27,6 +27,11 @@ type Sum struct {
 	Units []UnitWork
 	// Queues is sorted by unit, procedure and state.
 	Queues []Queue
+	// Corrections is sorted like Units, and has only the units that have any.
+	Corrections []Corrections
+
+	lateVoids map[string]lateVoid // by id, the voided cases that count as late
+	followed  map[string]bool     // the ids of the voided cases that another case has replaced
 }
 
 // ProcedureTally holds the tallies of one procedure.
@@ -44,6 +49,7 @@ func (s *Sum) Add(h *history.History) bool {
 	f := caseCount{History: h}
 	for i := range h.Entries {
 		s.countStep(&f, &h.Entries[i])
+		s.countGap(&f, &h.Entries[i].Gap)
 		f.add(&h.Entries[i])
 	}
 	if !h.Case.Ended() {
@@ -51,8 +57,13 @@ func (s *Sum) Add(h *history.History) bool {
 		s.countOpenStep(&f)
 	}
 	s.charge(&f)
+	s.countCorrections(h)
+	s.takeOver(h.Case)
 	if f.settledBefore(s.From) {
 		return false
+	}
+	if h.Case.Voided && !s.countsVoided(&f) {
+		return true
 	}
 	name := h.Case.Procedure
 	i, known := slices.BinarySearchFunc(s.Procedures, name, func(p ProcedureTally, name string) int { return strings.Compare(p.Name, name) })
@@ -79,6 +90,8 @@ type caseCount struct {
 	since    time.Time  // the start of the current span
 	units    []unitKey  // the holders in the period
 	worked   []workSpan // in the period
+
+	gap casefile.Gap // of the last reopening
 }
 
 // workSpan is a period in which a unit owed work on a case.
@@ -96,8 +109,14 @@ func (f *caseCount) add(e *history.Entry) {
 	f.district = DistrictAt(f.History, e.At)
 	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
 		f.lateUnit = unitKey{f.district, e.Holder.Unit}
+		if due := e.Deadline.Due; f.gap.Wait == "" && !due.Before(f.gap.From) && due.Before(f.gap.To) {
+			f.lateUnit.unit = f.gap.Holder.Unit
+		}
 	} else if e.IsOverdue() {
 		f.overdue = append(f.overdue, e.Deadline.Timer)
+	}
+	if e.Kind == casefile.Reopened {
+		f.gap = e.Gap
 	}
 	if e.RequestsSupplement() {
 		f.requests++
@@ -153,6 +172,9 @@ func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	}
 	at := e.EffectiveAt()
 	s.endSpan(f, c, at)
+	if e.Kind == casefile.Voided && f.lateUnit.unit != "" && !at.Before(s.From) { // a late step stays late
+		s.unit(f.lateUnit).Late++
+	}
 	if f.since = at; !moved || !isWorkState(c) || at.Before(s.From) {
 		return
 	}
@@ -175,13 +197,28 @@ func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
 	if unit.unit == "" || at.Before(s.From) || f.settledBefore(s.From) {
 		return // a case that only awaits collection is not part of the period
 	}
-	if !slices.Contains(f.units, unit) {
-		f.units = append(f.units, unit)
-		s.unit(unit).Cases++
-	}
+	s.countHolder(f, unit)
 	from := calendar.Later(f.since, s.From)
 	if isWorkState(c) && !c.Suspended() {
 		f.worked = append(f.worked, workSpan{unit, from, at})
+	}
+}
+
+// countGap records the time of an entry's gap, if it has one.
+func (s *Sum) countGap(f *caseCount, g *casefile.Gap) {
+	if g.Holder.Unit == "" || g.Wait != "" || g.To.Before(s.From) || f.settledBefore(s.From) {
+		return
+	}
+	unit := unitKey{f.district, g.Holder.Unit}
+	s.countHolder(f, unit)
+	f.worked = append(f.worked, workSpan{unit, calendar.Later(g.From, s.From), g.To})
+}
+
+// countHolder counts the case for a unit, once.
+func (s *Sum) countHolder(f *caseCount, unit unitKey) {
+	if !slices.Contains(f.units, unit) {
+		f.units = append(f.units, unit)
+		s.unit(unit).Cases++
 	}
 }
 
@@ -214,6 +251,8 @@ type Queue struct {
 	Cases       int
 	// Late counts the cases whose step or whole case is late.
 	Late int
+	// LateFrom has, for each of these whose lateness is [Inherited], the unit in which it arose.
+	LateFrom []string
 	// Since is when the oldest of them arrived.
 	Since time.Time
 }
@@ -232,6 +271,9 @@ func (s *Sum) enqueue(f *caseCount) {
 	at := &s.Queues[i]
 	if at.Cases++; f.lateUnit.unit != "" || f.judge(dueInForce, s.To) == endedLate {
 		at.Late++
+		if late := InheritedLateness(f.History); late != nil {
+			at.LateFrom = append(at.LateFrom, late.From.Unit)
+		}
 	}
 	if x.Since.Before(at.Since) {
 		at.Since = x.Since

@@ -13,8 +13,8 @@ import (
 )
 
 // Survey reads a district's log once, in order, and collects the findings and counts of
-// a period. It keeps only open cases in memory, and its result is a function of the log,
-// the register and the period (law 5).
+// a period. It keeps the histories only of the cases that are open or may still be reopened, and its
+// result is a function of the log, the register and the period (law 5).
 //
 // Set the first group of fields, and read the second after Finish:
 //
@@ -51,10 +51,12 @@ type Survey struct {
 	// Accounts are Owner's accounts, sorted by case.
 	Accounts []Account
 
-	open    map[string]*history.History
-	answers map[string][]*casefile.Entry // to findings, by case
-	pending []pendingFinding             // one for each of the last Cases, until Finish
-	office  *officeScan                  // nil while no framework is in force
+	open     map[string]*history.History
+	ended    []endedCase                  // those of open that have ended, in the order of the log
+	finished map[string]unitKey           // who held each finished case last, since a value may be corrected at any time
+	answers  map[string][]*casefile.Entry // to findings, by case
+	pending  []pendingFinding             // one for each of the last Cases, until Finish
+	office   *officeScan                  // nil while no framework is in force
 }
 
 // CaseFinding is a finding together with its case.
@@ -83,14 +85,22 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if e.At.After(s.To) {
 		return nil
 	}
-	if e.Kind == casefile.Answered && s.answers != nil {
-		s.answers[id] = append(s.answers[id], e)
-	}
-	h, err := s.historyOf(id, e)
-	if h == nil || err != nil { // filtered out, or ended: a late notice from a child changes nothing
+	if err := s.finishEnded(e.At); err != nil {
 		return err
 	}
-	if err := h.Append(e); err != nil {
+	if e.Kind.IsAnnotation() && s.answers != nil {
+		s.answers[id] = withAnswer(s.answers[id], e)
+	}
+	if unit, ok := s.finished[id]; ok && e.Kind == casefile.Corrected {
+		unit.district = cmp.Or(s.Register.Organisation().At(e.At).ContinuedBy(), unit.district)
+		s.Sum.countCorrection(e, unit)
+	}
+	h, err := s.historyOf(id, e)
+	if h == nil || err != nil { // filtered out, or ended for good
+		return err
+	}
+	hadEnded := h.Case.Ended()
+	if err := h.Append(e); err != nil || hadEnded && h.Case.Ended() {
 		return err
 	}
 	if f := s.Register.Framework(e.Register); s.office == nil || s.office.framework != f {
@@ -103,14 +113,37 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 		s.office.add(h)
 	}
 	if h.Case.Ended() {
-		delete(s.open, id)
-		return s.finishCase(h)
+		s.ended = append(s.ended, endedCase{id, e.Seq, h.Case.ReopenUntil(h.Calendar)})
+	}
+	return nil
+}
+
+// endedCase is a case that entry seq ended, and that may be reopened until an instant.
+type endedCase struct {
+	id    string
+	seq   int64
+	until time.Time
+}
+
+// logSkew is how much earlier than the entry before it in the log a command may be dated.
+const logSkew = 24 * time.Hour
+
+// finishEnded finishes the cases that can no longer be reopened once the log has reached an instant.
+func (s *Survey) finishEnded(at time.Time) error {
+	for ; len(s.ended) > 0 && s.ended[0].until.Add(logSkew).Before(at); s.ended = s.ended[1:] {
+		x := s.ended[0]
+		if h := s.open[x.id]; h != nil && h.Case.Ended() && h.Entries[x.seq-1].Outcome != "" { // otherwise it was reopened
+			delete(s.open, x.id)
+			if err := s.finishCase(h); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
 
 // historyOf returns the history of a case, and starts one at its opening. It returns nil
-// for a case that is filtered out or has ended.
+// for a case that is filtered out or was finished.
 func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
 	if e.Opening == nil {
 		return s.open[id], nil
@@ -123,21 +156,21 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 		return nil, err
 	}
 	if s.open == nil {
-		s.answers = map[string][]*casefile.Entry{}
+		s.answers, s.finished = map[string][]*casefile.Entry{}, map[string]unitKey{}
 		s.open, s.Sum.From, s.Sum.To = map[string]*history.History{}, s.From, s.To
 	}
 	s.open[id] = history.New(s.Register, m)
 	return s.open[id], nil
 }
 
-// Finish evaluates the cases that are still open at To and sorts the results.
+// Finish evaluates the remaining cases and sorts the results.
 func (s *Survey) Finish() error {
 	for _, id := range slices.Sorted(maps.Keys(s.open)) {
 		if err := s.finishCase(s.open[id]); err != nil {
 			return err
 		}
 	}
-	s.open = nil
+	s.open, s.ended, s.finished = nil, nil, nil
 	s.finishOfficeScan(s.To)
 	for i, p := range s.pending {
 		x := &s.Cases[len(s.Cases)-len(s.pending)+i]
@@ -170,6 +203,9 @@ func (s *Survey) finishCase(h *history.History) error {
 		s.Traffic.Add(h)
 	}
 	had := s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], func(x history.Hold) bool { return x.Holder == s.Unit })
+	if holds := h.Holds[history.Units]; had && len(holds) > 0 {
+		s.finished[h.Case.ID] = unitKey{h.Case.District, holds[len(holds)-1].Holder}
+	}
 	if had && s.Sum.Add(h) {
 		s.addAccount(h)
 	}

@@ -52,7 +52,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 			Step: i18n.Text{VI: "Viết giấy xác nhận", EN: "Write it"}, Cases: 1, Late: 1, Since: at("10/03/2026 09:00"),
 		}},
 	}
-	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(finding.Sum{}, "From", "To", "Procedures")); diff != "" {
+	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(finding.Sum{}, "From", "To", "Procedures"), cmpopts.IgnoreUnexported(finding.Sum{})); diff != "" {
 		t.Error(diff)
 	}
 	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"carried 3", "new 3"}) {
@@ -182,7 +182,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		if diff := gocmp.Diff(s.Cases, again.Cases, ignore); diff != "" {
 			rt.Errorf("findings in another order of the log: %s", diff)
 		}
-		if diff := gocmp.Diff(s.Sum, again.Sum, cmpopts.IgnoreFields(finding.Sum{}, "Procedures")); diff != "" {
+		if diff := gocmp.Diff(s.Sum, again.Sum, cmpopts.IgnoreFields(finding.Sum{}, "Procedures"), cmpopts.IgnoreUnexported(finding.Sum{})); diff != "" {
 			rt.Errorf("counts in another order of the log: %s", diff)
 		}
 	})

@@ -79,7 +79,7 @@ func (t *Tally) add(f *caseCount, from, to time.Time) {
 	t.Promised.add(settled, true, f.judge(promisedDue, to))
 	if settled {
 		t.Requests[min(f.requests, 2)]++
-		t.Worked += f.Calendar.Between(c.Opened, f.Settled)
+		t.Worked += f.Calendar.Between(c.Arrived, f.Settled)
 	} else if days, err := f.Calendar.OpenDays(c.Received(), to); err == nil {
 		t.Ages = append(t.Ages, days)
 	}
@@ -147,7 +147,7 @@ func SettledAt(h *history.History) (at time.Time, overdue bool) {
 		f.add(&h.Entries[i])
 	}
 	v := f.judge(dueInForce, h.Until)
-	if v != endedLate && (v == unlimited || !isAnswered(h.Case)) {
+	if f.isExcused() || v != endedLate && (v == unlimited || !isAnswered(h.Case)) {
 		return time.Time{}, false
 	}
 	return h.Settled, v == endedLate && !h.Settled.IsZero()

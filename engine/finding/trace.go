@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -27,8 +28,40 @@ func (t *Trace) Observe(at time.Time, state, unit string) error {
 	return t.history.Observe(history.Observation{At: at, State: state, Holder: casefile.Holder{Unit: unit}})
 }
 
-// Findings returns the findings as of the last event. They cite events by number, from 1.
+// Findings returns the findings as of the last event. They cite events by number, from 1, and
+// those events alone show them.
 func (t *Trace) Findings() []Finding {
 	t.history.Until = t.history.Case.At
-	return Find(t.system, t.history, false)
+	found := Find(t.system, t.history, false)
+	for i := range found {
+		if f := &found[i]; f.Parties[0].Part != Held { // otherwise it is about no handover
+			f.Cites = t.withSenders(f.Cites)
+		}
+	}
+	return found
+}
+
+// withSenders completes the evidence of handovers. An entry of a journal shows a whole handover,
+// but an event shows only who has the case. It takes the event with which the sender got the case
+// to show a handover, and the one before that to show a return.
+func (t *Trace) withSenders(handovers []int64) []int64 {
+	cites := slices.Clone(handovers)
+	for _, seq := range handovers {
+		e := &t.history.Entries[seq-1]
+		sender := t.holdBefore(e)
+		if cites = append(cites, sender.Seq); e.Route.IsReturn() {
+			cites = append(cites, t.holdBefore(sender).Seq)
+		}
+	}
+	slices.Sort(cites)
+	return slices.Compact(cites)
+}
+
+// holdBefore returns the event with which the holder before e got the case, or else the first.
+func (t *Trace) holdBefore(e *history.Entry) *history.Entry {
+	entries, i := t.history.Entries, max(0, e.Seq-2)
+	for i > 0 && entries[i].Holder == entries[i].Before.Holder {
+		i--
+	}
+	return &entries[i]
 }

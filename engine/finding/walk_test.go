@@ -242,6 +242,8 @@ func (w *walk) text(f *procedure.Field) string {
 		return day.Format(time.DateOnly)
 	case procedure.Instant:
 		return day.Format(time.RFC3339)
+	case procedure.PersonalNumber:
+		return fmt.Sprintf("001090%06d", rapid.IntRange(1, 9).Draw(w.T, f.Name))
 	case procedure.Enum:
 		return rapid.SampledFrom(f.Values).Draw(w.T, f.Name)
 	}

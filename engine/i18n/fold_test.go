@@ -38,3 +38,18 @@ func TestIsNear(t *testing.T) {
 		}
 	}
 }
+
+func TestLookAlikesAreSeenThrough(t *testing.T) {
+	const name = "Lê Đình Hoa"
+	for _, s := range []string{
+		"Lê \u00d0ình Hoa", "Lê \u0189ình Hoa", "Lê Đình \u041d\u043e\u0430", "Lê Đình H\u03bfa", "L\u0435\u0302 Đình Hoa", "Lê\u00a0Đình Ｈｏａ",
+		"\ufeffLê Đì\u00adnh Ho\u200ba", "Lê Đình Hoa\u3164", "Le\u200d\u0302 Đi\u0340nh Hoa\ufe0f",
+	} {
+		if i18n.Plain(s) != name || i18n.Fold(s) != i18n.Fold(name) {
+			t.Errorf("%+q: Plain gives %+q and Fold %+q", s, i18n.Plain(s), i18n.Fold(s))
+		}
+	}
+	if s := "Иван Петров, 45 m²"; i18n.Plain(s) != s || i18n.Fold("ИВАН") != i18n.Fold("иван") {
+		t.Errorf("a Russian name becomes %q", i18n.Plain(s))
+	}
+}

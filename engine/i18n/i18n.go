@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
@@ -154,20 +153,6 @@ func Normalise(text string) string {
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
 	}
 	return norm.NFC.String(text)
-}
-
-// Fold reduces a name to lower-case letters and digits without diacritics, for
-// comparison. "Một cửa", "mot-cua" and "MOT CUA" fold to the same string.
-func Fold(s string) string {
-	return strings.Map(func(r rune) rune {
-		switch r = unicode.ToLower(r); {
-		case r == 'đ':
-			return 'd' // Unicode has no decomposition for it
-		case unicode.IsLetter(r) || unicode.IsDigit(r):
-			return r
-		}
-		return -1
-	}, norm.NFD.String(s))
 }
 
 // Distance returns the number of insertions, deletions, substitutions and swaps of

@@ -144,7 +144,7 @@ indicators:
     weight: 1
     measures: [W16]
   loop-broken:
-    title: Chấm dứt việc chuyển lòng vòng | Ended the back and forth
+    title: Giải quyết hồ sơ đã bị chuyển nhiều lần | Decided a case that others had passed on
     detector: loop-broken
     with: {returns: 2}
     says: "{breaker} nhận hồ sơ đã bị chuyển đi, trả lại {count} lần và đưa đến kết quả | {breaker} took on a case that had been passed on {count} times, and brought it to a decision"
@@ -180,7 +180,7 @@ indicators:
     title: Đã đôn đốc, chưa xử lý | Reminded, no action recorded
     detector: warning-ignored
     with: {after: 1 working day}
-    says: "Hồ sơ được nhắc lúc {from}; {lost} làm việc sau đó {holder} chưa có thao tác xử lý và bước này đã hết hạn | A reminder was sent on {from}; {lost} of working time later, no action by {holder} was recorded and the step was overdue"
+    says: "Hồ sơ được đôn đốc lúc {from}; {lost} làm việc sau đó {holder} chưa có thao tác xử lý và bước này đã hết hạn | A reminder was sent on {from}; {lost} of working time later, no action by {holder} was recorded and the step was overdue"
     severity: warning
     weight: 1
     measures: [W22]
@@ -300,7 +300,7 @@ indicators:
     title: Dời hạn cần kiểm tra | Postponed due date to check
     detector: due-moved
     with: {times: 1}
-    says: "{holder} dời hạn «{timer}» từ {from} sang {to} khi đã quá hạn, không nêu lý do, hoặc quá số lần (lần thứ {count}) | {holder} postponed «{timer}» from {from} to {to} after it had run out, without a reason, or too often (postponement number {count})"
+    says: "{holder} dời hạn «{timer}» từ {from} sang {to} khi đã quá hạn, không nêu lý do, do sửa nội dung đã nhập, hoặc quá số lần (lần thứ {count}) | {holder} postponed «{timer}» from {from} to {to} after it had run out, without a reason, by correcting a value, or too often (postponement number {count})"
     severity: warning
     weight: 2
     measures: [W12]
@@ -339,25 +339,15 @@ indicators:
     title: Xong rồi lại mở | Closed and reopened
     detector: reopened
     with: {within: 10 working days}
-    says: "Hồ sơ báo xong lúc {from}, do {holder} giải quyết, phải mở lại ngày {to} | The case was closed on {from}, after {holder} had dealt with it, and had to be reopened on {to}"
+    says: "Hồ sơ do {holder} kết thúc lúc {from} phải mở lại ngày {to} | The case was closed by {holder} on {from}, and had to be reopened on {to}"
     severity: warning
     weight: 2
     measures: [W12]
   backdated-receipt:
-    title: Ghi ngày nhận sớm hơn ngày vào sổ | Backdated receipt
+    title: Nhận trước, vào sổ sau | Entered after its receipt
     detector: backdated-receipt
-    # The field in which the desk records the date of receipt. It never affects a clock, and a procedure without it is not measured.
-    with: {field: received_on, apart: 1 working day}
-    says: "Hồ sơ vào sổ lúc {to}, nhưng {holder} ghi ngày nhận sớm hơn {lost} làm việc; khoảng thời gian đó không được tính vào thời hạn | The case was entered on {to}, but {holder} recorded a date of receipt {lost} of working time earlier; no time limit counts that period"
-    severity: warning
-    weight: 2
-    measures: [W12]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 17"]
-  postdated-receipt:
-    title: Ghi ngày nhận muộn hơn ngày vào sổ | Postdated receipt
-    detector: postdated-receipt
-    with: {field: received_on, apart: 1 working day}
-    says: "Hồ sơ vào sổ lúc {from}, nhưng {holder} ghi ngày nhận muộn hơn {lost} làm việc, nên ngày hẹn trả kết quả muộn hơn luật định | The case was entered on {from}, but {holder} recorded a date of receipt {lost} of working time later, so the result was promised later than the law allows"
+    with: {apart: 1 working day}
+    says: "{holder} nhận hồ sơ lúc {from} nhưng đến {to} mới vào sổ, chậm {lost} làm việc; thời hạn tính từ lúc nhận | {holder} received the dossier on {from} but entered it only on {to}, {lost} of working time later; its time limits run from the receipt"
     severity: warning
     weight: 2
     measures: [W12]

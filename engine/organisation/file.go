@@ -105,6 +105,9 @@ type Unit struct {
 	// Head may assign and release the unit's cases. The head may be an officer of any unit.
 	Head     string    `json:"head,omitempty"`
 	Officers []Officer `json:"officers,omitempty"`
+	// Phone and Address tell applicants whom to call and where to come. Anybody may read them.
+	Phone   string `json:"phone,omitempty"`
+	Address string `json:"address,omitempty"`
 	// Succeeds names the dissolved units whose open cases come here after a merger, split,
 	// renaming or closure. "district:unit" names the unit of one continued district.
 	Succeeds []string `json:"succeeds,omitempty"`

@@ -172,11 +172,30 @@ func (v *View) IsHead(officer, unit string) bool {
 	return u != nil && officer != "" && u.Head == officer
 }
 
-// MayAssign reports whether an officer may assign a unit's cases at an instant. The
-// unit's head may. If there is no head, or the head is on leave without a present
-// substitute, so may the next head above, so that one person's absence does not hold up
+// HeadsAnyUnit reports whether an officer is the head of some unit.
+func (v *View) HeadsAnyUnit(officer string) bool {
+	return officer != "" && slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.Head == officer })
+}
+
+// Oversees reports whether an officer heads a unit or any unit above it. A dissolved unit is
+// overseen by whoever oversees one of its successors.
+func (v *View) Oversees(officer, unit string) bool {
+	heads := func(id string) bool {
+		for u := v.Unit(id); u != nil && officer != ""; u = v.Unit(u.Parent) {
+			if u.Head == officer {
+				return true
+			}
+		}
+		return false
+	}
+	return heads(unit) || slices.ContainsFunc(v.Successors(unit), heads)
+}
+
+// IsInCharge reports whether it falls to an officer to assign a unit's cases at an instant. It
+// falls to the unit's head. If there is no head, or the head is on leave without a present
+// substitute, it also falls to the next head above, so that one person's absence does not hold up
 // the cases.
-func (v *View) MayAssign(officer, unit string, now time.Time) bool {
+func (v *View) IsInCharge(officer, unit string, now time.Time) bool {
 	for u := v.Unit(unit); u != nil; u = v.Unit(u.Parent) {
 		if officer != "" && u.Head == officer {
 			return true

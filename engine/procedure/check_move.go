@@ -80,6 +80,11 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 			c.checkNeed(at, name)
 		}
 	})
+	for i, n := range needs {
+		if f := c.def.field(n.Name); f != nil && f.FromParent && !n.Optional { // nobody else could make the move
+			c.fault("C04", indexPath(path+".needs", i), n.Name, n.Name+"? (from_parent)")
+		}
+	}
 	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
 		checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
 	})

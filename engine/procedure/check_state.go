@@ -110,6 +110,8 @@ func (c *compiler) checkChild(path string, o *ChildDef) {
 		c.fault("C34", path, o.Procedure)
 	case !c.returnsMatch(o, d):
 		c.fault("C34 returns", path, o.Procedure)
+	case d.Confidential != c.def.Confidential:
+		c.fault("C34 confidential", path, o.Procedure)
 	}
 }
 

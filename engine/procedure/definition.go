@@ -18,21 +18,22 @@ import (
 // [Compile] reports everything else, including missing required keys. It never panics on a
 // Definition built in Go.
 type Definition struct {
-	Language   int         // key language
-	Name       string      // key procedure
-	Version    int         // key version
-	Code       string      // key code
-	Title      i18n.Text   // key title
-	Legal      Legal       // key legal
-	Fee        i18n.Text   // key fee
-	Roles      []Named     // key roles
-	Documents  []Document  // key documents
-	Data       []Field     // key data
-	Clocks     []ClockDef  // key clocks
-	Open       *MoveDef    // key open; its Event is ignored
-	Everywhere []MoveDef   // key everywhere
-	LoopPolicy *LoopPolicy // key loop_policy
-	States     []StateDef  // key states
+	Language     int         // key language
+	Name         string      // key procedure
+	Version      int         // key version
+	Code         string      // key code
+	Title        i18n.Text   // key title
+	Legal        Legal       // key legal
+	Fee          i18n.Text   // key fee
+	Confidential bool        // key confidential
+	Roles        []Named     // key roles
+	Documents    []Document  // key documents
+	Data         []Field     // key data
+	Clocks       []ClockDef  // key clocks
+	Open         *MoveDef    // key open; its Event is ignored
+	Everywhere   []MoveDef   // key everywhere
+	LoopPolicy   *LoopPolicy // key loop_policy
+	States       []StateDef  // key states
 }
 
 // Named is a name, such as that of a role, with the title that people see.

@@ -28,8 +28,8 @@
 // read: it hashes "motcua-wording-1\n" followed by an object that maps paths to texts. Both
 // forms are canonical JSON (RFC 8785). The grammar of the canonical form is:
 //
-//	procedure = {"clocks": {NAME: clock}, "data": {NAME: field}, "documents": [NAME], "language": INT,
-//	             "loop_policy": {"at_most": INT}, "open": move, "procedure": NAME, "roles": [NAME],
+//	procedure = {"clocks": {NAME: clock}, "confidential": true, "data": {NAME: field}, "documents": [NAME],
+//	             "language": INT, "loop_policy": {"at_most": INT}, "open": move, "procedure": NAME, "roles": [NAME],
 //	             "states": {NAME: state}, "version": INT}
 //	field     = {"personal": true, "type": TYPE, "values": [NAME]}
 //	clock     = {"paused_in": [STATE], "starts": [STATE], "stops": [STATE], "warn_at": [warning], "within": [guarded]}

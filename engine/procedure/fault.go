@@ -291,6 +291,10 @@ var messages = map[string]i18n.Text{
 		EN: "procedure «{0}» cannot be opened by another case; add parent to open.by in its file",
 		VI: "thủ tục «{0}» không cho hồ sơ khác mở; thêm parent vào by của open ở tệp ấy",
 	},
+	"C34 confidential": {
+		EN: "only one of this procedure and «{0}» is confidential, so the other would reveal its cases; set confidential in both or in neither",
+		VI: "trong thủ tục này và «{0}» chỉ một bên được bảo mật, nên bên kia sẽ để lộ hồ sơ; ghi confidential ở cả hai, hoặc bỏ ở cả hai",
+	},
 	"C34 returns": {
 		EN: "a value returned by «{0}» is not one of its fields, or has a different type; correct returns",
 		VI: "giá trị «{0}» trả về không phải trường của nó, hoặc khác kiểu; sửa returns",

@@ -14,6 +14,8 @@ type Field struct {
 	Values   []string             // members of an Enum, in the order of the file
 	Titles   map[string]i18n.Text // by value; empty if the file lists only names
 	Personal bool                 // the journal gets a commitment, never the value
+	// FromParent marks a fact that only a parent case gives. No form asks for it.
+	FromParent bool
 }
 
 // ValueTitle returns the title of a member of an Enum, or its name if it has no title.
@@ -27,7 +29,8 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 // Type is the type of a field.
 type Type string
 
-// The types of fields. Money is in whole đồng. A measure with decimals is a String.
+// The types of fields. Money is in whole đồng, which has no smaller coin. A Decimal is exact; see
+// [ParseDecimal]. A PersonalNumber is a citizen's identification number of twelve digits.
 const (
 	String  Type = "string"
 	Integer Type = "integer"
@@ -36,10 +39,13 @@ const (
 	Date    Type = "date"
 	Instant Type = "instant"
 	Enum    Type = "enum"
+
+	Decimal        Type = "decimal"
+	PersonalNumber Type = "personal_number"
 )
 
 // fieldTypes lists every Type, sorted.
-var fieldTypes = []Type{Boolean, Date, Enum, Instant, Integer, Money, String}
+var fieldTypes = []Type{Boolean, Date, Decimal, Enum, Instant, Integer, Money, PersonalNumber, String}
 
 // Text describes how to write a value of the type. It is empty for a String, which can be any
 // text, and for an Enum, whose field lists the values.
@@ -49,6 +55,10 @@ func (t Type) Text() i18n.Text {
 		return i18n.Text{VI: "số nguyên, như 12", EN: "a whole number, such as 12"}
 	case Money:
 		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole number of đồng without separators, such as 150000"}
+	case Decimal:
+		return i18n.Text{VI: "số có nhiều nhất 9 chữ số phần nguyên và 6 chữ số phần lẻ", EN: "a number of at most 9 digits and 6 decimals, such as 1250.5"}
+	case PersonalNumber:
+		return i18n.Text{VI: "số định danh gồm 12 chữ số", EN: "a personal number of 12 digits"}
 	case Boolean:
 		return i18n.Text{VI: "true hoặc false", EN: "true or false"}
 	case Date:
@@ -59,6 +69,19 @@ func (t Type) Text() i18n.Text {
 	return i18n.Text{}
 }
 
+// TypedText is [Type.Text] for a person, who writes numbers and dates as their language does.
+func (t Type) TypedText() i18n.Text {
+	switch t {
+	case Money:
+		return i18n.Text{VI: "số đồng không có phần lẻ, như 150.000 hoặc 150000", EN: "a whole number of đồng, such as 150,000 or 150000"}
+	case Decimal:
+		return i18n.Text{VI: "số có dấu phẩy trước phần lẻ, như 1.250,5", EN: "a number with a point before its decimals, such as 1,250.5"}
+	case Date:
+		return i18n.Text{VI: "ngày, viết như 24/12/2026 hoặc 2026-12-24", EN: "a date, such as 2026-12-24 or 24/12/2026"}
+	}
+	return t.Text()
+}
+
 // Title returns the display name of the type.
 func (t Type) Title() i18n.Text {
 	switch t {
@@ -66,6 +89,10 @@ func (t Type) Title() i18n.Text {
 		return i18n.Text{VI: "số nguyên", EN: "whole number"}
 	case Money:
 		return i18n.Text{VI: "số tiền", EN: "amount of money"}
+	case Decimal:
+		return i18n.Text{VI: "số thập phân", EN: "decimal number"}
+	case PersonalNumber:
+		return i18n.Text{VI: "số định danh cá nhân", EN: "personal number"}
 	case Boolean:
 		return i18n.Text{VI: "có hoặc không", EN: "yes or no"}
 	case Date:
@@ -82,10 +109,14 @@ func (t Type) Title() i18n.Text {
 // unknown. Values are comparable.
 type Value struct {
 	Type Type
-	Text string    // String, Enum and Date (as "2026-03-01")
+	Text string    // String, Enum, PersonalNumber, Decimal (as "1250.5") and Date (as "2026-03-01")
 	Int  int64     // Integer and Money; Boolean: 1 is true
 	Time time.Time // Instant, UTC, truncated to microseconds
 }
+
+// Subject is the name of the String field that says what a case is about. Lists show it after
+// the title of the procedure, unless it is personal.
+const Subject = "subject"
 
 // The names of the [ContactFields].
 const (

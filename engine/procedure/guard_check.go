@@ -51,6 +51,8 @@ func (w *guardCheck) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 	case ast.SelectKind:
 		if f := w.fieldRead(e); f != nil && f.Personal {
 			w.fault("C20", f.Name)
+		} else if w.isDecimal(e) {
+			w.fault("C18", "«"+f.Name+"» chỉ so sánh được với một số hoặc một trường decimal | "+f.Name+" can only be compared with a number or a decimal field")
 		}
 		if isRoot(e.AsSelect().Operand()) {
 			return
@@ -58,6 +60,9 @@ func (w *guardCheck) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 	case ast.CallKind:
 		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == operator(e) }) {
 			w.unsupported(strings.ReplaceAll(operator(e), "_", ""))
+			return
+		}
+		if w.checkDecimals(e) {
 			return
 		}
 		w.checkComparison(e.AsCall(), loop)
@@ -182,7 +187,7 @@ func (f Field) accepts(v ref.Val) bool {
 		case Date:
 			_, err := time.Parse(time.DateOnly, string(v))
 			return err == nil
-		case String:
+		case String, PersonalNumber:
 			return true
 		}
 	}

@@ -153,6 +153,9 @@ func dataField(name string, t Type) *types.FieldType {
 				return nil, unknownFactError(name)
 			case Integer, Money:
 				return v.Int, nil
+			case Decimal:
+				n, _ := toMillionths(v.Text) // checked when it was given
+				return n, nil
 			case Boolean:
 				return v.Int == 1, nil
 			case Instant:
@@ -166,13 +169,13 @@ func dataField(name string, t Type) *types.FieldType {
 
 func celType(t Type) *types.Type {
 	switch t {
-	case Integer, Money:
+	case Integer, Money, Decimal:
 		return types.IntType
 	case Boolean:
 		return types.BoolType
 	case Instant:
 		return types.TimestampType
-	case String, Enum, Date:
+	case String, Enum, Date, PersonalNumber:
 		return types.StringType
 	}
 	return types.DynType // C04

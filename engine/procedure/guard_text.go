@@ -219,7 +219,7 @@ func (d *describer) comparison(a ast.Expr, op string, b ast.Expr) i18n.Text {
 	if affirm, ok := asOccurrence(a, op, b); ok {
 		return d.happened(a, affirm)
 	}
-	return i18n.Textf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, nil), d.operand(b, a))
+	return i18n.Textf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, b), d.operand(b, a))
 }
 
 // asOccurrence reports whether a comparison of a count means "at least once" (affirm) or "never".
@@ -257,15 +257,21 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	return i18n.Textf("%s và %s", "%s and %s", a, b)
 }
 
-// operand describes one side of a comparison. A literal is read as a value of the other side,
-// which may be nil.
+// operand describes one side of a comparison. A literal is read as a value of the other side.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	switch {
 	case e.Kind() == ast.LiteralKind:
 		value := fmt.Sprint(e.AsLiteral().Value())
-		if other != nil && other.Kind() == ast.SelectKind {
-			if f := d.def.field(other.AsSelect().FieldName()); f != nil && f.Type == Enum {
+		if other.Kind() == ast.SelectKind {
+			n, isNumber := e.AsLiteral().Value().(int64)
+			switch f := d.def.field(other.AsSelect().FieldName()); {
+			case f == nil:
+			case f.Type == Enum:
 				return lowerFirst(f.ValueTitle(value))
+			case f.Type == Decimal && isNumber:
+				return i18n.Number(fromMillionths(n))
+			case f.Type == Money:
+				return i18n.Number(value)
 			}
 		}
 		return i18n.Verbatim(value)

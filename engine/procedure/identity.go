@@ -45,6 +45,9 @@ func (m *Machine) Canonical() []byte {
 		"open":      m.Open.form(),
 		"states":    objectOf(m.States, func(s *State) (string, any) { return s.Name, s.form() }),
 	})
+	if m.Confidential {
+		o["confidential"] = true
+	}
 	if p := m.LoopPolicy; p != nil {
 		o["loop_policy"] = object{"at_most": p.AtMost}
 	}
@@ -52,7 +55,7 @@ func (m *Machine) Canonical() []byte {
 }
 
 func (f Field) form() object {
-	return compact(object{"type": f.Type, "values": sortedSet(f.Values), "personal": f.Personal})
+	return compact(object{"type": f.Type, "values": sortedSet(f.Values), "personal": f.Personal, "from_parent": f.FromParent})
 }
 
 func (k *Clock) form() object {

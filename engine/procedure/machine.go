@@ -26,6 +26,9 @@ type Machine struct {
 	LoopPolicy *LoopPolicy
 	States     []*State
 
+	// Confidential closes a case to everybody who does not work on it, whatever their rank.
+	Confidential bool
+
 	// Identity is the SHA-256, in hexadecimal, of what Decide reads.
 	Identity string
 	// Wording is the SHA-256, in hexadecimal, of what people read.
@@ -179,6 +182,24 @@ func (m *Machine) NextOpenState(mv *Move) *State {
 		}
 	}
 	return nil
+}
+
+// Reads reports whether a guard or a limit reads a field, or may do so in a child case that is
+// given its value.
+func (m *Machine) Reads(field string) bool {
+	inLimit := func(l GuardedLimit) bool { return l.When.Reads(field) || l.Limit.Until == field }
+	inMove := func(mv *Move) bool {
+		return mv.When.Reads(field) || slices.ContainsFunc(mv.Branches, func(b Branch) bool { return b.When.Reads(field) }) ||
+			mv.After != nil && mv.After.Limit.Until == field || mv.Suspends != nil && mv.Suspends.Limit.Until == field
+	}
+	inChild := func(c Child) bool {
+		f := m.Field(field) // the value of a personal field is hidden from guards and limits
+		return c.When.Reads(field) || f != nil && !f.Personal && slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == field })
+	}
+	return inMove(m.Open) || slices.ContainsFunc(m.Clocks, func(c *Clock) bool { return slices.ContainsFunc(c.Within.Limits, inLimit) }) ||
+		slices.ContainsFunc(m.States, func(s *State) bool {
+			return slices.ContainsFunc(s.Within.Limits, inLimit) || slices.ContainsFunc(s.Moves, inMove) || slices.ContainsFunc(s.Opens, inChild)
+		})
 }
 
 // movesIssuing returns the moves of all states that can issue doc.

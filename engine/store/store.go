@@ -221,6 +221,9 @@ type CopyMarker interface {
 type WallClock interface {
 	// WallTime returns the server's time at some point during the call.
 	WallTime(ctx context.Context) (time.Time, error)
+	// IsElsewhere reports whether the server is known to run on another machine, so that its clock
+	// is a second witness of the time.
+	IsElsewhere(ctx context.Context) (bool, error)
 }
 
 // Case returns the row of one case, or ErrNotFound.

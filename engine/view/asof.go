@@ -15,6 +15,9 @@ type AsOf struct {
 	// ForAudit reports whether the database is an audit copy, which lacks personal values, reasons
 	// and papers.
 	ForAudit bool `json:"for_audit,omitempty"`
+	// Hold is set while the machine's clock is not believed. At is then no later than its trusted
+	// instant, and no command is accepted.
+	Hold *ClockHold `json:"clock_hold,omitempty"`
 	// Unsettled is the error of the cases that could not be brought up to At, or nil. The
 	// document shows them as they were written.
 	Unsettled error `json:"-"`

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Case is the summary of a case, as lists show it.
@@ -30,6 +32,7 @@ type Case struct {
 	Wait          *string         `json:"wait"`           // why an open case has no StepDue, in words; otherwise null
 	WaitsFor      *string         `json:"waits_for"`      // what the case waits for; null unless it is in a state of waiting
 	Overdue       bool            `json:"overdue"`        // whether the case is open and an office has missed the due of its step or of a clock
+	Inherited     *Inherited      `json:"inherited"`      // where an overdue case became late, if not with its present holder; otherwise null
 	Suspended     bool            `json:"suspended"`      // whether the case is suspended, which pauses all its limits
 	Seq           int64           `json:"seq"`            // the sequence number of the latest entry; 0 for a watched dossier
 	At            time.Time       `json:"at"`             // the time of the latest entry, or of the latest list that names the dossier
@@ -40,11 +43,53 @@ type Case struct {
 	Follows       *string         `json:"follows"`        // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent        *string         `json:"parent"`         // the id of the case that opened this one, or null
 	Watched       *Watched        `json:"watched"`        // where the case is kept, if it is a dossier of an official system; otherwise null
+	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
+	// it may move.
+	DueIsProvisional bool `json:"due_is_provisional"`
+	// Subject is what the case is about: its field named subject, unless that is personal. It is
+	// omitted if there is none.
+	Subject string `json:"subject,omitempty"`
+	// Prompts are the reminder and the requests for explanations to which nobody has responded yet,
+	// the oldest first. They are omitted if there are none.
+	Prompts []Prompt `json:"prompts,omitempty"`
 
 	// BindingDue is the first date that the procedure sets. It differs from Due only if DueIsTarget.
 	BindingDue *time.Time `json:"-"`
 	// DueText is Due as the text shows it, with the title of its limit, or "".
 	DueText string `json:"-"`
+}
+
+// Prompt is a leader's reminder, or their request for an explanation.
+type Prompt struct {
+	Seq     int64         `json:"seq"`               // the sequence number of its entry, which has the leader's words
+	At      time.Time     `json:"at"`                // when it was sent
+	Kind    casefile.Kind `json:"kind"`              // "reminded" or "asked"
+	Officer string        `json:"officer,omitempty"` // the id of whom it addresses; omitted for the holding unit as a whole
+	Message string        `json:"message"`           // who wants what of whom, in the reader's language
+}
+
+// Inherited is lateness that arose before a case came to its present holder, who answers only for
+// their own time.
+type Inherited struct {
+	Unit        string    `json:"unit"`                   // the id of the unit in which it arose
+	UnitTitle   string    `json:"unit_title"`             // the name that the unit had then
+	Officer     *string   `json:"officer"`                // the id of the officer who overran their step; null if it is no one officer's
+	OfficerName string    `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	Due         time.Time `json:"due"`                    // the due that was missed
+	Received    time.Time `json:"received"`               // when the present holder got the case; it may be shortly before Due
+	HolderLate  bool      `json:"holder_late"`            // whether the present holder has overrun the limit of their own step too
+	Message     string    `json:"message"`                // all this in a phrase: "received 09/12/2026 10:05, already late at Land office"
+}
+
+// IsHolderLate reports whether the case is overdue, and not just because it came late to its
+// present holder.
+func (c *Case) IsHolderLate() bool {
+	return c.Overdue && (c.Inherited == nil || c.Inherited.HolderLate)
+}
+
+// overdueNote returns the suffix for the due of an overdue case, with where the delay arose.
+func (c *Case) overdueNote(p *Printer, separator string) string {
+	return textIf(c.Overdue, separator+p.Say("QUÁ HẠN", "OVERDUE")) + textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
 }
 
 // Holder is the unit, role and officer that hold a case. For a watched dossier they are as its
@@ -62,6 +107,18 @@ type Holder struct {
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.
 	Back *time.Time `json:"back"`
+}
+
+// Heading returns the title of the procedure, followed by the subject if there is one.
+func (c *Case) Heading() string { return c.Title + textIf(c.Subject != "", ": "+c.Subject) }
+
+// LongDue formats a due of the case with [LongDue]. The due of a watched dossier is never
+// provisional, because its own system has set it.
+func (c *Case) LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
+	if c.Watched != nil {
+		return LongTime(cal, due)
+	}
+	return LongDue(cal, due)
 }
 
 func (c *Case) holderCell() string {
@@ -108,7 +165,7 @@ func (c *Case) absenceNote(p *Printer) string {
 
 // dueCell returns the deadline of c for a table, or the reason why it has none.
 func (p *Printer) dueCell(c *Case) string {
-	late := textIf(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE"))
+	late := c.overdueNote(p, " ")
 	switch {
 	case c.Outcome != nil:
 		return "-"
@@ -144,7 +201,7 @@ func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 		row("Người xử lý", "Holder", holder+c.absenceNote(p))
 		row("Việc", "Duty", deref(c.Duty))
 	}
-	row("Hạn", "Due", cmp.Or(c.DueText, deref(c.Wait))+textIf(c.Overdue, p.Say(" — QUÁ HẠN", " — OVERDUE")))
+	row("Hạn", "Due", cmp.Or(c.DueText, deref(c.Wait))+c.overdueNote(p, " — "))
 	return rows
 }
 
@@ -162,20 +219,37 @@ type Progress struct {
 	// Promised is when the result can be collected: the date on the receipt, or a later one
 	// from an apology. It is null if no clock runs.
 	Promised *time.Time `json:"promised"`
+	// PromisedIsProvisional reports that Promised is in a year whose days off are not announced yet.
+	PromisedIsProvisional bool `json:"promised_is_provisional"`
+	// PromisedBefore is the date on the receipt if Promised is another, and otherwise null.
+	PromisedBefore *time.Time `json:"promised_before"`
 	// IsReady reports that the result waits to be collected.
 	IsReady bool `json:"ready"`
 	// Awaits is what the applicant must do, or "". Lacks are the titles of the papers to bring.
 	Awaits string   `json:"awaits"`
 	Lacks  []string `json:"lacks"`
+	// Why is the reason that the office gave for Lacks, or "". AwaitedBy is the last instant for
+	// Awaits, or null.
+	Why       string     `json:"why"`
+	AwaitedBy *time.Time `json:"awaited_by"`
+	// Desk is where to come and whom to call.
+	Desk Desk `json:"desk"`
 	// Stages are the states that the case has entered, in order.
 	Stages []Stage `json:"stages"`
 
 	// IsLate reports that the promised date has passed or, if there is none, that an office is
 	// overdue. A delay within the promised time is no concern of the applicant's.
 	IsLate bool `json:"-"`
-	// Procedure shows the way ahead, and Calendar is the district's.
-	Procedure Procedure          `json:"-"`
-	Calendar  *calendar.Calendar `json:"-"`
+	// Calendar is the district's, and Now the instant of the answer.
+	Now      time.Time          `json:"-"`
+	Calendar *calendar.Calendar `json:"-"`
+}
+
+// Desk is the unit that deals with an applicant. Phone and Address are "" if the district gives none.
+type Desk struct {
+	Title   string `json:"title"`
+	Phone   string `json:"phone"`
+	Address string `json:"address"`
 }
 
 // Stage is one visit of a case to a state.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -36,8 +37,13 @@ type CaseDetail struct {
 	Numbers map[string]string `json:"numbers"`
 	// Next lists the commands that the caller could send now, each marked as possible or not.
 	Next []Option `json:"next"`
+	// Pending is the correction that waits for a head, or null. The option that confirms it has its
+	// preview.
+	Pending *PendingCorrection `json:"pending_correction"`
 	// Findings are what should be checked in the case, in the order in which they came true.
 	Findings []Finding `json:"findings"`
+	// Item is Findings as people are asked about them, or null if there is nothing but praise.
+	Item *Item `json:"item"`
 	// Cycles are the requested documents that the applicant cannot obtain.
 	Cycles []DependencyCycle `json:"cycles"`
 	// Journal holds all entries of the case, the oldest first. It is empty for a watched dossier.
@@ -124,6 +130,8 @@ type Clock struct {
 	Due      *time.Time `json:"due"`      // the due in force; null if a pause holds it off, or no date can be counted
 	Target   *time.Time `json:"target"`   // the district's own tighter date, or null
 	Promised *time.Time `json:"promised"` // the new date that an apology gave, or null
+	// Provisional reports that Due is in a year whose days off are not announced yet, so that it may move.
+	Provisional bool `json:"provisional"`
 	// Stopped is when its last run ended, or nil.
 	Stopped *time.Time `json:"-"`
 }
@@ -161,9 +169,9 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 	})
 	p.Table("", 2, slices.Concat(rows, v.clockRows(&p), v.paperRows(&p), v.familyRows(&p))...)
 	v.writeFields(&p)
+	v.writePending(&p)
 	v.writeNext(&p)
-	v.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Signs to check (not a verdict):"))
-	v.writeFindings(&p, true, p.Say("Biểu dương:", "Well done:"))
+	v.writeFindings(&p)
 	for _, x := range v.Cycles {
 		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
 	}
@@ -182,12 +190,21 @@ func (v *CaseDetail) writeFields(p *Printer) {
 	p.Table("  ", 2, mapSlice(fields, Value.row)...)
 }
 
+// writePending says which correction waits for whom.
+func (v *CaseDetail) writePending(p *Printer) {
+	if x := v.Pending; x != nil {
+		heads := strings.Join(mapSlice(x.Confirmers, func(head Person) string { return head.Name }), ", ")
+		p.Line(p.Say("Chờ %s xác nhận:", "Waiting for %s to confirm:"), cmp.Or(heads, p.Say("người đứng đầu", "a head")))
+		p.Line("  %s%s", x.Message, textIf(x.Reason != "", " — "+x.Reason))
+	}
+}
+
 // writeNext lists the moves that somebody may still make, and who: first those that the reader can.
 func (v *CaseDetail) writeNext(p *Printer) {
 	write := func(isPossible bool, heading string) {
 		var rows [][]string
 		for i := range v.Next {
-			if n := &v.Next[i]; !n.IsSpent && n.Possible == isPossible {
+			if n := &v.Next[i]; !n.IsSpent && n.Possible == isPossible && !casefile.IsCorrection(n.Event) {
 				needs := textIf(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
 				rows = append(rows, []string{n.Event, n.Title + textIf(len(n.ByTitles) > 0, " — "+strings.Join(n.ByTitles, "; ")) + needs})
 			}
@@ -201,15 +218,19 @@ func (v *CaseDetail) writeNext(p *Printer) {
 	write(false, p.Say("Việc của người khác, hoặc chưa làm được:", "For others, or not possible now:"))
 }
 
-// writeFindings lists either the praise or the other findings, if there are any.
-func (v *CaseDetail) writeFindings(p *Printer, praise bool, heading string) {
-	findings := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return f.IsPraise() != praise })
-	if len(findings) > 0 {
-		p.Line("%s", heading)
+// writeFindings writes the item and the praise, if there are any.
+func (v *CaseDetail) writeFindings(p *Printer) {
+	if item := v.Item; item != nil {
+		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra:", "Signs to check (not a verdict):"))
+		p.Line("  %s: %s (%s)", item.Title, item.Message, p.citations(item.Entries))
+		p.writeItem(item, "    ", v.Offset)
 	}
-	for _, f := range findings {
+	praise := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return !f.IsPraise() })
+	if len(praise) > 0 {
+		p.Line("%s", p.Say("Biểu dương:", "Well done:"))
+	}
+	for _, f := range praise {
 		p.Line("  %s: %s (%s)", f.Title, f.Message, p.citations(f.Entries))
-		p.writeAnswers(&f, "    ", v.Offset)
 	}
 }
 
@@ -255,7 +276,7 @@ func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 		case k.Running && k.Paused:
 			text = p.Say("tạm dừng", "paused")
 		case k.Running && k.Due != nil:
-			text = p.Say("đến ", "until ") + FormatDue(*k.Due, v.Offset)
+			text = p.Say("đến ", "until ") + FormatDue(*k.Due, v.Offset) + ProvisionalNote(k.Provisional).In(p.Lang)
 		case k.Running:
 			text = p.Say("đang tính, chưa có hạn", "running, no due date yet")
 		}
@@ -300,24 +321,39 @@ func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 	return rows
 }
 
-// CasePaper is a document that was handed in.
+// CasePaper is a document that was handed in: one or more files, or a paper original.
 type CasePaper struct {
-	Name   string  `json:"name"`   // the name of the document in the procedure
-	Title  string  `json:"title"`  // what the document is called, in the reader's language
-	Type   *string `json:"type"`   // the media type; null if the file was erased or is not here
-	Size   *int64  `json:"size"`   // the length in bytes; null if the file was erased or is not here
-	Erased bool    `json:"erased"` // whether the file was erased
+	Name    string     `json:"name"`     // the name of the document in the procedure
+	Title   string     `json:"title"`    // what the document is called, in the reader's language
+	OnPaper bool       `json:"on_paper"` // whether an officer received it on paper, so that it has no files
+	Files   []CaseFile `json:"files"`    // its files, in order; empty if they were erased, and in an audit copy
+	Type    *string    `json:"type"`     // the type of the first file, or null
+	Size    *int64     `json:"size"`     // the size of the first file, or null
+	Erased  bool       `json:"erased"`   // whether the files were erased
+}
+
+// CaseFile is one file of a document.
+type CaseFile struct {
+	Ref  string  `json:"ref"`  // what to download it by: the document's name for the first file, then NAME.2, NAME.3 and so on
+	Name *string `json:"name"` // the name under which it was uploaded; null if it had none or the caller may not read it
+	Type *string `json:"type"` // the media type; null if the file is not here or the caller may not read it
+	Size *int64  `json:"size"` // the length in bytes; null if the file is not here
 }
 
 // paperRows returns one row that lists the documents, or none.
 func (v *CaseDetail) paperRows(p *Printer) (rows [][]string) {
 	var names []string
 	for _, d := range v.Documents {
-		state := textIf(d.Type == nil, p.Say(", không có tệp ở đây", ", no file here"))
-		if d.Erased {
-			state = p.Say(", đã xóa", ", erased")
+		about := strings.Join(mapSlice(d.Files, func(f CaseFile) string { return f.Ref + textIf(f.Name != nil, ": "+deref(f.Name)) }), ", ")
+		switch {
+		case d.OnPaper:
+			about = d.Name + p.Say(", nhận bản giấy", ", received on paper")
+		case d.Erased:
+			about = d.Name + p.Say(", đã xóa", ", erased")
+		case d.Size == nil:
+			about = d.Name + p.Say(", không có tệp ở đây", ", no file here")
 		}
-		names = append(names, d.Title+" ("+d.Name+state+")")
+		names = append(names, d.Title+" ("+about+")")
 	}
 	if len(names) > 0 {
 		rows = append(rows, []string{p.Say("Giấy tờ:", "Documents:"), strings.Join(names, "; ")})

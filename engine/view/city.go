@@ -39,7 +39,7 @@ type City struct {
 	// others, those with the most overdue cases. The fields below are about these only.
 	Compared   []string            `json:"compared"`
 	Procedures []ProcedureProgress `json:"procedures"` // the most settled cases first
-	// Circulating are at most two recently changed cases that are being passed around, and are not
+	// Circulating are at most two recently changed cases in which work came back, and are not
 	// among the first five of Overdue.
 	Circulating []Highlight `json:"circulating"`
 	// Early are at most five results of the last week that came a working day or more before
@@ -60,7 +60,7 @@ type DistrictCount struct {
 	Waiting     *int `json:"waiting"`
 	Suspended   *int `json:"suspended"`
 	Overdue     int  `json:"overdue"`     // open cases in which an office is late
-	Circulating int  `json:"circulating"` // open cases that are being passed around
+	Circulating int  `json:"circulating"` // open cases in which work came back
 	Done        int  `json:"done"`
 	Refused     int  `json:"refused"`
 	Withdrawn   int  `json:"withdrawn"`
@@ -289,7 +289,7 @@ func (v *City) writeOverdue(p *Printer) {
 		officer := cmp.Or(holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
 		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), FormatDue(l.PassedAt, l.Offset),
 			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
-			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32)})
+			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32) + textIf(l.Inherited != nil, "; "+deref(l.Inherited).Message)})
 	}
 	p.Table("  ", len(rows[0]), rows...)
 	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {

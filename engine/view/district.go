@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"maps"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -200,6 +201,8 @@ type LoadedDistrict struct {
 	Planned []calendar.Date `json:"planned"`
 	// Reorganised lists the open cases whose holder changed as a result.
 	Reorganised []ReorganisedCase `json:"reorganised"`
+	// MovedDues lists the dues of open cases that moved as a result.
+	MovedDues []RecomputedDue `json:"moved_dues"`
 	// Warnings are the faults of the file that did not prevent loading it, in words.
 	Warnings []string `json:"warnings"`
 	// IsEarly reports that the file names a procedure which takes effect only later.
@@ -222,6 +225,16 @@ type ReorganisedCase struct {
 	To     Holder `json:"to"`     // who holds it now
 }
 
+// RecomputedDue is a due of an open case that a change of the calendar moved.
+type RecomputedDue struct {
+	Case    string     `json:"case"`    // the id of the case
+	Number  string     `json:"number"`  // its public case number
+	Clock   string     `json:"clock"`   // the name of the clock, or "visit" for the limit of the step
+	From    *time.Time `json:"from"`    // the due before the file took effect; null if none could be counted
+	To      *time.Time `json:"to"`      // the due now; null if none can be counted
+	Message string     `json:"message"` // the limit and both dates, in the reader's language
+}
+
 // Text summarises the changes of each district.
 func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
@@ -238,6 +251,9 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 		}
 		for _, r := range d.Reorganised {
 			p.Line(p.Say("  hồ sơ %s: %s → %s", "  case %s: %s → %s"), r.Number, r.From.label(), r.To.label())
+		}
+		for _, m := range d.MovedDues {
+			p.Line(p.Say("  hồ sơ %s đổi hạn. %s", "  case %s has a new due date. %s"), m.Number, m.Message)
 		}
 		for _, on := range d.Planned {
 			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại cho ngày đó",

@@ -45,7 +45,7 @@ type CaseDue struct {
 type DueChange struct {
 	Entry int64                    `json:"entry"` // the sequence number of the entry
 	At    time.Time                `json:"at"`    // when the entry was made
-	Kind  casefile.TimerChangeKind `json:"kind"`  // what moved the date: "extend", "move" or "recompute"
+	Kind  casefile.TimerChangeKind `json:"kind"`  // what moved the date: "extend", "move", "recompute" or "backdate"
 	Added *string                  `json:"added"` // the amount of an extension, in words; otherwise null
 	From  *time.Time               `json:"from"`  // the due before the entry; null if there was none
 	To    *time.Time               `json:"to"`    // the due after the entry; null if there was none
@@ -79,7 +79,7 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	case d.Proof != nil:
 		p.writeIndented("  ", d.Proof.Text(p.Lang))
 	case d.Until != nil && d.Due != nil:
-		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), FormatDue(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
+		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), FormatDue(*d.Due, at)+ProvisionalNote(d.Provisional).In(p.Lang), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
 	case d.Until != nil:
 		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due date yet: it will be the date in"), *d.Until)
 	default:
@@ -89,6 +89,7 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 		what := map[casefile.TimerChangeKind]string{
 			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + deref(k.Added),
 			casefile.TimerMove:      p.Say("đổi ngày", "date changed"),
+			casefile.TimerBackdate:  p.Say("hồ sơ được nhận từ trước", "the dossier was received earlier"),
 			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
 		}[k.Kind]
 		if k.From != nil && k.To != nil {

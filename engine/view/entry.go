@@ -45,13 +45,27 @@ type Entry struct {
 	Children   []Child                    `json:"children,omitempty"`    // the child cases that it opened
 	Child      *ChildUpdate               `json:"child,omitempty"`       // what a parent and its child case told each other
 	// Cites lists the sequence numbers of earlier entries: the returns that the loop policy counted,
-	// or the evidence of the finding that is answered.
+	// or the evidence of the findings that are answered.
 	Cites     []int64 `json:"cites,omitempty"`
 	TakesBack int64   `json:"takes_back,omitempty"` // the sequence number of the move that it undoes
-	Finding   string  `json:"finding,omitempty"`    // the indicator of the finding that it answers
+	Finding   string  `json:"finding,omitempty"`    // the indicator of the first finding that it answers
 	Message   string  `json:"message"`              // the entry in a sentence, in the reader's language
+	Officer   string  `json:"officer,omitempty"`    // the id of the officer who is reminded, asked for an explanation or excluded
+	Answer    int64   `json:"answer,omitempty"`     // the sequence number of the answer that it accepts or returns
+	// Review is the later entry by which a leader accepted or returned this answer. It is set only in
+	// the journal of a case.
+	Review *Review `json:"review,omitempty"`
+	// Correction is set if the entry requests, declines or carries out a correction.
+	Correction *Correction `json:"correction,omitempty"`
 	// Brief is set in the journal of a [CaseDetail].
 	Brief EntryBrief `json:"-"`
+}
+
+// Review is a leader's verdict on an answer. It removes no finding.
+type Review struct {
+	Seq      int64  `json:"seq"`      // the sequence number of the entry that records it
+	Accepted bool   `json:"accepted"` // whether the answer was accepted; otherwise it was returned
+	By       string `json:"by"`       // the name of the leader
 }
 
 // EntryBrief is an entry in a few words, for a table: the action, where it sent the case, and
@@ -118,6 +132,9 @@ type Event struct {
 	Procedure string `json:"procedure"` // the name of the case's procedure
 	Title     string `json:"title"`     // the title of that procedure
 	Entry     Entry  `json:"entry"`     // the entry, as the case's journal has it
+
+	// IsConfidential reports that the event must not be passed on to another caller.
+	IsConfidential bool `json:"-"`
 }
 
 // Text returns one line: position, time, case number and description.

@@ -1,6 +1,8 @@
 package view
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,21 +32,101 @@ type Finding struct {
 	Parties        []finding.Party   `json:"parties"`         // who is involved; if anybody is answerable, it is the first
 	Parameters     map[string]string `json:"parameters"`      // the thresholds of the indicator, by name
 	Asked          []string          `json:"asked"`           // the names of the parties that should explain it; empty for praise
-	Answers        []Entry           `json:"answers"`         // the entries that hold their explanations
+	Answers        []Entry           `json:"answers"`         // the entries that hold their explanations, less those that a leader returned
 }
 
 // IsPraise reports whether the finding is of something done well, which asks for no answer.
 func (f *Finding) IsPraise() bool { return f.Severity == finding.Praise }
 
-// writeAnswers writes the answers to a finding, or whose answer is awaited.
-func (p *Printer) writeAnswers(f *Finding, indent string, at calendar.Offset) {
-	for i := range f.Answers {
-		e := &f.Answers[i]
+// Item puts all findings of a case, praise aside, as one question under the gravest of them. One
+// answer covers every finding that names the person who gives it, and a new finding opens the
+// item again.
+type Item struct {
+	Findings []string         `json:"findings"` // the ids of its findings, the gravest first
+	Title    string           `json:"title"`    // the title of the gravest finding
+	Severity finding.Severity `json:"severity"` // the severity of the gravest finding
+	Message  string           `json:"message"`  // the gravest finding, in a sentence
+	Entries  []int64          `json:"entries"`  // the sequence numbers of the entries that prove the gravest finding
+	// Also are the other titles of the findings that ask nothing more than the gravest does.
+	Also []string `json:"also"`
+	// Further are the sentences of the findings that do ask more: they name another unit, or await
+	// an answer although the gravest has one.
+	Further []string `json:"further"`
+	Asked   []string `json:"asked"`   // the names of the parties that have yet to answer; empty once all have
+	Answers []Entry  `json:"answers"` // the entries that hold the explanations, the oldest first
+}
+
+// ItemOf groups the findings of one case. It returns nil if there is nothing but praise.
+func ItemOf(findings []Finding) *Item {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool { return f.IsPraise() })
+	if len(findings) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(findings, compareGravity)
+	first := &findings[0]
+	item := &Item{
+		Title: first.Title, Severity: first.Severity, Message: first.Message, Entries: first.Entries,
+		Also: []string{}, Further: []string{}, Asked: []string{}, Answers: []Entry{},
+	}
+	for i := range findings {
+		f := &findings[i]
+		item.Findings, item.Answers = append(item.Findings, f.ID), append(item.Answers, f.Answers...)
+		if len(f.Answers) == 0 {
+			item.Asked = appendNew(item.Asked, f.Asked...)
+		}
+		if f.asksMoreThan(first) {
+			item.Further = appendNew(item.Further, f.Message)
+		} else if f.Title != first.Title {
+			item.Also = appendNew(item.Also, f.Title)
+		}
+	}
+	slices.SortFunc(item.Answers, func(a, b Entry) int { return cmp.Compare(a.Seq, b.Seq) })
+	item.Answers = slices.CompactFunc(item.Answers, func(a, b Entry) bool { return a.Seq == b.Seq })
+	return item
+}
+
+// compareGravity orders findings by severity, then by the time lost, the gravest first.
+func compareGravity(a, b Finding) int {
+	return cmp.Or(compareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
+}
+
+// asksMoreThan reports whether f asks a unit that g does not, or awaits an answer while g has one.
+func (f *Finding) asksMoreThan(g *Finding) bool {
+	answerable := func(f *Finding) []finding.Party { return (&finding.Finding{Parties: f.Parties}).Answerable() }
+	return len(f.Answers) == 0 && len(g.Answers) > 0 || slices.ContainsFunc(answerable(f), func(p finding.Party) bool {
+		return !slices.ContainsFunc(answerable(g), func(o finding.Party) bool { return o.Unit == p.Unit })
+	})
+}
+
+// appendNew appends the texts that a list does not have yet.
+func appendNew(list []string, texts ...string) []string {
+	for _, text := range texts {
+		if !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	return list
+}
+
+// writeItem writes what follows the gravest finding of an item: the other findings, the answers,
+// and whose answer is awaited.
+func (p *Printer) writeItem(item *Item, indent string, at calendar.Offset) {
+	if len(item.Also) > 0 {
+		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "with it:"), strings.Join(item.Also, "; "))
+	}
+	for _, message := range item.Further {
+		p.Line("%s%s %s", indent, p.Say("ngoài ra:", "besides:"), message)
+	}
+	for i := range item.Answers {
+		e := &item.Answers[i]
 		p.Line("%s%s, %s", indent, e.By, FormatTime(e.At, at))
 		p.writeReason(e, indent)
+		if r := e.Review; r != nil {
+			p.Line(p.Say("%s%s đã chấp nhận", "%saccepted by %s"), indent, r.By)
+		}
 	}
-	if len(f.Answers) == 0 && len(f.Asked) > 0 {
-		p.Line("%s%s %s (%s)", indent, p.Say("chờ trả lời của", "awaiting an answer from"), strings.Join(f.Asked, "; "), f.ID)
+	if len(item.Asked) > 0 {
+		p.Line("%s%s %s", indent, p.Say("chờ trả lời của", "awaiting an answer from"), strings.Join(item.Asked, "; "))
 	}
 }
 

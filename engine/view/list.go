@@ -3,9 +3,11 @@ package view
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -23,19 +25,26 @@ type Cases struct {
 // ListedCase is a case in a list.
 type ListedCase struct {
 	Case
-	Asked   bool    `json:"asked"`              // whether a finding awaits the answer of the officer whose work is listed
+	Asked   bool    `json:"asked"`              // whether a finding or a leader awaits the answer of the officer whose work is listed
 	Why     *Why    `json:"why"`                // why it is among that officer's work; null in other lists
 	For     *string `json:"for"`                // the id of the officer whose case it is, if they stand in for one; otherwise null
 	ForName string  `json:"for_name,omitempty"` // the name of that officer
+	// Confirms reports whether a correction waits for that officer's confirmation. It is omitted if not.
+	Confirms bool `json:"confirms,omitempty"`
 	// Applicant is the applicant's name. It is omitted unless the list is a search or asks for
 	// applicants, and the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
 
-	// Next, Settled and Timeline are those of [CaseDetail], if the query asks for details. The
-	// timeline has no limits and no findings. A query for settled cases sets Settled too.
-	Next     []Option   `json:"-"`
-	Settled  *time.Time `json:"-"`
-	Timeline Timeline   `json:"-"`
+	// Next and Settled are those of [CaseDetail], if the query asks for details. A query for
+	// settled cases sets Settled too.
+	Next    []Option   `json:"-"`
+	Settled *time.Time `json:"-"`
+	// Latest and Lacks are details too: the last entry that a person made, and the titles of the
+	// papers that the applicant must bring.
+	Latest Entry    `json:"-"`
+	Lacks  []string `json:"-"`
+	// Phone is how to reach the applicant. It is set like Applicant.
+	Phone string `json:"-"`
 	// Calendar is the district's.
 	Calendar *calendar.Calendar `json:"-"`
 }
@@ -46,11 +55,11 @@ type Why string
 // The values of ListedCase.Why.
 const (
 	WhyHeld       Why = "held"       // they have claimed it
-	WhyUnclaimed  Why = "unclaimed"  // it is in the pool of one of their units
+	WhyUnclaimed  Why = "unclaimed"  // it is in the pool of a unit in which they have the role, or which they head
 	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
 	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
 	WhyListed     Why = "listed"     // a list of an official system names them
-	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding
+	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding or a leader
 	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role
 	WhyAbsent     Why = "absent"     // they lead its unit, and its officer is away without a substitute
 )
@@ -91,7 +100,7 @@ func (p *Printer) caseRows(list []ListedCase) [][]string {
 		if c.Watched != nil {
 			state += " [" + c.Watched.System + "]"
 		}
-		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40), state, c.holderCell() + c.absenceNote(p), p.dueCell(c)})
+		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), state, c.holderCell() + c.absenceNote(p), p.dueCell(c)})
 		if named {
 			rows[i+1] = slices.Insert(rows[i+1], 1, list[i].Applicant)
 		}
@@ -106,17 +115,26 @@ func (p *Printer) taskRows(list []ListedCase) [][]string {
 	for i := range list {
 		c := &list[i]
 		duty := cmp.Or(deref(c.Duty), c.StateTitle)
-		rows = append(rows, []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40), duty, p.whyCell(c)})
+		rows = append(rows, []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), duty, p.whyCell(c)})
 	}
 	return rows
 }
 
 func (p *Printer) whyCell(c *ListedCase) string {
-	asked := p.Say("có dấu hiệu chờ trả lời", "a finding needs an answer")
-	if deref(c.Why) == WhyAsked {
-		return asked
+	var parts []string
+	if deref(c.Why) != WhyAsked {
+		parts = append(parts, p.whyListed(c))
 	}
-	return p.whyListed(c) + textIf(c.Asked, "; "+asked)
+	if c.Confirms {
+		parts = append(parts, p.Say("có đề nghị sửa sai sót chờ xác nhận", "a correction needs confirmation"))
+	}
+	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x Prompt) bool { return x.Kind == casefile.Asked }) {
+		parts = append(parts, p.Say("có dấu hiệu chờ trả lời", "a finding needs an answer"))
+	}
+	for _, x := range c.Prompts {
+		parts = append(parts, x.Message)
+	}
+	return strings.Join(parts, "; ")
 }
 
 func (p *Printer) whyListed(c *ListedCase) string {

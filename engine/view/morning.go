@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +14,7 @@ import (
 )
 
 // Morning is the daily digest of the dossier lists that official systems export. It puts
-// the results of package watch into reading order: the headline first, then each holder's
+// the results of package watch into reading order: doubts first, then the headline, then each holder's
 // dossiers, the longest overdue at the top. The page, the terminal and the chat message
 // agree because all three are built from it. It names offices, officers and dossier codes,
 // never a citizen.
@@ -22,20 +23,21 @@ type Morning struct{ *watch.Morning }
 // NewMorning returns the digest of m.
 func NewMorning(m *watch.Morning) Morning { return Morning{m} }
 
-// Urgency classifies a dossier by its due date.
+// Urgency classifies a dossier by the last day on which it can be finished in time.
 type Urgency uint8
 
 // The urgencies, the most urgent first.
 const (
 	Overdue Urgency = iota
 	DueToday
-	DueTomorrow // due by the next working day
+	DueTomorrow // to be finished on the next working day
 )
 
 // Worklist holds the dossiers that one officer must finish. Officer is "" if the list names
-// only a unit.
+// only a unit. Dossiers that are doubted are in a worklist that names nobody.
 type Worklist struct {
 	Officer, Unit string
+	IsDoubted     bool
 	Rows          []WorkItem // the most urgent first; never empty
 }
 
@@ -43,28 +45,92 @@ type Worklist struct {
 type WorkItem struct {
 	watch.Owed
 	Urgency Urgency
+	// Origin says where an overdue dossier became late, if that was not with its holder: "received
+	// yesterday, already late at the land office". Otherwise it is zero.
+	Origin i18n.Text
 }
 
-// Worklists groups the dossiers that are overdue, due today or due by the next working day by
-// holder. The holder of the longest overdue dossier comes first.
+// Worklists groups by holder the dossiers that are overdue, or must be finished today or on the
+// next working day. The holder of the longest overdue dossier comes first, but dossiers that became
+// late elsewhere come after those that did not.
 func (m Morning) Worklists() []Worklist {
-	overdue := slices.Clone(m.Overdue)
-	slices.SortStableFunc(overdue, func(a, b watch.Owed) int { return cmp.Compare(b.Days, a.Days) })
-	var lists []Worklist
-	index := map[watch.Holder]int{}
-	for urgency, dossiers := range [][]watch.Owed{Overdue: overdue, DueToday: m.DueToday, DueTomorrow: m.DueTomorrow} {
+	var items []WorkItem
+	for urgency, dossiers := range [][]watch.Owed{Overdue: m.Overdue, DueToday: m.FinishToday, DueTomorrow: m.FinishNext} {
 		for _, d := range dossiers {
-			holder := watch.Holder{Unit: d.Unit, Officer: d.Officer}
-			i, ok := index[holder]
-			if !ok {
-				i = len(lists)
-				index[holder] = i
-				lists = append(lists, Worklist{Officer: d.Officer, Unit: d.Unit})
+			item := WorkItem{Owed: d, Urgency: Urgency(urgency)}
+			if item.Urgency == Overdue {
+				item.Origin = m.Origin(d)
 			}
-			lists[i].Rows = append(lists[i].Rows, WorkItem{d, Urgency(urgency)})
+			items = append(items, item)
 		}
 	}
+	ownDelay := func(r WorkItem) int {
+		if !r.Origin.IsZero() {
+			return -1
+		}
+		return r.Days
+	}
+	slices.SortStableFunc(items[:len(m.Overdue)], func(a, b WorkItem) int { return cmp.Compare(ownDelay(b), ownDelay(a)) })
+	type key struct {
+		officer, unit string
+		isDoubted     bool
+	}
+	var lists []Worklist
+	index := map[key]int{}
+	for _, r := range items {
+		holder := key{r.Officer, r.Unit, r.Doubted}
+		i, ok := index[holder]
+		if !ok {
+			i = len(lists)
+			index[holder] = i
+			lists = append(lists, Worklist{Officer: r.Officer, Unit: r.Unit, IsDoubted: r.Doubted})
+		}
+		lists[i].Rows = append(lists[i].Rows, r)
+	}
 	return lists
+}
+
+// Origin says where an overdue dossier became late, or is zero if that was with its holder.
+func (m Morning) Origin(o watch.Owed) i18n.Text {
+	x, ok := m.Inherited(o)
+	if !ok {
+		return i18n.Text{}
+	}
+	received := i18n.Textf("nhận từ %s", "received since %s", ShortDate(x.After))
+	if x.After == m.Today()-1 {
+		received = i18n.Text{VI: "nhận hôm qua", EN: "received yesterday"}
+	}
+	place := x.From.Unit
+	if place == o.Unit {
+		place = x.From.Officer
+	}
+	switch {
+	case x.From.Condition != watch.InProgress:
+		return i18n.Textf("%s, hết hạn khi đang «%s»", "%s, the due passed while it was «%s»", received, x.From.Status)
+	case place == "" && x.WasLate:
+		return i18n.Textf("%s, khi đã trễ", "%s, already late", received)
+	case place == "":
+		return i18n.Textf("%s, khi đã đến hạn", "%s, when it was already due", received)
+	case x.WasLate:
+		return i18n.Textf("%s, đã trễ từ khi ở %s", "%s, already late at %s", received, place)
+	}
+	return i18n.Textf("%s, sát hạn còn ở %s", "%s, still at %s just before the due", received, place)
+}
+
+// DoubtTexts returns one paragraph for each doubt, naming at most limit dossiers in each. A last one
+// says what follows from them. It is empty if the list is believed.
+func (m Morning) DoubtTexts(lang i18n.Lang, limit int) []string {
+	texts := mapSlice(m.Doubts, func(d watch.Doubt) string {
+		return d.Message.In(lang) + textIf(len(d.Codes) > 0, " ("+joinCodes(d.Codes, limit, lang)+")")
+	})
+	switch {
+	case m.DoubtsList():
+		return append(texts, i18n.Text{VI: "Vì vậy các con số dưới đây chưa chắc đúng, và không nêu tên ai.",
+			EN: "The figures below are therefore uncertain, and nobody is named."}.In(lang))
+	case len(texts) > 0:
+		return append(texts, i18n.Text{VI: "Không ai bị nêu là trễ vì các hồ sơ này.", EN: "Nobody is named as late for these dossiers."}.In(lang))
+	}
+	return nil
 }
 
 // PlaceName returns the place that the lists belong to, or "" if none names it. "UBND XÃ ĐỒNG
@@ -90,7 +156,7 @@ func (r WorkItem) When(m Morning) i18n.Text {
 	case r.Urgency == DueToday:
 		return i18n.Text{VI: "hôm nay", EN: "today"}
 	case r.Urgency == DueTomorrow:
-		return nearDay(m.Today(), r.Due.Date)
+		return m.nextWorkingDay()
 	case r.Days > 0:
 		return lateBy(counted(r.Days, "ngày", "day"))
 	}
@@ -100,18 +166,40 @@ func (r WorkItem) When(m Morning) i18n.Text {
 	return i18n.Text{VI: "trễ", EN: "late"}
 }
 
-// nextWorkingDay names the next working day: "ngày mai", or "thứ hai" on a Friday.
-func (m Morning) nextWorkingDay() i18n.Text {
-	d := m.Today() + 1
-	for m.Calendar.Covers(d) && len(m.Calendar.Hours(d)) == 0 {
-		d++
+// Deadline returns when a dossier that is not yet overdue is due, if When does not say it all: "trước
+// 15:00", "trước 07:30 ngày mai", "hạn thứ bảy". Otherwise it is zero.
+func (r WorkItem) Deadline(m Morning) i18n.Text {
+	listed := m.Today()
+	if r.Urgency == DueTomorrow {
+		listed = m.NextWorkingDay()
 	}
-	return nearDay(m.Today(), d)
+	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
+	day := nearDay(m.Today(), r.Due.Date)
+	if r.Due.Date < m.NextWorkingDay() { // a day off is named, even if it is tomorrow
+		day = i18n.Weekday(r.Due.Date.Weekday())
+	}
+	switch {
+	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
+		return i18n.Text{}
+	case r.Due.Date == listed:
+		return i18n.Textf("trước %s", "by %s", hour)
+	case r.Due.Clock == 0:
+		return i18n.Textf("hạn %s", "due %s", day)
+	default:
+		return i18n.Textf("trước %s %s", "by %s %s", hour, day)
+	}
 }
 
+// nextWorkingDay names the next working day: "ngày mai", or "thứ hai" on a Friday.
+func (m Morning) nextWorkingDay() i18n.Text { return nearDay(m.Today(), m.NextWorkingDay()) }
+
+// nearDay names a day after today. After a week of holidays a weekday would be ambiguous.
 func nearDay(today, d calendar.Date) i18n.Text {
 	if d == today+1 {
 		return i18n.Text{VI: "ngày mai", EN: "tomorrow"}
+	}
+	if d-today >= 7 {
+		return i18n.Textf("%s %s", "%s %s", i18n.Weekday(d.Weekday()), ShortDate(d))
 	}
 	return i18n.Weekday(d.Weekday())
 }
@@ -149,7 +237,7 @@ func (m Morning) Changes() MorningChanges {
 	for _, r := range m.Returned {
 		returned[r.Code] = true
 	}
-	for _, list := range [][]watch.Owed{m.Overdue, m.DueToday, m.DueTomorrow} {
+	for _, list := range [][]watch.Owed{m.Overdue, m.FinishToday, m.FinishNext} {
 		for _, o := range list {
 			urgent[o.Code] = true
 		}

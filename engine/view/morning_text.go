@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -26,12 +27,13 @@ type morningPrinter struct {
 	m Morning
 }
 
-// Text returns the digest for a terminal, starting with the counts: "3 trễ, 7 phải xong hôm
-// nay". It claims nothing that the lists cannot show.
+// Text returns the digest for a terminal, starting with any doubts and then the counts: "3 trễ, 7
+// phải xong hôm nay". It claims nothing that the lists cannot show.
 func (m Morning) Text(lang i18n.Lang) string {
 	p := &morningPrinter{Printer{Lang: lang}, m}
-	p.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.DueToday))
-	if n := len(m.DueTomorrow); n > 0 {
+	m.writeDoubts(&p.Printer, maxWorkRows)
+	p.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.FinishToday))
+	if n := len(m.FinishNext); n > 0 {
 		p.printf(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(lang))
 	}
 	p.WriteString("\n" + m.dateline(lang) + " " + m.AsOf.Format("15:04"))
@@ -40,6 +42,9 @@ func (m Morning) Text(lang i18n.Lang) string {
 	}
 	p.WriteByte('\n')
 	p.worklists()
+	if m.DoubtsList() {
+		return p.String()
+	}
 	p.reminders()
 	if len(m.Days) > 1 {
 		p.changes()
@@ -53,6 +58,7 @@ func (m Morning) Text(lang i18n.Lang) string {
 	}{
 		{x.LateOpen, "; %d đang trễ mất %s", "; %d late now cost %s"},
 		{x.LateEnded, "; %d xong nhưng trễ mất %s", "; %d finished late cost %s"},
+		{x.LateGone, "; %d đang trễ thì rời danh sách mất %s", "; %d that were late when they left the list cost %s"},
 		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d with a second request for documents cost %s"},
 	} {
 		if n := len(cost.codes); n > 0 {
@@ -61,6 +67,13 @@ func (m Morning) Text(lang i18n.Lang) string {
 	}
 	p.WriteString(".\n")
 	return p.String()
+}
+
+// writeDoubts writes what is doubted, if anything, and an empty line.
+func (m Morning) writeDoubts(p *Printer, limit int) {
+	if texts := m.DoubtTexts(p.Lang, limit); len(texts) > 0 {
+		p.Line("%s\n- %s\n", p.Say("CHÚ Ý: danh sách có chỗ đáng ngờ.", "WARNING: the list is in doubt."), strings.Join(texts, "\n- "))
+	}
 }
 
 func (p *morningPrinter) printf(vi, en string, args ...any) {
@@ -81,7 +94,8 @@ func (p *morningPrinter) worklists() {
 		}
 		p.WriteByte('\n')
 		for _, r := range rows {
-			p.row(r.When(p.m).In(p.Lang), r.Code, p.title(r.Code))
+			note := cmp.Or(r.Origin, r.Deadline(p.m)).In(p.Lang)
+			p.row(r.When(p.m).In(p.Lang), r.Code, textIf(note != "", "("+note+") ")+p.title(r.Code))
 		}
 	}
 	p.more(hidden)
@@ -114,7 +128,7 @@ func (p *morningPrinter) reminders() {
 		p.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n",
 			"Apology letters required: %d. The lists do not show which were sent; please check.\n", n)
 	}
-	if n := len(m.DueToday) + len(m.DueTomorrow); n > 0 {
+	if n := len(m.FinishToday) + len(m.FinishNext); n > 0 {
 		p.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n",
 			"Due soon: %d. If one cannot be finished on time, send its letter today.\n", n)
 	}
@@ -182,10 +196,13 @@ func (m Morning) Headline() []i18n.Text {
 	if n := len(m.Overdue); n > 0 {
 		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "dossier"))
 	}
-	if n := len(m.DueToday); n > 0 {
+	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
+		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}
+	}
+	if n := len(m.FinishToday); n > 0 {
 		parts = append(parts, i18n.Textf("%d phải xong hôm nay", "%d due today", n))
 	}
-	if n := len(m.DueTomorrow); n > 0 {
+	if n := len(m.FinishNext); n > 0 {
 		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.nextWorkingDay()))
 	}
 	if len(parts) == 1 {
@@ -198,7 +215,7 @@ func (m Morning) Headline() []i18n.Text {
 // off.
 const maxMessageLength = 2000
 
-// Message returns the digest as plain text for a chat group: place, date, headline and each
+// Message returns the digest as plain text for a chat group: doubts, place, date, headline and each
 // holder's dossiers. Codes are given in full, because people search by them. If the message
 // would be too long, it names fewer dossiers and counts the rest.
 func (m Morning) Message(lang i18n.Lang) (text string) {
@@ -213,6 +230,7 @@ func (m Morning) Message(lang i18n.Lang) (text string) {
 // message names at most limit dossiers per holder and urgency.
 func (m Morning) message(lang i18n.Lang, limit int) string {
 	p := Printer{Lang: lang}
+	m.writeDoubts(&p, min(limit, maxReminderCodes))
 	p.Line("%s", Capitalise(m.dateline(lang)))
 	p.Line("%s.", i18n.Join(m.Headline(), ", ").In(lang))
 	lists := m.Worklists()
@@ -240,6 +258,8 @@ func (m Morning) dateline(lang i18n.Lang) string {
 // Name returns the officer, or the unit if the list names no officer.
 func (w Worklist) Name() i18n.Text {
 	switch {
+	case w.IsDoubted:
+		return i18n.Text{VI: "Chưa xác nhận, cần kiểm tra trước", EN: "Unconfirmed, check first"}
 	case w.Officer != "":
 		return i18n.Verbatim(w.Officer)
 	case w.Unit != "":
@@ -248,16 +268,18 @@ func (w Worklist) Name() i18n.Text {
 	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
 }
 
-// codes lists at most limit dossiers of one urgency, overdue ones with their delay.
+// codes lists at most limit dossiers of one urgency, each with its hour, its delay, or where the
+// delay arose.
 func (w Worklist) codes(m Morning, u Urgency, lang i18n.Lang, limit int) string {
 	var codes []string
 	for _, r := range w.Rows {
 		switch {
 		case r.Urgency != u:
 		case u == Overdue:
-			codes = append(codes, r.Code+" ("+r.When(m).In(lang)+")")
+			codes = append(codes, r.Code+" ("+cmp.Or(r.Origin, r.When(m)).In(lang)+")")
 		default:
-			codes = append(codes, r.Code)
+			by := r.Deadline(m).In(lang)
+			codes = append(codes, r.Code+textIf(by != "", " ("+by+")"))
 		}
 	}
 	return joinCodes(codes, limit, lang)

@@ -16,8 +16,9 @@ type Option struct {
 	// Title is what the action is called, in the reader's language.
 	Title string `json:"title"`
 	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "head" (of
-	// the holding unit), "officer" (any of the procedure), "maker" (of the last move) or "respondent"
-	// (whom a finding concerns).
+	// the holding unit), "officer" (any of the procedure), "maker" (of the last move), "receiver"
+	// (the unit that received the case), "leader" (a head of or above a unit that held it) or
+	// "respondent" (whom a finding concerns, or who was asked to explain).
 	By []string `json:"by"`
 	// ByTitles describes each element of By in words.
 	ByTitles []string `json:"by_titles"`
@@ -32,6 +33,9 @@ type Option struct {
 	Possible bool `json:"possible"`
 	// Refusal says why it is not possible. It is null if it is.
 	Refusal *RefusalDetail `json:"refusal"`
+	// Preview says what a correction would do. It is given once nothing but the reason is missing,
+	// and for the confirmation of one that is pending.
+	Preview *Preview `json:"preview,omitempty"`
 
 	// Onward reports that it leads towards the result: it does not send the case back, ask for
 	// missing papers, or end the case without a result. The first such option is the usual one.
@@ -74,11 +78,16 @@ type Options struct {
 
 	// Case is the id of the case, or "" for an opening.
 	Case string `json:"-"`
+	// IsEnded reports that the case has ended, so that only corrections and answers are left.
+	IsEnded bool `json:"-"`
 }
 
 // Text lists the possible commands with their forms, then the others with the reasons.
 func (o Options) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
+	if o.IsEnded || len(o.Options) == 0 {
+		p.Line("%s", p.Say("Hồ sơ đã kết thúc.", "The case has ended."))
+	}
 	var refused [][]string
 	for i := range o.Options {
 		n := &o.Options[i]
@@ -88,13 +97,15 @@ func (o Options) Text(lang i18n.Lang) string {
 		}
 		p.Line("%s — %s", n.Event, n.Title)
 		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p) })...)
+		if n.Preview != nil {
+			for _, e := range n.Preview.Effects {
+				p.Line("  → %s: %s", e.Title, e.Text)
+			}
+		}
 	}
 	if len(refused) > 0 {
 		p.Line("%s", p.Say("Không thực hiện được:", "Not possible:"))
 		p.Table("  ", 2, refused...)
-	}
-	if len(o.Options) == 0 {
-		p.Line("%s", p.Say("Hồ sơ đã kết thúc.", "The case has ended."))
 	}
 	return p.String()
 }
@@ -116,7 +127,7 @@ func (f *FormField) row(p *Printer) []string {
 		}
 		choices = append(choices, c.Value)
 	}
-	if written := procedure.Type(deref(f.Type)).Text(); !written.IsZero() {
+	if written := procedure.Type(deref(f.Type)).TypedText(); !written.IsZero() {
 		choices = []string{written.In(p.Lang)}
 	}
 	if len(choices) > 0 {

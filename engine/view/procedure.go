@@ -25,6 +25,8 @@ type Procedure struct {
 	Open       Move                `json:"open"`                  // the move that opens a case
 	LoopPolicy *LoopPolicy         `json:"loop_policy,omitempty"` // the limit on returns between two units, if it has one
 	States     []State             `json:"states"`                // its states, in the order of the file
+	// Confidential reports whether its cases are closed to everybody who does not work on them.
+	Confidential bool `json:"confidential,omitempty"`
 
 	// Machine and Definition are the procedure as it was compiled and as it was written. They
 	// are shared, and must not be changed. File is set for a published version.
@@ -60,10 +62,11 @@ type ProcedureDocument struct {
 // ProcedureField is a data field.
 type ProcedureField struct {
 	Named
-	Type     string               `json:"type"`                   // the type of its values
-	Values   []string             `json:"values,omitempty"`       // the possible values, if the type is "enum"
-	Titles   map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
-	Personal bool                 `json:"personal"`               // whether it is personal data, which few may read and which can be erased
+	Type       string               `json:"type"`                   // the type of its values
+	Values     []string             `json:"values,omitempty"`       // the possible values, if the type is "enum"
+	Titles     map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
+	Personal   bool                 `json:"personal"`               // whether it is personal data, which few may read and which can be erased
+	FromParent bool                 `json:"from_parent,omitempty"`  // whether only a parent case gives it, so that no form asks for it
 }
 
 // valueList lists values with their titles.
@@ -170,7 +173,7 @@ type Branch struct {
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code,
-		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(m.Fee),
+		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(m.Fee), Confidential: m.Confidential,
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
 		Open: newMove(m, m.Open), Machine: m, Definition: d,
@@ -180,7 +183,7 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 		p.Documents = append(p.Documents, ProcedureDocument{Named{f.Name, f.Title}, slices.Clone(f.ResultOf)})
 	}
 	for _, f := range d.Data {
-		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), slices.Clone(f.Values), maps.Clone(f.Titles), f.Personal})
+		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), slices.Clone(f.Values), maps.Clone(f.Titles), f.Personal, f.FromParent})
 	}
 	for _, k := range d.Clocks {
 		p.Clocks = append(p.Clocks, newProcedureClock(m.Clock(k.Name)))

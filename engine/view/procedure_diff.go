@@ -135,6 +135,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		{"title", w.Say("tên", "title"), p.Title.In(lang)},
 		{"code", w.Say("mã thủ tục", "code"), p.Code},
 		{"fee", w.Say("phí", "fee"), w.text(p.Fee)},
+		{"confidential", w.Say("bảo mật", "confidential"), textIf(p.Confidential, w.Say("có", "yes"))},
 		{"legal.basis", w.Say("căn cứ", "basis"), strings.Join(p.Legal.Basis, "; ")},
 		{"legal.source", w.Say("nguồn", "source"), p.Legal.Source},
 		{"legal.from", w.Say("áp dụng từ", "in force from"), formatOptionalDate(p.Legal.From)},
@@ -171,7 +172,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	for _, f := range p.Data {
 		kind := procedure.Type(f.Type).Title().In(lang) +
 			textIf(len(f.Values) > 0, " "+f.valueList(slices.Sorted(slices.Values(f.Values)), lang)) +
-			textIf(f.Personal, w.Say(", cá nhân", ", personal"))
+			textIf(f.Personal, w.Say(", cá nhân", ", personal")) + textIf(f.FromParent, w.Say(", do hồ sơ mẹ nêu", ", from the parent case"))
 		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.Say("loại", "type"), kind})
 	}
 	for _, k := range p.Clocks {

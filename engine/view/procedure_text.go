@@ -97,6 +97,9 @@ func (w *procedurePrinter) writeHeader(p Procedure) {
 		w.Line("%s (%s): %s", w.Say("Khác quy định chung", "Differs from the general rule"), d.Name, d.Title.In(w.Lang))
 	}
 	w.writeField(0, "Phí", "Fee", w.text(p.Fee))
+	if p.Confidential {
+		w.Line("%s", w.Say("Bảo mật: chỉ người được giao xử lý mới thấy hồ sơ", "Confidential: only those who work on a case can see it"))
+	}
 	w.writeField(0, "Vai trò", "Roles", mapSlice(p.Roles, func(n Named) string { return n.Title.In(w.Lang) + " (" + n.Name + ")" })...)
 	var papers []string
 	for _, f := range p.Documents {

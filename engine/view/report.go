@@ -40,7 +40,7 @@ type ReportQuery struct {
 	// MinCases is the number of cases that a unit needs to be ranked; 0 counts as 1. Top is the
 	// number of lines that the text shows of each list.
 	MinCases, Top int
-	// All makes the text show every finding, even those that still await an answer.
+	// All makes the text show every case with a finding, even those that still await an answer.
 	All bool
 	// Progress, if set, is called before a district's log is read. The function it returns
 	// receives the number of entries read so far, and 0 at the end.
@@ -88,6 +88,8 @@ type DistrictReport struct {
 	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
 	Watched    []SystemCount    `json:"watched"`     // the dossiers of official systems, which are counted only here
 
+	// Corrections counts, for each unit that has any, the mistakes that were put right in the period.
+	Corrections []UnitCorrections `json:"corrections"`
 	// Manifestations are the kinds of conduct that the set of indicators names, each with its number
 	// of findings.
 	Manifestations []Manifestation `json:"manifestations"`
@@ -100,6 +102,12 @@ type DistrictReport struct {
 	Network *Network `json:"network,omitempty"`
 
 	Offset calendar.Offset `json:"offset"` // the offset of the district's local time from UTC, such as "+07:00"
+}
+
+// UnitCorrections counts the corrections of one unit.
+type UnitCorrections struct {
+	finding.Corrections
+	Title string `json:"title"` // the name of the unit, in the reader's language
 }
 
 // CaseRef identifies a case in a report.
@@ -130,6 +138,10 @@ type Backlog struct {
 	Cases          int       `json:"cases"`           // the number of such cases
 	Late           int       `json:"late"`            // how many of them are late, in this step or as a whole
 	Since          time.Time `json:"since"`           // when the oldest of them arrived
+	// Inherited is how many of Late became late before they came to their present holder.
+	Inherited int `json:"inherited"`
+	// InheritedFrom are the names of the units in which those became late.
+	InheritedFrom []string `json:"inherited_from"`
 }
 
 // Vacancy is a role that nobody in a unit has, although cases wait for it. The delay is

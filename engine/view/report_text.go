@@ -71,6 +71,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 	}
 	p.praise(d)
 	p.units(d)
+	p.corrections(d)
 	p.cases(d)
 	if len(d.Watched) > 0 {
 		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)",
@@ -108,6 +109,12 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 			FormatCount(x.Late), FormatCount(x.Cases), FormatTime(x.Since, d.Offset))
 	}
 	p.Table("  ", 3, rows...)
+	for _, x := range firstN(late, p.Top) {
+		if x.Inherited > 0 {
+			p.Line("  "+p.Say("%s, %s: %d trên %d hồ sơ đã trễ từ trước khi nhận, tại %s", "%s, %s: %d of %d received already late; the delay arose at %s"),
+				x.UnitTitle, x.StateTitle, x.Inherited, x.Late, strings.Join(x.InheritedFrom, "; "))
+		}
+	}
 	p.more(len(late) - p.Top)
 }
 
@@ -135,46 +142,48 @@ type findingGroup struct {
 	title    string
 	severity finding.Severity
 	seconds  float64 // working time lost or saved
-	findings []CaseFinding
+	findings []shownFinding
 }
 
-// maxFindingsPerDay limits the text to a unit's most serious findings of each day, so that the
+// shownFinding is a line of the text: praise, or the gravest finding of a case with its item.
+type shownFinding struct {
+	CaseFinding
+	item *Item // nil for praise
+}
+
+// maxFindingsPerDay limits the text to a unit's most serious items of each day, so that the
 // unit can answer them all.
 const maxFindingsPerDay = 5
 
-// visibleFindings returns the findings that the text shows, and the number that it hides.
-// Unless the report is for one unit, a finding is shown only once it is ready.
-func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, hidden int) {
-	if p.All {
-		return d.Findings, 0
-	}
-	list = slices.Clone(d.Findings)
-	slices.SortStableFunc(list, func(a, b CaseFinding) int {
-		return cmp.Or(compareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
-	})
+// visibleItems returns the items that the text shows, one for a case, and the number that it
+// hides. Unless the report is for one unit, a finding is part of its item only once it is ready.
+func (p *reportPrinter) visibleItems(d *DistrictReport) (list []shownFinding, hidden int) {
+	all := slices.DeleteFunc(slices.Clone(d.Findings), func(f CaseFinding) bool { return f.IsPraise() })
+	slices.SortStableFunc(all, func(a, b CaseFinding) int { return compareGravity(a.Finding, b.Finding) })
 	type day struct{ unit, date string }
-	shown := map[day]int{}
-	list = slices.DeleteFunc(list, func(f CaseFinding) bool {
-		if f.Severity == finding.Praise {
-			return false
+	shown, visible := map[day]int{}, map[string][]Finding{}
+	for _, f := range all {
+		found := visible[f.Case]
+		if f.Ready || p.All || p.Unit != "" {
+			if found = append(found, f.Finding); len(found) == 1 {
+				key := day{f.Parties[0].Unit, FormatTime(f.Since, d.Offset)[:len("02/01/2006")]}
+				if shown[key]++; p.All || shown[key] <= maxFindingsPerDay {
+					list = append(list, shownFinding{CaseFinding: f})
+				}
+			}
 		}
-		if !f.Ready && p.Unit == "" {
-			return true
-		}
-		key := day{f.Parties[0].Unit, FormatTime(f.Since, d.Offset)[:len("02/01/2006")]}
-		shown[key]++
-		return shown[key] > maxFindingsPerDay
-	})
-	return list, len(d.Findings) - len(list)
+		visible[f.Case] = found
+	}
+	for i := range list {
+		list[i].item = ItemOf(visible[list[i].Case])
+	}
+	return list, len(visible) - len(list)
 }
 
-// groupByIndicator groups either the praise or the other findings. The most serious group
-// comes first, and within a group the finding with the most working time.
-func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
+// groupByIndicator puts the most serious group first, and within a group the finding with the
+// most working time.
+func groupByIndicator(list []shownFinding) (all []findingGroup) {
 	for _, f := range list {
-		if (f.Severity == finding.Praise) != praise {
-			continue
-		}
 		i := slices.IndexFunc(all, func(x findingGroup) bool { return x.findings[0].Indicator == f.Indicator })
 		if i < 0 {
 			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity})
@@ -183,7 +192,7 @@ func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 		all[i].seconds += f.seconds()
 	}
 	for _, x := range all {
-		slices.SortStableFunc(x.findings, func(a, b CaseFinding) int { return cmp.Compare(b.seconds(), a.seconds()) })
+		slices.SortStableFunc(x.findings, func(a, b shownFinding) int { return cmp.Compare(b.seconds(), a.seconds()) })
 	}
 	slices.SortStableFunc(all, func(a, b findingGroup) int {
 		return cmp.Or(compareSeverity(a.severity, b.severity), cmp.Compare(b.seconds, a.seconds))
@@ -192,8 +201,8 @@ func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 }
 
 func (p *reportPrinter) findings(d *DistrictReport) {
-	list, hidden := p.visibleFindings(d)
-	all := groupByIndicator(list, false)
+	list, hidden := p.visibleItems(d)
+	all := groupByIndicator(list)
 	switch {
 	case d.Indicators == nil:
 		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương.",
@@ -212,7 +221,13 @@ func (p *reportPrinter) findings(d *DistrictReport) {
 }
 
 func (p *reportPrinter) praise(d *DistrictReport) {
-	if all := groupByIndicator(d.Findings, true); len(all) > 0 {
+	var list []shownFinding
+	for _, f := range d.Findings {
+		if f.IsPraise() {
+			list = append(list, shownFinding{CaseFinding: f})
+		}
+	}
+	if all := groupByIndicator(list); len(all) > 0 {
 		p.heading("BIỂU DƯƠNG", "WELL DONE")
 		p.groups(all, d.Offset)
 	}
@@ -229,8 +244,10 @@ func (p *reportPrinter) groups(all []findingGroup, at calendar.Offset) {
 		p.Line("\n  %s", x.title)
 		for _, f := range firstN(x.findings, p.Top) {
 			p.Line("    %s", f.Message)
-			p.Line("      %s %s, %s; %s%s", p.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(f))
-			p.writeAnswers(&f.Finding, "      ", at)
+			p.Line("      %s %s, %s; %s%s", p.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(f.CaseFinding))
+			if f.item != nil {
+				p.writeItem(f.item, "      ", at)
+			}
 		}
 		p.more(len(x.findings) - p.Top)
 	}
@@ -476,4 +493,19 @@ func groupReadings(list []Reading) (tables [][]Reading) {
 		}
 	}
 	return tables
+}
+
+func (p *reportPrinter) corrections(d *DistrictReport) {
+	if len(d.Corrections) == 0 {
+		return
+	}
+	p.heading("SỬA SAI SÓT", "CORRECTIONS")
+	rows := [][]string{{
+		p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỬA", "CORRECTED"), p.Say("HỦY", "VOIDED"), p.Say("MỞ LẠI", "REOPENED"),
+		p.Say("NHẬN SỚM HƠN", "RECEIVED EARLIER"), p.Say("TỰ QUYẾT ĐỊNH", "BY A HEAD ALONE"),
+	}}
+	for _, x := range d.Corrections {
+		rows = append(rows, append([]string{x.Title}, mapSlice([]int{x.Corrected, x.Voided, x.Reopened, x.ReceivedEarlier, x.Alone}, strconv.Itoa)...))
+	}
+	p.Table("  ", 2, rows...)
 }

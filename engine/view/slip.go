@@ -46,6 +46,8 @@ type Slip struct {
 	ResultBy     string // how the applicant wants to get the result
 	Procedure    string
 	Papers       []string // handed in so far, or asked for by a supplement request
+	Values       []Value  // what else was entered when the case was opened
+	Desk         Desk     // whom the applicant may call
 	Reason       string
 	Limit        string // the time that the procedure allows
 	Received     string
@@ -54,6 +56,9 @@ type Slip struct {
 	Signer       string
 	Handovers    []SlipHandover
 	Cases        []SlipCase
+	// Corrected is the day of the last correction since the slip was issued, or "". The slip has
+	// the corrected values.
+	Corrected string
 	// Code is printed on a receipt: eight letters with which anyone may look the case up.
 	Code string
 	// Next is the cursor of the register's next page, or "" on the last.

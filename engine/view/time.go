@@ -9,22 +9,25 @@ import (
 )
 
 // TimeLeft describes the working time until due, or by how much due was missed: "còn 1 giờ
-// rưỡi", "còn 3 ngày", "trễ 2 ngày". Remaining time is rounded down, so that nobody counts on
-// time they do not have.
+// rưỡi", "còn 3 ngày làm việc", "trễ 2 ngày làm việc". Remaining time is rounded down, so that
+// nobody counts on time they do not have.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return lateBy(describeSpan(cal, due, now))
 	}
-	left := describeHours(cal.Between(now, due))
+	open := cal.Between(now, due)
+	left := describeHours(open)
 	if last := cal.DueDate(due); last != cal.DateOf(now) {
-		if n := openDays(cal, now, cal.Midnight(last)); n > 0 {
+		if n := openDays(cal, now, cal.Midnight(last)); n > 0 && open >= min(workday, cal.Between(cal.Midnight(last), cal.Midnight(last+1))) {
 			left = describeDays(n)
+		} else { // on the same day, hours need no label
+			left = i18n.Textf("%s làm việc", "%s of work", left)
 		}
 	}
 	return i18n.Textf("còn %s", "%s left", left)
 }
 
-// TimeSaved describes how much working time a result came before or after due: "sớm 2 ngày",
+// TimeSaved describes how much working time a result came before or after due: "sớm 2 giờ",
 // "trễ 3 giờ". Both directions are measured the same way.
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
@@ -63,7 +66,7 @@ func describeDays(n int) i18n.Text {
 	if n >= minDaysForMonths {
 		return counted(n/21, "tháng", "month")
 	}
-	return counted(n, "ngày", "day")
+	return counted(n, "ngày làm việc", "working day")
 }
 
 func describeHours(open time.Duration) i18n.Text {
@@ -85,14 +88,33 @@ func counted(n int, vi, en string) i18n.Text {
 	return i18n.Text{VI: fmt.Sprintf("%d %s", n, vi), EN: fmt.Sprintf("%d %s", n, en)}
 }
 
-// LongDue formats a due instant with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
+// IsProvisional reports whether a due falls in a year whose days off are not announced yet, so
+// that it may still move. The zero time does not.
+func IsProvisional(cal *calendar.Calendar, due time.Time) bool {
+	return !due.IsZero() && cal.Provisional(cal.DueDate(due))
+}
+
+// ProvisionalNote returns what follows a due wherever it is shown: " (tạm tính)", or nothing.
+func ProvisionalNote(isProvisional bool) i18n.Text {
+	if !isProvisional {
+		return i18n.Text{}
+	}
+	return i18n.Text{VI: " (tạm tính)", EN: " (provisional)"}
+}
+
+// LongDue is [LongTime] for a due instant. It says if the due is provisional.
 func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
-	d := cal.DueDate(due)
+	return i18n.Textf("%s%s", "%s%s", LongTime(cal, due), ProvisionalNote(IsProvisional(cal, due)))
+}
+
+// LongTime formats an instant with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
+func LongTime(cal *calendar.Calendar, at time.Time) i18n.Text {
+	d := cal.DueDate(at)
 	weekday := i18n.Weekday(d.Weekday())
-	if due.Equal(cal.Midnight(d + 1)) {
+	if at.Equal(cal.Midnight(d + 1)) {
 		return i18n.Textf("hết %s %s", "the end of %s %s", weekday, ShortDate(d))
 	}
-	return i18n.Textf("%s %s %s", "%s %s %s", cal.Local(due).Format("15:04"), weekday, ShortDate(d))
+	return i18n.Textf("%s %s %s", "%s %s %s", cal.Local(at).Format("15:04"), weekday, ShortDate(d))
 }
 
 // ShortDate formats a date without its year: "07/01" or "7 Jan".
@@ -137,7 +159,7 @@ func FormatDate(d calendar.Date) string {
 
 // ParseInstant parses an instant typed by a user. Without an offset it is local to at.
 func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
-	t, ok := calendar.ParseInstant(s, at)
+	t, ok := calendar.ParseTypedInstant(s, at)
 	if !ok {
 		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
 			"cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00", s)
@@ -157,8 +179,8 @@ func ParseBound(s string, at calendar.Offset, after time.Duration) (time.Time, e
 	if s == "" {
 		return time.Time{}, nil
 	}
-	if _, ok := calendar.ParseDate(s); ok {
-		t, err := ParseInstant(s+"T00:00", at)
+	if d, ok := calendar.ParseTypedDate(s); ok {
+		t, err := ParseInstant(d.String()+"T00:00", at)
 		return t.Add(after), err
 	}
 	return ParseInstant(s, at)

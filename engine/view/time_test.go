@@ -23,18 +23,19 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		{at(4, 9, 0), "còn 1 phút", "1 minute left"},
 		{at(4, 9, 25), "còn 25 phút", "25 minutes left"},
 		{at(4, 10, 59), "còn 1 giờ rưỡi", "1½ hours left"},
-		{at(5, 0, 0), "còn 7 giờ", "7 hours left"}, // the end of Friday
-		{at(7, 8, 30), "còn 1 ngày", "1 day left"},
-		{at(9, 17, 0), "còn 3 ngày", "3 days left"},
+		{at(5, 0, 0), "còn 7 giờ", "7 hours left"},                   // the end of Friday
+		{at(7, 8, 30), "còn 7 giờ làm việc", "7 hours of work left"}, // Monday morning
+		{at(7, 17, 0), "còn 1 ngày làm việc", "1 working day left"},
+		{at(9, 17, 0), "còn 3 ngày làm việc", "3 working days left"},
 		{at(4, 8, 0), "trễ 1 giờ", "1 hour late"},
 		{at(3, 16, 30), "trễ 1 giờ rưỡi", "1½ hours late"},
-		{at(2, 16, 0), "trễ 2 ngày", "2 days late"},
+		{at(2, 16, 0), "trễ 2 ngày làm việc", "2 working days late"},
 	} {
 		if got, want := view.TimeLeft(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {
 			t.Errorf("due %v: %v, want %v", cal.Local(c.due), got, want)
 		}
 	}
-	if got := view.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày" {
+	if got := view.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày làm việc" {
 		t.Error(got)
 	}
 	if got := view.TimeSaved(cal, friday, at(3, 16, 0)); got.VI != "trễ 2 giờ" {

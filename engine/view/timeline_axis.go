@@ -28,7 +28,7 @@ type column struct {
 type scale struct {
 	back, ahead int
 	past        px // each day before today
-	elapsed     px // today until now; if 0, today is a single column
+	elapsed     px // today until now
 	today       px
 	future      px // each day after today
 }
@@ -37,11 +37,6 @@ type scale struct {
 // today and the next working day. It shows working days and the given days.
 func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *TimelineAxis {
 	return newAxis(cal, days, now, scale{back: 14, past: 160, elapsed: 160, today: 580, ahead: 1, future: 220})
-}
-
-// DeskAxis returns the axis for a worklist: four past days, a wide today and seven days ahead.
-func DeskAxis(cal *calendar.Calendar, now time.Time) *TimelineAxis {
-	return newAxis(cal, nil, now, scale{back: 4, past: 330, today: 1320, ahead: 7, future: 160})
 }
 
 // SpanAxis returns an axis for a single case, without folds or day marks. width is in pixels.
@@ -70,12 +65,8 @@ func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scal
 			a.add(d, cal.Midnight(d), cal.Midnight(d+1), s.past)
 		}
 	}
-	if s.elapsed > 0 {
-		a.add(today, cal.Midnight(today), now, s.elapsed)
-		a.add(today, now, cal.Midnight(today+1), s.today)
-	} else {
-		a.add(today, cal.Midnight(today), cal.Midnight(today+1), s.today)
-	}
+	a.add(today, cal.Midnight(today), now, s.elapsed)
+	a.add(today, now, cal.Midnight(today+1), s.today)
 	for d, n := today+1, s.ahead; n > 0; d++ {
 		if isWorkingDay(cal, d) {
 			a.add(d, cal.Midnight(d), cal.Midnight(d+1), s.future)

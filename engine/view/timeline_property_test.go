@@ -72,7 +72,7 @@ func TestAnyThreadIsADrawing(t *testing.T) {
 			}
 		}
 		now := th.Segments[len(th.Segments)/2].To
-		for _, a := range []*TimelineAxis{ListAxis(cal, nil, now), DeskAxis(cal, now), SpanAxis(cal, th.Segments[0].From, now, 200)} {
+		for _, a := range []*TimelineAxis{ListAxis(cal, nil, now), SpanAxis(cal, th.Segments[0].From, now, 200)} {
 			if fault := faults(a.Row(th, 34)); fault != "" {
 				t.Fatal(fault)
 			}

@@ -1,9 +1,7 @@
 package view
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -118,35 +116,13 @@ func (a *TimelineAxis) Header(l i18n.Lang) string {
 		_, _, day := d.first.Civil()
 		c.text("figure mid", (d.x+d.end)/2, line, px(day*10).String())
 	}
-	base, label := line, sprintf(l, "hôm nay", "today")
-	if a.drawHours(&c, line) { // the label moves up and gains the date
-		_, _, day := a.cal.DateOf(a.now).Civil()
-		base, label = base-150, fmt.Sprintf("%s, %d", label, day)
-	}
+	label := sprintf(l, "hôm nay", "today")
 	x, long := a.x(a.now)+40, textWidth(label, textSize)
 	if _, right := a.today(); x+long > right {
 		x -= long + 80 // late in the day, put the label left of now
 	}
-	c.text("strong", x, base, label)
+	c.text("strong", x, line, label)
 	return c.svg("thread row", a.end(), height, "")
-}
-
-// drawHours labels the hours of today, and reports whether there was room.
-func (a *TimelineAxis) drawHours(c *canvas, baseline px) bool {
-	left, right := a.today()
-	if right-left < 1000 {
-		return false
-	}
-	midnight := a.cal.Midnight(a.cal.DateOf(a.now))
-	for h := range 24 {
-		t, label := midnight.Add(time.Duration(h)*time.Hour), strconv.Itoa(h)
-		x, half := a.x(t), textWidth(label, numberSize)/2
-		if a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= left && x+half < right {
-			c.text("figure mid", x, baseline, label)
-			left = x + half + 20
-		}
-	}
-	return true
 }
 
 // today returns the left and right edges of today.

@@ -28,8 +28,6 @@ func TestRow(t *testing.T) {
 	golden(t, "lists-late", axis.Row(listed(cal, at(16, 0, 0), 8, 9, 10, 11, 14, 15, 16, 17), 34))
 	golden(t, "lists-today", axis.Row(listed(cal, at(17, 17, 0), 16, 17), 34))
 	golden(t, "lists-far", axis.Row(listed(cal, at(30, 17, 0), 16, 17), 34))
-	golden(t, "desk-head", view.DeskAxis(cal, at(10, 15, 36)).Header(i18n.EN))
-	golden(t, "desk", view.DeskAxis(cal, at(10, 15, 36)).Row(complaint(), 46))
 	golden(t, "alone", view.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
 }
 

@@ -15,6 +15,12 @@ type Watched struct {
 	Code   string        `json:"code"`   // the dossier's code in that system
 	Listed calendar.Date `json:"listed"` // the date of the latest list that includes it
 
+	// Doubts are the reasons not to believe what the latest list says of it. A dossier that is
+	// doubted is never overdue.
+	Doubts []string `json:"doubts,omitempty"`
+	// Origin says where an overdue dossier became late, if that was not with its holder.
+	Origin string `json:"origin,omitempty"`
+
 	// Applicant is the applicant's name. It is omitted unless it was stored and the caller may read
 	// it.
 	Applicant string `json:"applicant,omitempty"`
@@ -44,6 +50,12 @@ func (v *CaseDetail) writeWatched(p *Printer) {
 	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), v.Watched.System}}, v.summaryRows(p)...)
 	if who := strings.TrimSpace(v.Watched.Applicant + " " + v.Watched.Phone); who != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), who})
+	}
+	if v.Watched.Origin != "" {
+		rows = append(rows, []string{p.Say("Nơi phát sinh trễ:", "Where it became late:"), v.Watched.Origin})
+	}
+	for _, doubt := range v.Watched.Doubts {
+		rows = append(rows, []string{p.Say("Đáng ngờ:", "In doubt:"), doubt})
 	}
 	p.Table("", 2, rows...)
 	p.Line("%s", p.Say("Ở đây chỉ theo dõi: không lệnh nào chuyển được hồ sơ này, hãy xử lý trên hệ thống chính thức.",
@@ -75,6 +87,9 @@ type SystemCount struct {
 	Open    int           `json:"open"`    // how many of them are in the latest list and have not ended
 	Overdue int           `json:"overdue"` // how many of Open are past their due
 	Waiting int           `json:"waiting"` // how many of Open wait for the applicant
+
+	// Doubts are the reasons not to believe its latest list, and what follows from them.
+	Doubts []string `json:"doubts,omitempty"`
 }
 
 // WatchedDistrict counts the watched dossiers of a district.
@@ -93,6 +108,11 @@ func (w WatchedDistrict) Text(lang i18n.Lang) string {
 }
 
 func (p *Printer) writeSystems(systems []SystemCount) {
+	for _, s := range systems {
+		for _, doubt := range s.Doubts {
+			p.Line("  %s: %s", s.System, doubt)
+		}
+	}
 	rows := Table{{
 		"", p.Say("danh sách ngày", "list date"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"),
 		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "with applicant"),

@@ -12,12 +12,13 @@ type Index struct {
 	Total     int      // dossiers that any list names
 	LateOpen  []string // in progress and late
 	LateEnded []string // ended, or passed to the applicant, after their due
+	LateGone  []string // late on the last list that names them; whether they ended is unknown
 	Second    []string // papers were requested more than once, which counts as late
 }
 
 // Tenths returns the estimated score in tenths of a point, 0 to 200.
 func (x Index) Tenths() int {
-	return 200 - x.Cost(len(x.LateOpen)+len(x.LateEnded)+len(x.Second))
+	return 200 - x.Cost(len(x.LateOpen)+len(x.LateEnded)+len(x.LateGone)+len(x.Second))
 }
 
 // Cost returns what n late dossiers take off the score, rounded to tenths of a point.
@@ -38,7 +39,10 @@ func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 		x.Second = append(x.Second, last.Code)
 	case late:
 		x.LateOpen = append(x.LateOpen, last.Code)
-	case !end.IsZero() && !last.Due.IsZero() && end.After(last.Due):
+	case end.IsZero() || last.Due.IsZero() || !end.After(last.Due) || last.Due.Date < last.earliestDue():
+	case last.Condition.IsOpen() && !last.Condition.IsWaiting():
+		x.LateGone = append(x.LateGone, last.Code)
+	default:
 		x.LateEnded = append(x.LateEnded, last.Code)
 	}
 }
@@ -60,7 +64,7 @@ func supplementRequests(d []Snapshot) int {
 // endForIndex returns when the index regards a dossier as ended: when it did end, or
 // when the applicant was asked for something. It is zero if an office still has the
 // dossier today. An event that the list does not date gets the day of the first list
-// that shows it.
+// that shows it, unless no list shows the time before: then it is zero too.
 func endForIndex(d []Snapshot, today calendar.Date) Moment {
 	last := d[len(d)-1]
 	over := func(s Snapshot) bool { return !s.Condition.IsOpen() || s.Condition.IsWaiting() }
@@ -75,6 +79,9 @@ func endForIndex(d []Snapshot, today calendar.Date) Moment {
 	since := len(d) - 1
 	for since > 0 && over(d[since-1]) {
 		since--
+	}
+	if since == 0 {
+		return Moment{}
 	}
 	return Moment{Date: d[since].Day}
 }

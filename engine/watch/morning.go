@@ -20,7 +20,10 @@ import (
 // the JSON are sorted by code and never nil. "Today" is the date of AsOf, "today's list"
 // is the latest list, and "the previous list" is that of the latest day before it.
 type Morning struct {
-	AsOf time.Time `json:"as_of"`
+	// Doubts are the reasons not to believe today's list, the gravest first. The JSON omits
+	// them if there are none.
+	Doubts []Doubt   `json:"doubts,omitempty"`
+	AsOf   time.Time `json:"as_of"`
 	// Overdue dossiers are in progress and past due. Each applicant is owed a letter of
 	// apology, but lists do not show which were sent.
 	Overdue []Owed `json:"overdue"`
@@ -30,7 +33,7 @@ type Morning struct {
 	DueTomorrow []Owed   `json:"due_tomorrow"`
 	New         []string `json:"new"` // on today's list and on no earlier one
 	// Closed dossiers ended since the previous list, or were open on it and are missing
-	// today, in which case Latest returns nil.
+	// from a list that is believed, in which case Latest returns nil.
 	Closed   []string  `json:"closed"`
 	Moved    []Move    `json:"moved"`
 	Returned []Return  `json:"returned"` // moved back to a unit that had them before
@@ -39,6 +42,10 @@ type Morning struct {
 	// SecondSupplement dossiers wait for papers for at least the second time.
 	SecondSupplement []string `json:"second_supplement"`
 
+	// FinishToday and FinishNext hold the dossiers that are not overdue by the last working day
+	// on which they can be finished in time: today, or the next one. That is the day before the
+	// due date if a dossier is due before the office opens, or on a day when it is closed.
+	FinishToday, FinishNext []Owed `json:"-"`
 	// NextIsSecond dossiers are open and have had one request for papers. Another would make
 	// the index count them as late.
 	NextIsSecond []string `json:"-"`
@@ -67,6 +74,8 @@ type Owed struct {
 	Officer string `json:"officer"`
 	Due     Moment `json:"due"`
 	Days    int    `json:"days"`
+	// Doubted is set if a doubt concerns the dossier. Unit and Officer are then empty.
+	Doubted bool `json:"doubted,omitempty"`
 }
 
 // Holder is who has a dossier. A list may name no officer, or nobody at all.
@@ -177,6 +186,7 @@ func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, as
 	}
 	m.AsOf = cal.Local(m.AsOf)
 	m.dossiers = groupByCode(lists)
+	m.findDoubts(lists)
 	m.classify()
 	return m, nil
 }
@@ -239,16 +249,17 @@ func (m *Morning) classify() {
 	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
 	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
 	m.Moved, m.Returned, m.Stalled = []Move{}, []Return{}, []Stalled{}
-	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, Second: []string{}}
+	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, LateGone: []string{}, Second: []string{}}
 	for _, d := range m.dossiers {
-		late := false
-		if last := d[len(d)-1]; last.Day == m.latestDay() {
-			late = m.classifyDue(last.Dossier)
-			m.classifyChange(d)
-			if last.Condition.IsOpen() {
+		late, last := false, d[len(d)-1]
+		doubts := m.DoubtsAbout(last.Code)
+		if last.Day == m.latestDay() {
+			late = m.classifyDue(last.Dossier, doubts)
+			m.classifyChange(d, len(doubts) > 0)
+			if last.Condition.IsOpen() && len(doubts) == 0 {
 				m.Signs = append(m.Signs, m.findSigns(d)...)
 			}
-		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() {
+		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() && len(doubts) == 0 {
 			m.Closed = append(m.Closed, last.Code)
 		}
 		m.Index.add(d, m.latestDay(), late)
@@ -256,31 +267,103 @@ func (m *Morning) classify() {
 }
 
 // classifyDue files a dossier of today's list by its due and reports whether it is late.
-func (m *Morning) classifyDue(d *Dossier) bool {
+func (m *Morning) classifyDue(d *Dossier, doubts []Doubt) bool {
 	if d.Condition.IsWaiting() {
 		m.Waiting = append(m.Waiting, d.Code)
 	}
-	if d.Condition != InProgress || d.Due.IsZero() {
+	if d.Condition != InProgress || d.Due.IsZero() || slices.ContainsFunc(doubts, isAboutDue) {
 		return false
 	}
 	today, due := m.Today(), d.Due.Date
-	owed := Owed{d.Code, d.Unit, d.Officer, d.Due, m.workingDays(min(due, today), max(due, today))}
-	now := m.AsOf.Hour()*60 + m.AsOf.Minute()
-	past := m.AsOf.Second() > 0 || m.AsOf.Nanosecond() > 0 // past the start of the minute
+	owed := Owed{Code: d.Code, Due: d.Due, Days: m.workingDays(min(due, today), max(due, today)), Doubted: len(doubts) > 0}
+	if !owed.Doubted {
+		owed.Unit, owed.Officer = d.Unit, d.Officer
+	}
+	next := m.NextWorkingDay()
 	switch {
-	case due < today, due == today && d.Due.Clock > 0 && (d.Due.Clock < now || d.Due.Clock == now && past):
+	case m.isPast(d.Due):
 		m.Overdue = append(m.Overdue, owed)
 		return true
 	case due == today:
 		m.DueToday = append(m.DueToday, owed)
-	case m.workingDays(today, due-1) == 0: // no working day in between
+	case due <= next:
 		m.DueTomorrow = append(m.DueTomorrow, owed)
+	}
+	switch last := m.lastDayFor(d.Due); {
+	case last <= today:
+		m.FinishToday = append(m.FinishToday, owed)
+	case last == next:
+		m.FinishNext = append(m.FinishNext, owed)
 	}
 	return false
 }
 
-// classifyChange compares a dossier on today's list with the earlier lists.
-func (m *Morning) classifyChange(d []Snapshot) {
+// isPast reports whether a due has passed.
+func (m *Morning) isPast(due Moment) bool {
+	return due.Date < m.Today() || m.AsOf.After(due.Deadline(m.Calendar))
+}
+
+// lastDayFor returns the last day with working time before a due, but no day before today.
+func (m *Morning) lastDayFor(due Moment) calendar.Date {
+	day := due.Date
+	if opens, _ := m.opening(day); due.Clock > 0 && due.Clock <= opens {
+		day--
+	}
+	for day > m.Today() && !m.isWorkingDay(day) {
+		day--
+	}
+	return day
+}
+
+// NextWorkingDay returns the first working day after today.
+func (m *Morning) NextWorkingDay() calendar.Date {
+	day := m.Today() + 1
+	for !m.isWorkingDay(day) {
+		day++
+	}
+	return day
+}
+
+// Inherited says that an overdue dossier did not become late with the holder who has it now.
+type Inherited struct {
+	// From is the holder on the last list before the due or, if no list is that old, on the first.
+	From Snapshot
+	// WasLate is set if a list shows the dossier overdue with From. If not, it changed hands around
+	// its due, and the lists cannot tell on which side.
+	WasLate bool
+	// After is the day of the last list before the present holder got it.
+	After calendar.Date
+}
+
+// Inherited returns where an overdue dossier was when its due passed. The result is false if it was
+// in progress with its present holder, or if the lists show no other.
+func (m *Morning) Inherited(o Owed) (Inherited, bool) {
+	d := m.Snapshots(o.Code)
+	if o.Doubted || len(d) == 0 {
+		return Inherited{}, false
+	}
+	deadline, now := o.Due.Deadline(m.Calendar), d[len(d)-1]
+	isLate := func(s Snapshot) bool { return ListTime(m.Calendar, s.Day).After(deadline) }
+	isPresent := func(s Snapshot) bool {
+		return s.Condition == InProgress && s.Unit == now.Unit && (s.Officer == now.Officer || now.Officer == "")
+	}
+	x := Inherited{From: d[0]}
+	for _, s := range d {
+		if !isLate(s) {
+			x.From = s
+		} else if s.Unit == x.From.Unit && s.Officer == x.From.Officer && !isPresent(s) {
+			x.WasLate = true
+		}
+		if !isPresent(s) {
+			x.After = s.Day
+		}
+	}
+	return x, !isPresent(x.From)
+}
+
+// classifyChange compares a dossier on today's list with the earlier lists. Of one that
+// is doubted it says only whether it is new or has ended.
+func (m *Morning) classifyChange(d []Snapshot, isDoubted bool) {
 	if len(m.Days) == 1 {
 		return
 	}
@@ -292,6 +375,9 @@ func (m *Morning) classifyChange(d []Snapshot) {
 		if len(before) == 0 || before[len(before)-1].Condition.IsOpen() {
 			m.Closed = append(m.Closed, now.Code)
 		}
+		return
+	}
+	if isDoubted {
 		return
 	}
 	if len(before) > 0 && before[len(before)-1].Day == m.Days[len(m.Days)-2] {
@@ -336,18 +422,30 @@ func (m *Morning) classifyStalled(now Snapshot, before []Snapshot) {
 	}
 }
 
-// workingDays counts the working days in (from, to]. Outside the calendar's validity
-// they are Monday to Friday.
+// workingDays counts the working days in (from, to].
 func (m *Morning) workingDays(from, to calendar.Date) int {
 	n := 0
 	for d := from + 1; d <= to; d++ {
-		open := d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
-		if m.Calendar.Covers(d) {
-			open = len(m.Calendar.Hours(d)) > 0
-		}
-		if open {
+		if m.isWorkingDay(d) {
 			n++
 		}
 	}
 	return n
+}
+
+func (m *Morning) isWorkingDay(d calendar.Date) bool {
+	_, opens := m.opening(d)
+	return opens
+}
+
+// opening returns when the office opens on a day, in minutes after 00:00, and whether it
+// does. Outside the calendar's validity it opens at 08:00 from Monday to Friday.
+func (m *Morning) opening(d calendar.Date) (int, bool) {
+	if !m.Calendar.Covers(d) {
+		return 8 * 60, d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
+	}
+	if hours := m.Calendar.Hours(d); len(hours) > 0 {
+		return hours[0].From, true
+	}
+	return 0, false
 }

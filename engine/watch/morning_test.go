@@ -185,7 +185,7 @@ func TestIndex(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := watch.Index{Total: 7, LateOpen: []string{"b"}, LateEnded: []string{"c", "f"}, Second: []string{"d"}}
+	want := watch.Index{Total: 7, LateOpen: []string{"b"}, LateEnded: []string{"c", "f"}, LateGone: []string{}, Second: []string{"d"}}
 	if diff := cmp.Diff(want, m.Index); diff != "" || m.Index.Tenths() != 86 || m.Index.Cost(1) != 29 { // 20*3/7, 20/7
 		t.Errorf("%d, %d (-want +got):\n%s", m.Index.Tenths(), m.Index.Cost(1), diff)
 	}

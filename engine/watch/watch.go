@@ -32,6 +32,9 @@ type List struct {
 	Place string `json:"place,omitempty"`
 	// Dossiers are the rows of the list: each code once, in any order.
 	Dossiers []Dossier `json:"dossiers"`
+	// Doubts are the contradictions that were seen in the file, such as a total that is not the
+	// number of its rows.
+	Doubts []Doubt `json:"doubts,omitempty"`
 }
 
 // Source returns the office that issued most of the codes, "H99" for

@@ -3,7 +3,7 @@
 # the third time of any units, or a second return between the same two, goes to the assigner.
 language: 1
 procedure: assigned-task
-version: 1
+version: 2
 title: Nhiệm vụ được giao | Task assigned by the leadership
 legal:
   basis: ["Quyết định 42/2014/QĐ-TTg: theo dõi nhiệm vụ được giao", Quy chế làm việc của Ủy ban nhân dân]
@@ -20,6 +20,7 @@ documents:
   ruling: Văn bản chỉ định đơn vị chủ trì | Written ruling that names the lead
   report: Báo cáo hoặc sản phẩm | Report or product
 data:
+  subject: {type: string, title: Nội dung nhiệm vụ | Subject of the task}
   due: {type: date, title: Hạn hoàn thành | Due date}
   wanted_due: {type: date, title: Hạn đề nghị | Date asked for}
   competent: {type: string, title: Đơn vị được cho là có thẩm quyền | Unit thought to be competent}
@@ -30,7 +31,7 @@ clocks:
     basis: [Văn bản giao việc]
     within: until due
     warn_at: [2 working days before, 1 working day after]
-open: {title: Giao việc | Assign, by: [assigner, office], needs: [assignment, due], to: route}
+open: {title: Giao việc | Assign, by: [assigner, office], needs: [subject, assignment, due], to: route}
 everywhere:
   cancel: {title: Thôi giao việc | Cancel the task, by: assigner, needs: [reason], issues: notice, to: cancelled}
 loop_policy: {at_most: 1, refuse: Hai đơn vị đã trả qua trả lại một lần nên phải trình người giao việc | Returned once between the two units so it goes to the assigner}

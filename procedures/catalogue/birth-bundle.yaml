@@ -3,7 +3,7 @@
 # the others then run side by side, and what is done is returned even when one of them fails.
 language: 1
 procedure: birth-bundle
-version: 2
+version: 3
 title: "Liên thông khai sinh, thường trú, thẻ bảo hiểm y tế, thẻ căn cước cho trẻ em dưới 6 tuổi | Birth, residence, health insurance and identity card in one filing"
 legal:
   basis:
@@ -24,7 +24,8 @@ documents:
   householder_consent: Ý kiến đồng ý của chủ hộ | Consent of the householder
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  personal_number: {type: string, personal: true, title: Số định danh cá nhân | Personal identification number}
+  child_name: {type: string, personal: true, title: Họ tên trẻ | Name of the child}
+  personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
   online: {type: boolean, title: Nộp trực tuyến | Filed online}
   wants_residence: {type: boolean, title: Đăng ký thường trú | Wants the residence}
   wants_card: {type: boolean, title: Cấp thẻ bảo hiểm y tế | Wants the health-insurance card}
@@ -41,7 +42,7 @@ clocks:
     starts: [birth]
     stops: [collect]
     warn_at: [1 working day before]
-open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, birth_notice, "householder_consent?", requester, online, wants_residence, wants_card, wants_identity_card, must_verify], to: arrived}
+open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, birth_notice, "householder_consent?", requester, child_name, online, wants_residence, wants_card, wants_identity_card, must_verify], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
@@ -62,7 +63,7 @@ states:
     waits_for: child
     within: 6 working hours
     opens:
-      birth: {procedure: birth-registration, at: civil_status, with: {declaration: declaration, birth_notice: birth_notice, requester: requester, online: online, bundle_must_verify: must_verify}, returns: {personal_number: personal_number}}
+      birth: {procedure: birth-registration, at: civil_status, with: {declaration: declaration, birth_notice: birth_notice, requester: requester, child_name: child_name, online: online, bundle_must_verify: must_verify}, returns: {personal_number: personal_number}}
     moves:
       birth_ended:
         title: Xong phần khai sinh | The birth registration has ended

@@ -2,7 +2,7 @@
 # Birth registration. Same day; a draft filed online is shown to the parents first; a foundling is posted for seven days.
 language: 1
 procedure: birth-registration
-version: 2
+version: 3
 code: "1.001193"
 title: Đăng ký khai sinh | Birth registration
 legal:
@@ -33,10 +33,11 @@ documents:
   inquiry: Văn bản đề nghị xác minh | Request for verification
 data:
   requester: {type: string, personal: true, title: Họ tên người đi đăng ký | Name of the person who registers}
-  personal_number: {type: string, personal: true, title: Số định danh cá nhân | Personal identification number}
+  child_name: {type: string, personal: true, title: Họ tên trẻ | Name of the child}
+  personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
   online: {type: boolean, title: Nộp trực tuyến | Filed online}
   foundling: {type: boolean, title: Trẻ bị bỏ rơi | Abandoned child}
-  bundle_must_verify: {type: boolean, title: "Trong nhóm liên thông: có nội dung phải xác minh | In a birth bundle: something must be verified"}
+  bundle_must_verify: {type: boolean, from_parent: true, title: "Trong nhóm liên thông: có nội dung phải xác minh | In a birth bundle: something must be verified"}
   promised: {type: date, title: Ngày hẹn lại | New date}
 clocks:
   legal:
@@ -50,7 +51,7 @@ clocks:
 open:
   title: Nộp hồ sơ | File
   by: [applicant, one_stop, parent]
-  needs: [declaration, requester, "birth_notice?", "sworn_statement?", "online?", "foundling?", "bundle_must_verify?"]
+  needs: [declaration, requester, child_name, "birth_notice?", "sworn_statement?", "online?", "foundling?", "bundle_must_verify?"]
   choose:
     - {when: has(data.bundle_must_verify), to: check} # the desk of the birth bundle has received it
     - {to: arrived}

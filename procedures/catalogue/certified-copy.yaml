@@ -22,14 +22,13 @@ documents:
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
   copies: {type: integer, title: Số bản sao | Number of copies}
-  received_on: {type: date, title: Ngày nhận ghi trên phiếu | Date of receipt on the slip}
 clocks:
   legal:
     title: Thời hạn chứng thực | Time limit for certification
     basis: ["Nghị định 23/2015/NĐ-CP, Điều 7"]
     within: same day cut-off 15:00
     stops: [collect]
-open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies, "received_on?"], issues: receipt,
+open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies], issues: receipt,
   choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: compare}]}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}

@@ -3,7 +3,7 @@
 # Each result is returned when it is there, even when another is refused.
 language: 1
 procedure: death-bundle
-version: 1
+version: 2
 code: "2.002913"
 title: "Liên thông khai tử, xóa đăng ký thường trú, mai táng phí, tử tuất | Death, residence and funeral money in one filing"
 legal:
@@ -29,7 +29,8 @@ documents:
   death_notice: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-  deceased_number: {type: string, personal: true, title: Số định danh của người chết | Personal number of the deceased}
+  deceased_name: {type: string, personal: true, title: Họ tên người chết | Name of the deceased}
+  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
   wants_funeral_support: {type: boolean, title: Đề nghị hỗ trợ mai táng cho đối tượng bảo trợ xã hội | Wants the funeral costs of a person on social support}
   wants_survivor_benefit: {type: boolean, title: Đề nghị chế độ tử tuất của bảo hiểm xã hội | Wants the survivor benefit of the social insurance}
   must_verify: {type: boolean, title: Phải xác minh việc chết | The death must be verified}
@@ -44,7 +45,7 @@ clocks:
     starts: [death]
     stops: [collect]
     warn_at: [1 working day before]
-open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, "death_notice?", requester, deceased_number, wants_funeral_support, wants_survivor_benefit, must_verify], to: arrived}
+open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, "death_notice?", requester, deceased_name, deceased_number, wants_funeral_support, wants_survivor_benefit, must_verify], to: arrived}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
   apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
@@ -67,7 +68,7 @@ states:
       - {when: data.must_verify, within: 3 working days}
       - 6 working hours
     opens:
-      death: {procedure: death-registration, at: civil_status, with: {declaration: declaration, death_notice: death_notice, requester: requester, bundle_must_verify: must_verify}}
+      death: {procedure: death-registration, at: civil_status, with: {declaration: declaration, death_notice: death_notice, requester: requester, deceased_name: deceased_name, bundle_must_verify: must_verify}}
     moves:
       death_ended:
         title: Xong phần khai tử | The death registration has ended

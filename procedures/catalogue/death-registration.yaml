@@ -2,7 +2,7 @@
 # Death registration: the extract is given the same day; a death long ago may have to be verified.
 language: 1
 procedure: death-registration
-version: 2
+version: 3
 code: "1.000656"
 title: Đăng ký khai tử | Death registration
 legal:
@@ -29,7 +29,8 @@ documents:
   inquiry: Văn bản đề nghị xác minh | Request for verification
 data:
   requester: {type: string, personal: true, title: Họ tên người đi đăng ký | Name of the person who registers}
-  bundle_must_verify: {type: boolean, title: "Trong nhóm liên thông: có nội dung phải xác minh | In a death bundle: something must be verified"}
+  deceased_name: {type: string, personal: true, title: Họ tên người chết | Name of the deceased}
+  bundle_must_verify: {type: boolean, from_parent: true, title: "Trong nhóm liên thông: có nội dung phải xác minh | In a death bundle: something must be verified"}
   promised: {type: date, title: Ngày hẹn lại | New date}
 clocks:
   legal:
@@ -42,7 +43,7 @@ clocks:
 open:
   title: Nộp hồ sơ | File
   by: [applicant, one_stop, parent]
-  needs: [declaration, requester, "death_notice?", "bundle_must_verify?"]
+  needs: [declaration, requester, deceased_name, "death_notice?", "bundle_must_verify?"]
   choose:
     - {when: has(data.bundle_must_verify), to: check} # the desk of the death bundle has received it
     - {to: arrived}

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../procedure.schema.json
 # Denunciation. Who denounces stands in personal fields alone, which no guard, list or report reads.
+# If who is denounced has one of the roles, reception excludes them as soon as the case is opened.
 # A withdrawal ends nothing by itself: the chairman decides whether signs of wrongdoing remain.
 language: 1
 procedure: denunciation
@@ -15,6 +16,7 @@ legal:
     - "thời hạn sau luật sửa đổi hiệu lực 01/7/2026"
     - tạm đình chỉ khi chờ cơ quan khác
 fee: Miễn phí | None
+confidential: true
 roles:
   reception: Bộ phận tiếp công dân | Citizen reception
   inspector: Tổ xác minh | Verification team

@@ -200,6 +200,8 @@ func (p *people) bring(name string) string {
 			return name + "=2030-06-28"
 		case procedure.Instant:
 			return name + "=2030-06-28T09:00:00+07:00"
+		case procedure.PersonalNumber:
+			return name + "=001226000001"
 		case procedure.Enum:
 			return name + "=" + f.Values[0]
 		}

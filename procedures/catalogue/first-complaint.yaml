@@ -37,7 +37,6 @@ data:
   remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
   views_differ: {type: boolean, title: Yêu cầu và kết quả xác minh còn khác nhau | Claim and findings differ}
   dialogue_on: {type: instant, title: Thời điểm đối thoại | Time of the dialogue}
-  received_on: {type: date, title: Ngày nhận ghi trên dấu đến | Date of receipt by the stamp}
 clocks:
   acceptance:
     title: Thời hạn thụ lý | Time limit to accept
@@ -53,7 +52,7 @@ clocks:
       - 30 days
     starts: [verify]
     warn_at: [50%, 5 days before]
-open: {title: Tiếp nhận đơn | Receive the complaint, by: reception, needs: [complaint, complainant, remote_area, "contested?", "authorisation?", "received_on?"], issues: receipt, to: classify}
+open: {title: Tiếp nhận đơn | Receive the complaint, by: reception, needs: [complaint, complainant, remote_area, "contested?", "authorisation?"], issues: receipt, to: classify}
 everywhere:
   withdraw: {title: Rút khiếu nại | Withdraw the complaint, by: [applicant, reception], except: [publish], needs: [reason], issues: notice, to: withdrawn}
   suspend:

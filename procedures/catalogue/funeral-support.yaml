@@ -2,7 +2,7 @@
 # Whoever buries a person on social support is paid the costs. In a death bundle its desk has received the dossier.
 language: 1
 procedure: funeral-support
-version: 1
+version: 2
 code: "1.116910"
 title: Hỗ trợ chi phí mai táng cho đối tượng bảo trợ xã hội | Funeral costs of a person on social support
 legal:
@@ -26,8 +26,8 @@ documents:
   death_extract: {title: Trích lục khai tử | Extract of the death registration, result_of: death-registration}
 data:
   requester: {type: string, personal: true, title: Họ tên người lo mai táng | Name of who arranges the funeral}
-  deceased_number: {type: string, personal: true, title: Số định danh của người chết | Personal number of the deceased}
-  bundled: {type: boolean, title: Thuộc nhóm liên thông khai tử | Part of a death bundle}
+  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
+  bundled: {type: boolean, from_parent: true, title: Thuộc nhóm liên thông khai tử | Part of a death bundle}
   promised: {type: date, title: Ngày hẹn lại | New date}
 clocks:
   legal:

@@ -2,7 +2,7 @@
 # Health-insurance card of a child under six, filed alone or as a child of birth-bundle.
 language: 1
 procedure: health-insurance-card
-version: 1
+version: 2
 title: Cấp thẻ bảo hiểm y tế cho trẻ em dưới 6 tuổi | Health-insurance card of a child under six
 legal:
   basis: ["Luật Bảo hiểm y tế", "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024"]
@@ -14,7 +14,7 @@ roles:
 documents:
   declaration: Tờ khai tham gia bảo hiểm y tế | Declaration
 data:
-  personal_number: {type: string, personal: true, title: Số định danh cá nhân | Personal identification number}
+  personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
 clocks:
   legal:
     title: Thời hạn cấp thẻ | Time limit for the card

@@ -2,7 +2,7 @@
 # Identity card of a child under six, filed alone or, since September 2026, as a part of birth-bundle.
 language: 1
 procedure: identity-card
-version: 1
+version: 2
 title: Cấp thẻ căn cước cho trẻ em dưới 6 tuổi | Identity card of a child under six
 legal:
   basis:
@@ -17,17 +17,17 @@ roles:
 documents:
   declaration: Tờ khai đề nghị cấp thẻ căn cước | Declaration
 data:
-  personal_number: {type: string, personal: true, title: Số định danh cá nhân | Personal identification number}
-  bundled: {type: boolean, title: Thuộc nhóm liên thông khai sinh | Part of a birth bundle}
+  personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
+  bundled: {type: boolean, from_parent: true, title: Thuộc nhóm liên thông khai sinh | Part of a birth bundle}
 clocks:
   legal:
     title: Thời hạn cấp thẻ | Time limit for the card
     basis: ["Luật Căn cước 2023, Điều 26", "Nghị định 301/2026/NĐ-CP"]
     within:
-      - {when: data.bundled, within: 2 working days}
+      - {when: has(data.bundled), within: 2 working days}
       - 7 working days
     warn_at: [1 working day before]
-open: {title: Nộp hồ sơ | File, by: [applicant, police, parent], needs: [declaration, personal_number, bundled], issues: receipt, to: check}
+open: {title: Nộp hồ sơ | File, by: [applicant, police, parent], needs: [declaration, personal_number, "bundled?"], issues: receipt, to: check}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, police, parent], to: withdrawn}
 states:

@@ -2,7 +2,7 @@
 # Permanent residence of a newborn child, filed alone or as a child of birth-bundle.
 language: 1
 procedure: residence-registration
-version: 1
+version: 2
 title: Đăng ký thường trú cho trẻ mới sinh | Permanent residence of a newborn
 legal:
   basis: ["Luật Cư trú 2020, hiệu lực 01/7/2021", "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024"]
@@ -17,7 +17,7 @@ documents:
   householder_consent: Ý kiến đồng ý của chủ hộ | Consent of the householder
   verification_record: Biên bản xác minh cư trú | Record of the verification
 data:
-  personal_number: {type: string, personal: true, title: Số định danh cá nhân | Personal identification number}
+  personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
   must_verify: {type: boolean, title: Phải xác minh | Must be verified}
 clocks:
   legal:

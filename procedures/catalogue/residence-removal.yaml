@@ -2,7 +2,7 @@
 # The permanent residence of somebody who has died, removed at the family's word or as a child of death-bundle.
 language: 1
 procedure: residence-removal
-version: 1
+version: 2
 code: "1.003197"
 title: Xóa đăng ký thường trú của người đã chết | Removal of a deceased person's permanent residence
 legal:
@@ -18,7 +18,7 @@ roles:
 documents:
   declaration: Tờ khai thay đổi thông tin cư trú | Declaration
 data:
-  deceased_number: {type: string, personal: true, title: Số định danh của người chết | Personal number of the deceased}
+  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
 clocks:
   legal:
     title: Thời hạn xóa đăng ký | Time limit for the removal

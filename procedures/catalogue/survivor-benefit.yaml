@@ -2,7 +2,7 @@
 # What the social insurance pays after the death of an insured person or pensioner: the funeral, and the family's allowance.
 language: 1
 procedure: survivor-benefit
-version: 1
+version: 2
 title: Giải quyết hưởng chế độ tử tuất | Survivor benefit of the social insurance
 legal:
   basis:
@@ -23,8 +23,8 @@ documents:
   medical_record: Biên bản giám định mức suy giảm khả năng lao động | Medical finding on a relative's capacity to work
 data:
   requester: {type: string, personal: true, title: Họ tên người đề nghị | Name of the requester}
-  deceased_number: {type: string, personal: true, title: Số định danh của người chết | Personal number of the deceased}
-  bundled: {type: boolean, title: Thuộc nhóm liên thông khai tử | Part of a death bundle}
+  deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
+  bundled: {type: boolean, from_parent: true, title: Thuộc nhóm liên thông khai tử | Part of a death bundle}
   promised: {type: date, title: Ngày hẹn lại | New date}
 clocks:
   legal:

@@ -129,27 +129,27 @@ roles:
   expert: [xa-hoi]
 procedures:
   alcohol-retail-licence: {version: 1}
-  assigned-task: {version: 1}
-  birth-bundle: {version: 2}
-  birth-registration: {version: 2}
+  assigned-task: {version: 2}
+  birth-bundle: {version: 3}
+  birth-registration: {version: 3}
   certified-copy: {version: 1}
   certified-signature: {version: 1}
   civil-status-correction: {version: 1}
   civil-status-extract: {version: 1}
   consultation: {version: 1}
-  death-bundle: {version: 1}
-  death-registration: {version: 2}
+  death-bundle: {version: 2}
+  death-registration: {version: 3}
   denunciation: {version: 1}
   disability-level: {version: 1}
   environmental-permit-receipt: {version: 1}
   first-complaint: {version: 2}
   first-land-certificate: {version: 1}
-  funeral-support: {version: 1}
-  health-insurance-card: {version: 1}
+  funeral-support: {version: 2}
+  health-insurance-card: {version: 2}
   house-construction-permit: {version: 2}
   household-business: {version: 2}
   household-business-closing: {version: 1}
-  identity-card: {version: 1}
+  identity-card: {version: 2}
   land-transfer: {version: 1}
   land-use-change: {version: 1}
   marital-status-certificate: {version: 2}
@@ -157,9 +157,9 @@ procedures:
   marriage-registration: {version: 1}
   martyr-worship-allowance: {version: 1}
   register-copy: {version: 1}
-  residence-registration: {version: 1}
-  residence-removal: {version: 1}
+  residence-registration: {version: 2}
+  residence-removal: {version: 2}
   social-allowance: {version: 1}
-  survivor-benefit: {version: 1}
+  survivor-benefit: {version: 2}
   task-opinion: {version: 1}
   verification-request: {version: 1}

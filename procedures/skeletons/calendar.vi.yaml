@@ -10,8 +10,8 @@ from: "FIRST-01-01"           # lịch dùng được từ ngày này
 to: "LAST-12-31"             # đến hết ngày này; thời hạn không tính quá ngày này
 
 sessions:                    # giờ làm việc; dòng đầu tiên hợp ngày được dùng
-  - {days: mon-fri, hours: ["07:30-11:30", "13:30-17:00"]}
-# - {days: sat, hours: ["07:30-11:30"]}             # thêm buổi sáng thứ Bảy
+  - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}
+# - {days: sat, hours: ["08:00-12:00"]}             # thêm buổi sáng thứ Bảy
 # - {days: mon-fri, season: "04-16..10-15", hours: ["07:00-11:30", "13:30-16:30"]}   # giờ mùa hè; đặt lên đầu
 
 provisional: [UNDECIDED]          # năm chưa có thông báo chính thức: hạn tính ra chỉ là dự kiến

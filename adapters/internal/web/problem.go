@@ -77,6 +77,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, text("Cần nêu đơn vị", "A unit must be specified")},
 	string(casefile.CodeLoopPolicy):  {http.StatusConflict, text("Đã trả lại quá số lần", "Sent back too often")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, text("Không có dấu hiệu này", "There is no such finding")},
+	string(casefile.CodePending):     {http.StatusConflict, text("Một đề nghị sửa khác đang chờ", "Another correction is pending")},
 	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
 }
 
@@ -132,3 +133,10 @@ func Status(code string) int {
 func Title(code string) i18n.Text { return kinds[code].title }
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+
+// IsHold reports whether a change failed because the engine doubts the clock. Unlike other
+// failures of the server, it is explained to the caller.
+func IsHold(err error) bool {
+	e, ok := errors.AsType[*engine.Error](err)
+	return ok && e.Noun == engine.NounTime
+}

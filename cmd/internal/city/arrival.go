@@ -2,7 +2,6 @@ package city
 
 import (
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -91,7 +90,6 @@ type application struct {
 
 // openCase opens a case and starts its process. If the engine refuses, it tries again with other values.
 func (c *City) openCase(at site, actor string, f application, script func(*process)) {
-	f, script = c.withReceiptDate(at, actor, f, script)
 	o := engine.Opening{
 		Procedure: at.Name, Applicant: f.applicant, Follows: f.follows,
 		Command: engine.Command{Actor: actor, At: c.now},
@@ -114,59 +112,4 @@ func (c *City) openCase(at site, actor string, f application, script func(*proce
 			return
 		}
 	}
-}
-
-// misdating is the misconduct of recording a false date of receipt. The direction is -1 for an earlier date and 1 for a
-// later one.
-type misdating struct {
-	indicator string
-	direction int
-}
-
-var misdatings = []misdating{{"backdated-receipt", -1}, {"postdated-receipt", 1}}
-
-// receiptField returns the field in which the desk records the date of receipt, or "".
-func (c *City) receiptField() string { return c.parameter("backdated-receipt", "field") }
-
-// withReceiptDate sometimes makes the desk record another date than today's, and wraps the script to label that.
-// Several days off is misconduct. One day off is the control: the papers arrived at closing time or after the cut-off.
-func (c *City) withReceiptDate(at site, actor string, f application, script func(*process)) (application, func(*process)) {
-	writes := slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == c.receiptField() })
-	if !writes || actor == engine.Applicant || f.follows != "" {
-		return f, script
-	}
-	m, days := c.drawMisdating()
-	if days == 0 {
-		return f, script
-	}
-	values := map[string]string{c.receiptField(): at.addWorkingDays(at.cal.DateOf(c.now), m.direction*days).String()}
-	maps.Copy(values, f.values)
-	f.values = values
-	return f, func(p *process) {
-		if days == 1 {
-			p.label(Label{Indicator: m.indicator, From: p.latest.Opened, Control: true})
-		} else {
-			p.labelSince(m.indicator, p.latest.Opened, p.latest.Holder.Unit)
-		}
-		script(p)
-	}
-}
-
-// drawMisdating draws by how many working days the desk misdates a receipt now. It uses a random stream of its own, so
-// it does not affect other cases.
-func (c *City) drawMisdating() (m misdating, days int) {
-	rng := rand.New(rand.NewPCG(c.Seed, uint64(c.now.UnixNano())))
-	m = misdatings[rng.IntN(len(misdatings))]
-	cases := 500 // a fifth of Rate, to leave room for the other scenarios
-	if c.Only == m.indicator {
-		cases = 100
-	}
-	switch chance := rng.IntN(cases); {
-	case c.Only != "" && c.Only != m.indicator:
-	case chance < c.Rate:
-		return m, 3 + rng.IntN(3)
-	case chance < c.Rate+max(c.Rate, c.ControlRate):
-		return m, 1
-	}
-	return m, 0
 }

@@ -90,7 +90,10 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	cmd.Values, cmd.Documents = map[string]string{}, map[string]string{}
 	cmd.Lacks, cmd.Unit, cmd.ChildUnits = nil, "", map[string]string{}
 	for _, n := range mv.Needs {
-		if !n.Optional || n.Name == procedure.NeedReason || n.Name == c.receiptField() || c.chance(50) {
+		if f := at.Field(n.Name); f != nil && f.FromParent {
+			continue
+		}
+		if !n.Optional || n.Name == procedure.NeedReason || c.chance(50) {
 			c.addInput(cmd, at, n.Name)
 		}
 	}
@@ -111,8 +114,6 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 // addInput adds one random input to a command: a value, a paper, a reason or a list of missing documents.
 func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	switch f := at.Field(name); {
-	case name == c.receiptField(): // today in the district's time zone
-		cmd.Values[name] = at.cal.DateOf(c.now).String()
 	case name == procedure.NeedLacks:
 		if len(at.Documents) > 0 {
 			cmd.Lacks = []string{pick(c, at.Documents).Name}

@@ -102,7 +102,7 @@ func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
 	case answered || !r.Due.IsZero() && r.Due.Before(until):
 		p.labelInactivity("idle", r.touchedAt, r.Due, until, unit)
 	}
-	if warned, ok := p.firstWarning(r, until); ok {
+	if warned, ok := p.firstReminder(r, until); ok {
 		p.labelInactivity("warning-ignored", warned, r.Due, until, unit)
 	}
 	if r.Holder.Officer == "" && max(r.officers, len(p.officers(unit, r.Holder.Role))) > 1 {
@@ -188,12 +188,12 @@ func (p *process) withCalendar(cal *calendar.Calendar) *process {
 	return &y
 }
 
-// firstWarning returns the first warning since the case was last touched, if the case has been idle for a working day.
-func (p *process) firstWarning(r *idlePeriod, until time.Time) (at time.Time, ok bool) {
+// firstReminder returns the first reminder since the case was last touched, if the case has been idle for a working day.
+func (p *process) firstReminder(r *idlePeriod, until time.Time) (at time.Time, ok bool) {
 	if p.workingMinutes(r.touchedAt, until) < workingDay {
 		return at, false
 	}
-	for _, warned := range p.warnings {
+	for _, warned := range p.reminders {
 		if !warned.Before(r.touchedAt) && warned.Before(until) {
 			return warned, true
 		}

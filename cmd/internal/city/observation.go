@@ -41,8 +41,8 @@ func (p *process) catchUp() error {
 		if err != nil {
 			return err
 		}
-		if e.Kind == casefile.Warned {
-			p.warnings = append(p.warnings, e.At)
+		if e.Kind == casefile.Reminded {
+			p.reminders = append(p.reminders, e.At)
 		}
 	}
 	return nil

@@ -18,8 +18,8 @@ type process struct {
 	applicant string
 	online    bool // the applicant does everything online
 
-	file     casefile.Case // the fold of the entries that were read
-	warnings []time.Time   // the instants of the warnings among them
+	file      casefile.Case // the fold of the entries that were read
+	reminders []time.Time   // the instants of the leaders' reminders among them
 
 	latest       observation // as last observed
 	activeSince  time.Time   // since the last change of holder, state, suspension or wait

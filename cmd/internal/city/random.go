@@ -97,6 +97,8 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))
 	case procedure.Money:
 		return strconv.Itoa(1_000_000 * c.between(1, 500))
+	case procedure.Decimal:
+		return fmt.Sprintf("%d.%d", c.between(30, 500), c.between(0, 9))
 	case procedure.Boolean:
 		return strconv.FormatBool(c.chance(40))
 	case procedure.Date:
@@ -113,7 +115,7 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 		return pick(c, d.units).Title.VI
 	}
 	name := c.randomName()
-	if strings.HasSuffix(f.Name, "_number") { // twelve digits; no province has the code 000
+	if f.Type == procedure.PersonalNumber { // twelve digits; no province has the code 000
 		return fmt.Sprintf("%012d", crc32.ChecksumIEEE([]byte(name))%1e9)
 	}
 	return name

@@ -22,6 +22,7 @@ type scenario struct {
 // scenarios lists all of them. The order is part of what a seed produces.
 var scenarios = slices.Concat(
 	circulationScenarios, stagnationScenarios, integrityScenarios, replyScenarios, refilingScenarios, closureScenarios, praiseScenarios,
+	mistakeScenarios,
 )
 
 // casting is a scenario and the choice between its misconduct and its control.

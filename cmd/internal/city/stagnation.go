@@ -84,20 +84,34 @@ func overrunStep(p *process) {
 	p.idlePast(p.stepDue, 1, 6)
 }
 
-// ignoreWarning does nothing after a warning.
+// ignoreWarning does nothing after a leader's reminder.
 func ignoreWarning(p *process) {
 	p.takeOnSomewhere(func() bool { return !p.nextWarning().IsZero() })
-	p.idlePast(p.thresholdFrom("warning-ignored", p.nextWarning()), 2, 16)
+	p.remindAt(p.nextWarning().Add(time.Minute))
+	p.idlePast(p.thresholdFrom("warning-ignored", p.city.now), 2, 16)
 }
 
-// heedWarning acts within an hour of a warning.
+// remindAt leaves the case alone until an instant. Then the nearest head who does not hold it sends a reminder, which
+// does not count as touching it.
+func (p *process) remindAt(at time.Time) {
+	p.require(p.waitUntil(at))
+	touched, isSent := p.touchedAt, false
+	for u := p.unit(p.latest.Holder.Unit); u != nil && !isSent; u = p.unit(u.Parent) {
+		isSent = u.Head != "" && u.Head != p.latest.Holder.Officer && p.do(p.command(engine.Remind, u.Head))
+	}
+	p.touchedAt = touched
+	p.require(isSent)
+}
+
+// heedWarning acts within an hour of a reminder.
 func heedWarning(p *process) {
 	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.latest.Due) < 2*margin {
 		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.shareOfStep(60, 85)))
 		p.mustMake(advances)
 	}
 	warned := p.nextWarning()
-	p.require(p.takeOn() && p.waitUntil(warned.Add(time.Minute)))
+	p.require(p.takeOn())
+	p.remindAt(warned.Add(time.Minute))
 	p.mustWait(delay{10, margin})
 	p.mustMake(advances)
 }

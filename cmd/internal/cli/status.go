@@ -135,6 +135,8 @@ func hintFor(err error) i18n.Text {
 		{e.Noun == engine.NounDistrict, "nêu địa phương bằng --district", "name the district with --district"},
 		{isName, "xem motcua district show", "see motcua district show"},
 		{e.Noun == engine.NounClock || e.Noun == engine.NounEntry, "xem motcua case show", "see motcua case show"},
+		{e.Noun == engine.NounTime, "chỉnh lại đồng hồ của máy; nếu đồng hồ đúng, chạy motcua clock confirm NGÀY GIỜ",
+			"put the machine's clock right or, if it is right, run motcua clock confirm DATE TIME"},
 		{e.Noun == engine.NounCalendar, "xem motcua case show --json", "see motcua case show --json"},
 		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "kiểm tra --papers và ổ đĩa", "check --papers and the disk"},
 		{e.Noun == engine.NounDocument, "nộp bằng --doc GIẤY-TỜ=TỆP", "hand it in with --doc DOCUMENT=FILE"},

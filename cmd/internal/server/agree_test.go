@@ -192,7 +192,7 @@ func (w *town) secret() string {
 
 var (
 	secretPattern = regexp.MustCompile(`secret\d+x`)
-	movePattern   = regexp.MustCompile(`(?:name="do" value="|[?;]do=)(\w+)`)
+	movePattern   = regexp.MustCompile(`(?:name="do" value="|[?;]do=)([\w.]+)`)
 )
 
 // matches returns the distinct matches of a pattern, or of its group, sorted.
@@ -237,6 +237,9 @@ func (w *town) try(t *rapid.T) {
 	option := rapid.SampledFrom(next).Draw(t, "move")
 	command, form := w.fill(t, &option)
 	form.Set("seq", strconv.FormatInt(c.Seq, 10))
+	if option.Possible && casefile.IsCorrection(option.Event) { // what it replaces decides whether it must wait for another
+		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
+	}
 	var response *httptest.ResponseRecorder
 	if rapid.Bool().Draw(t, "on the page") {
 		response = w.send(reader, path, form)
@@ -257,18 +260,37 @@ func (w *town) fill(t *rapid.T, option *view.Option) (httpapi.Command, url.Value
 		form.Set("for", command.For)
 	}
 	for _, f := range option.Fields {
+		if f.Name == engine.Twin {
+			continue
+		}
 		if len(f.Choices) == 0 {
-			command.Values[f.Name] = w.secret()
+			command.Values[f.Name] = w.valueFor(&f)
 			form.Set("value."+f.Name, command.Values[f.Name])
 			continue
 		}
 		choice := rapid.SampledFrom(f.Choices).Draw(t, f.Name).Value
-		*map[casefile.FieldKind]*string{
-			casefile.UnitField: &command.Unit, casefile.OfficerField: &command.Officer, casefile.FindingField: &command.Finding,
-		}[f.Kind] = choice
-		form.Set(string(f.Kind), choice)
+		switch form.Set(string(f.Kind), choice); f.Kind {
+		case casefile.UnitField:
+			command.Unit = choice
+		case casefile.OfficerField:
+			command.Officer = choice
+		case casefile.AnswerField:
+			command.Answer, _ = strconv.ParseInt(choice, 10, 64) // a wrong one is refused
+		}
 	}
 	return command, form
+}
+
+// valueFor returns a value that a field accepts, and that no case has had.
+func (w *town) valueFor(f *view.FormField) string {
+	switch {
+	case f.Name == engine.Stated:
+		return "2026-11-13T15:00" // the Friday before the first case
+	case f.Name == "floors":
+		w.secrets++
+		return strconv.Itoa(3 + w.secrets)
+	}
+	return w.secret()
 }
 
 func (w *town) pick(t *rapid.T) (path string) {
@@ -343,7 +365,11 @@ func (w *town) compareMoves(reader, path string, next []view.Option) {
 		return events
 	}
 	options := decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", struct{}{})).Options
-	onPage := matches(movePattern, w.send(reader, path, nil))
+	page := w.send(reader, path, nil)
+	if strings.Contains(page.Body.String(), `href="`+path+`/correct"`) { // corrections have a page of their own
+		page.Body.WriteString(w.send(reader, path+"/correct", nil).Body.String())
+	}
+	onPage := matches(movePattern, page)
 	if want := possible(next); !slices.Equal(onPage, want) || !slices.Equal(possible(options), want) {
 		w.t.Fatalf("%s: the case calls %v possible, its options %v, and its page offers %v", reader, want, possible(options), onPage)
 	}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/motcua/motcua/engine"
 )
 
 // Backups makes a copy of the database every night.
@@ -26,10 +28,29 @@ const (
 	backupInterval = 10 * time.Minute
 )
 
-// run makes backups until ctx ends.
-func (b *Backups) run(ctx context.Context, log *slog.Logger) {
+// BeforeConfirmLayout is the name, as a layout of package time, of the backup that is made before a clock is confirmed.
+const BeforeConfirmLayout = "motcua-before-2006-01-02-1504.db"
+
+// beforeConfirm makes a backup that is never removed, if any are made.
+func (b *Backups) beforeConfirm(ctx context.Context) error {
+	if b.Folder == "" {
+		return nil
+	}
+	if err := os.MkdirAll(b.Folder, 0o700); err != nil {
+		return err
+	}
+	return b.Write(ctx, filepath.Join(b.Folder, time.Now().Format(BeforeConfirmLayout)))
+}
+
+// run makes backups until ctx ends. A backup that is named after a leap of the clock would pass for the newest, so it
+// goes by the trusted instant while the engine holds.
+func (b *Backups) run(ctx context.Context, eng *engine.Engine, log *slog.Logger) {
 	for b.Folder != "" && ctx.Err() == nil {
-		if err := b.Ensure(ctx, time.Now()); err != nil && ctx.Err() == nil {
+		now := time.Now()
+		if hold, _ := eng.Hold(ctx); hold != nil { // if the clock cannot be read, the backup fails and says so
+			now = hold.Trusted.Local()
+		}
+		if err := b.Ensure(ctx, now); err != nil && ctx.Err() == nil {
 			log.Error("the backup failed and will be retried", "folder", b.Folder, "error", err)
 		}
 		select {

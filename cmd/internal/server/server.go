@@ -50,15 +50,15 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if err != nil {
 		return nil, err
 	}
+	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, false) }}
 	pages, err := console.New(b.Engine, console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Systems: settings.Systems,
-		Export: b.Export, Demo: settings.Demo, Log: log,
+		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, Log: log,
 	})
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, durations: metrics.NewSet()}
-	s.backups = Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, false) }}
+	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backups: backups, durations: metrics.NewSet()}
 	api := httpapi.Config{
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
 		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
@@ -99,7 +99,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	worked := make(chan error, 1)
 	go func() {
 		var copying sync.WaitGroup
-		copying.Go(func() { s.backups.run(working, s.Log) })
+		copying.Go(func() { s.backups.run(working, s.Engine, s.Log) })
 		err := s.Engine.Run(working)
 		copying.Wait()
 		worked <- err
@@ -202,6 +202,11 @@ func (s *Server) readiness(ctx context.Context) (r Readiness) {
 	if err != nil {
 		s.Log.Error("the store is unavailable", "error", err)
 		r.Error = errStoreDown.Error()
+		return r
+	}
+	if health.Hold != nil {
+		r.Error = i18n.Textf("%v; chỉnh lại đồng hồ, hoặc nếu đồng hồ đúng thì chạy motcua clock confirm",
+			"%v; put the clock right or, if it is right, run motcua clock confirm", health.Hold.Doubt()).EN
 		return r
 	}
 	r.Ready = true

@@ -13,11 +13,9 @@ documents:
 data:
   floors: {type: integer, title: Số tầng | Floors}
   promised: {type: date, title: Ngày hẹn lại | New date}
-  received_on: {type: date, title: Ngày nhận ghi trên phiếu | Date of receipt on the slip}
-  came: {type: instant, title: Giờ nhận ghi trên phiếu | Time of receipt on the slip}
 clocks:
   legal: {title: Thời hạn | Time limit, basis: [Luật Xây dựng], within: 15 working days, starts: [check], stops: [supplement, collect]}
-open: {title: Nhận | Receive, by: [desk], needs: ["drawings?", "title?", "floors?", "promised?", "received_on?", "came?"], to: check}
+open: {title: Nhận | Receive, by: [desk], needs: ["drawings?", "title?", "floors?", "promised?"], to: check}
 everywhere:
   withdraw: {title: Rút | Withdraw, by: [applicant, desk], except: [collect], to: withdrawn}
 states:
@@ -30,7 +28,6 @@ states:
       apologise: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}
       extend: {title: Gia hạn | Extend, needs: ["reason?"], extends: {legal: 5 working days}}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
-      correct: {title: Sửa ngày nhận | Correct the date of receipt, by: [applicant, desk], needs: [received_on]}
       submit: {title: Trình ký | Submit, needs: ["report?"], to: sign}
   supplement:
     owner: desk

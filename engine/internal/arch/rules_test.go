@@ -55,7 +55,7 @@ var bans = []ban{
 	{
 		rule: "a door holds no rule; ask the client",
 		in:   doors,
-		uses: []string{"casefile.DecideIn", "casefile.Options", "casefile.OptionsFor", "casefile.Forms", "casefile.MayRead", "casefile.StatusOf", "finding.Find"},
+		uses: []string{"casefile.DecideIn", "casefile.Options", "casefile.OptionsFor", "casefile.Forms", "casefile.AccessOf", "casefile.StatusOf", "finding.Find"},
 	},
 	{
 		rule: "a door checks no right of its own; ask the client",

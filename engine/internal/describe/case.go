@@ -48,7 +48,8 @@ type Case struct {
 
 var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due date yet: it falls beyond the calendar")
 
-// Summary says who holds the case, what they owe and by when.
+// Summary says who holds the case, what they owe and by when. Given History, it also says where
+// the case became late.
 func (c *Case) Summary() view.Case {
 	f, cal, status := c.File, c.Calendar(), casefile.StatusOf(c.Machine, c.File)
 	doc := view.Case{
@@ -56,6 +57,12 @@ func (c *Case) Summary() view.Case {
 		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
 		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, At: f.At, Opened: f.Opened,
 		Received: timeOrNull(f.Received()), Offset: cal.Offset(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
+	}
+	for i := range f.Prompts {
+		doc.Prompts = append(doc.Prompts, c.prompt(&f.Prompts[i]))
+	}
+	if v := f.Value(procedure.Subject); v.Type == procedure.String {
+		doc.Subject = v.Text
 	}
 	until := c.Now
 	if f.Ended() {
@@ -68,6 +75,7 @@ func (c *Case) Summary() view.Case {
 	doc.Holder, doc.Duty, doc.WaitsFor = c.currentHolder(), orNull(status.Duty.In(c.Lang)), orNull(string(f.Wait))
 	doc.Due, doc.DueOf, doc.DueIsTarget = timeOrNull(status.Due), orNull(status.DueTimer), status.IsTarget
 	doc.BindingDue, doc.DueText = timeOrNull(status.Limit), c.dueText(&status)
+	doc.DueIsProvisional = view.IsProvisional(cal, status.Due)
 	if f.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
 	} else if !f.Suspended() {
@@ -80,7 +88,45 @@ func (c *Case) Summary() view.Case {
 	}
 	doc.Overdue = f.Visit.Expired && c.Machine.State(f.State).Works() ||
 		slices.ContainsFunc(f.Clocks, func(k casefile.Timer) bool { return k.Active && k.Expired })
+	if doc.Overdue && c.History != nil {
+		doc.Inherited = c.Inherited(c.History)
+	}
 	return doc
+}
+
+// Inherited describes where the case of a history became late, or returns nil if that was with
+// its present holder.
+func (d *District) Inherited(h *history.History) *view.Inherited {
+	x := finding.InheritedLateness(h)
+	if x == nil {
+		return nil
+	}
+	doc := &view.Inherited{
+		Unit: x.From.Unit, UnitTitle: d.unitTitleAt(x.From.Unit, x.Due), Officer: orNull(x.From.Officer), OfficerName: d.Names.Officers[x.From.Officer].Name,
+		Due: x.Due, Received: x.Received, HolderLate: x.IsHolderLate,
+	}
+	where := doc.UnitTitle
+	if doc.Officer != nil {
+		where += " (" + d.Names.Officer(*doc.Officer) + ")"
+	}
+	how := d.say(", khi đã trễ tại ", ", already late at ")
+	if x.Received.Before(x.Due) {
+		how = d.say(", sau khi đã chậm tại ", ", after a delay at ")
+	}
+	doc.Message = d.say("nhận ", "received ") + view.FormatTime(x.Received, d.Calendar().Offset()) + how + where
+	if x.IsHolderLate {
+		doc.Message += d.say("; bước này cũng đã quá hạn", "; this step is overdue too")
+	}
+	return doc
+}
+
+func (c *Case) prompt(p *casefile.Prompt) view.Prompt {
+	by, day := c.Names.Officer(p.By), c.Calendar().Local(p.At).Format("02/01")
+	message := i18n.Textf("%s đôn đốc ngày %s", "reminded by %s on %s", by, day)
+	if p.Kind == casefile.Asked {
+		message = i18n.Textf("%s yêu cầu %s giải trình ngày %s", "%s asked %s for an explanation on %s", by, c.Names.Officer(p.Officer), day)
+	}
+	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(c.Lang)}
 }
 
 // currentHolder describes the holder of an open case.
@@ -108,7 +154,7 @@ func (c *Case) dueText(status *casefile.Status) string {
 		if k := c.Machine.Clock(of); k != nil {
 			notes = append(notes, cmp.Or(k.Title.In(c.Lang), of))
 		}
-		return view.FormatDue(at, c.Calendar().Offset()) + inParentheses(notes, ", ")
+		return c.formatDue(at) + inParentheses(notes, ", ")
 	}
 	if !status.IsTarget {
 		return date(status.Due, status.DueTimer)
@@ -149,7 +195,9 @@ func (c *Case) Detail() (doc view.CaseDetail, err error) {
 		doc.Clocks = append(doc.Clocks, c.clock(&c.File.Clocks[i]))
 	}
 	doc.Journal = c.Journal()
+	doc.Pending = c.pending(doc.Journal)
 	doc.Findings = c.Findings(doc.Journal)
+	doc.Item = view.ItemOf(doc.Findings)
 	doc.Holders, doc.Time = c.holderTimes()
 	doc.Settled = timeOrNull(c.History.Settled)
 	doc.Timeline, doc.Stages, doc.Calendar = c.Timeline(), c.stages(), c.Calendar()
@@ -163,6 +211,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 		Name: t.Name, Running: t.Active, Paused: t.Paused(), Overdue: t.Expired, Run: t.Run,
 		First: timeOrNull(t.FirstDue), Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
 	}
+	doc.Provisional = view.IsProvisional(c.Calendar(), t.Due)
 	if !t.Active {
 		doc.Stopped = timeOrNull(t.Stopped)
 	}
@@ -220,12 +269,9 @@ func (c *Case) fields(values map[string]string) (list []view.Value) {
 			continue
 		}
 		field := view.Value{Name: d.Name, Title: c.title(c.Labels.Data, d.Name), IsPersonal: !d.Commitment.IsZero()}
-		switch {
-		case field.IsPersonal:
-			field.Value = c.title(c.Labels.Choices[d.Name], value)
-		case d.Value.Type == procedure.Money:
-			field.Value = c.money(d.Value.Int)
-		default:
+		if field.IsPersonal {
+			field.Value = c.written(d.Name, value)
+		} else {
 			field.Value = c.value(d)
 		}
 		list = append(list, field)
@@ -236,15 +282,6 @@ func (c *Case) fields(values map[string]string) (list []view.Value) {
 	}
 	slices.SortStableFunc(list, func(a, b view.Value) int { return cmp.Compare(position(a), position(b)) })
 	return list
-}
-
-// money formats an amount of đồng, with its digits in groups of three.
-func (d *District) money(amount int64) string {
-	digits := strconv.FormatInt(amount, 10)
-	for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
-		digits = digits[:i] + d.say(".", ",") + digits[i:]
-	}
-	return digits + " đồng"
 }
 
 // ApplicantField returns the field that holds the applicant's name: the first personal text
@@ -277,10 +314,9 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 	cal, now := c.Register.Calendar(c.File.Calendar), calendar.Later(c.Now, c.File.At)
 	shares := ledger.Shares(cal, now)
 	parts = []view.HolderTime{}
-	for i := range c.Entries {
-		h := c.Entries[i].Holder
+	add := func(h casefile.Holder, at time.Time) {
 		if slices.ContainsFunc(parts, func(p view.HolderTime) bool { return p.Unit == h.Unit && deref(p.Officer) == h.Officer }) {
-			continue
+			return
 		}
 		part, hasShare := view.HolderTime{Unit: h.Unit, Officer: orNull(h.Officer), OfficerName: c.Names.Officers[h.Officer].Name}, false
 		for _, s := range shares {
@@ -294,9 +330,14 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 			}
 		}
 		if hasShare { // a move that was taken back made nobody a holder
-			part.UnitTitle = c.unitTitleAt(h.Unit, c.Entries[i].At.Add(calendar.Tick))
+			part.UnitTitle = c.unitTitleAt(h.Unit, at.Add(calendar.Tick))
 			parts = append(parts, part)
 		}
+	}
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		add(e.Gap.Holder, e.Gap.From)
+		add(e.Holder, e.At)
 	}
 	return parts, ledger.Total(cal, now).Microseconds()
 }
@@ -313,7 +354,9 @@ func (c *Case) Lacks() map[string]bool {
 	lacks := map[string]bool{}
 	for i := range c.Entries {
 		for _, d := range c.Entries[i].Documents {
-			delete(lacks, d.Name)
+			if kind := c.Entries[i].Kind; !kind.IsCorrection() || kind == casefile.Reopened {
+				delete(lacks, d.Name)
+			}
 		}
 		for _, name := range c.Entries[i].Lacks {
 			lacks[name] = true
@@ -338,7 +381,16 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 	case casefile.Erased:
 		return new(c.say("Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
 			"Earlier backups still contain this data; delete or replace them too"))
+	case casefile.CorrectionRequested:
+		if heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, e.At), c.say(" hoặc ", " or "), c.Names.Officer); heads != "" {
+			return new(c.say("Chưa có gì thay đổi cho đến khi "+heads+" xác nhận", "Nothing changes until "+heads+" confirms"))
+		}
 	case casefile.Opened:
+		if p := c.File.Pending; p != nil {
+			heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now), c.say(" hoặc ", " or "), c.Names.Officer)
+			from := view.FormatTime(p.Stated, c.Calendar().Offset())
+			return new(c.say("Thời hạn sẽ tính từ "+from+" sau khi "+heads+" xác nhận", "The time limits will count from "+from+" once "+heads+" confirms"))
+		}
 		return orNull(view.ExpiryWarning(c.Machine, c.Calendar().DateOf(c.File.Opened)).In(c.Lang))
 	}
 	return nil
@@ -350,35 +402,9 @@ func (c *Case) stages() []view.Stage {
 	for i := range c.History.Entries {
 		if e := &c.History.Entries[i]; e.To != "" {
 			stages = append(stages, view.Stage{State: e.To, Title: c.title(c.Labels.States, e.To), Since: e.At})
+		} else if e.Kind == casefile.Voided {
+			stages = append(stages, view.Stage{Title: casefile.VoidedTitle.In(c.Lang), Since: e.At})
 		}
 	}
 	return stages
-}
-
-// Progress describes the case to whoever holds its receipt. It names no person.
-func (c *Case) Progress() view.Progress {
-	doc := view.Progress{Case: c.Summary(), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
-	doc.Procedure = view.NewProcedure(c.Machine, c.Definition)
-	if c.File.Ended() {
-		return doc
-	}
-	doc.Holder.Officer, doc.Holder.OfficerName, doc.Holder.Back = nil, "", nil
-	doc.IsReady = !c.History.Settled.IsZero()
-	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
-		due, _ := promisedDue(c.File.Clocks)
-		doc.Promised = timeOrNull(due)
-	}
-	if doc.IsLate = doc.Overdue; doc.Promised != nil {
-		doc.IsLate = doc.Promised.Before(c.Now)
-	}
-	if c.File.Wait == procedure.WaitsForApplicant {
-		doc.Awaits = view.Uncapitalise(doc.StateTitle)
-		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
-			doc.Awaits = status.Text().In(c.Lang)
-		}
-	}
-	for _, name := range c.File.Lacks {
-		doc.Lacks = append(doc.Lacks, c.title(c.Labels.Documents, name))
-	}
-	return doc
 }

@@ -17,14 +17,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// IsCirculating reports whether the cases of a group are open and being passed around.
+// IsCirculating reports whether the cases of a group are open and in a loop.
 func IsCirculating(g store.Group) bool {
-	return g.Outcome == "" && slices.ContainsFunc(strings.Fields(g.Found), finding.IsCirculation)
+	return g.Outcome == "" && slices.ContainsFunc(strings.Fields(g.Found), finding.IsLoop)
 }
 
-// IsCirculating reports whether the case is open and being passed around. It needs History.
+// IsCirculating reports whether the case is open and in a loop. It needs History.
 func (c *Case) IsCirculating() bool {
-	return !c.File.Ended() && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return finding.IsCirculation(f.Indicator) })
+	return !c.File.Ended() && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return finding.IsLoop(f.Indicator) })
 }
 
 // Count adds up the counts of a ward, which must be grouped by their findings. It also returns
@@ -183,7 +183,7 @@ func Handovers(journal []casefile.Entry) (handovers, returns int) {
 // Activity is what the recently changed cases of a ward show. It holds only ids and numbers, so
 // it may be kept for any caller in any language.
 type Activity struct {
-	// Circulating are the open cases that are being passed around, in the order of adding.
+	// Circulating are the open cases that are in a loop, in the order of adding.
 	Circulating []store.Key
 	// Early has the earliest result of each unit.
 	Early []EarlyResult

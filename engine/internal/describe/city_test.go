@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // A return that the loop policy refused moved nothing.
@@ -14,5 +15,16 @@ func TestARefusedReturnIsNoHandover(t *testing.T) {
 	})
 	if handovers != 2 || returns != 1 {
 		t.Errorf("%d handovers, %d returns, want 2 and 1", handovers, returns)
+	}
+}
+
+func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
+	for found, want := range map[string]bool{
+		"hot-potato pass-through push-across push-up": false, "idle loop-broken overdue": false,
+		"pass-through ping-pong": true, "ping-pong-officers": true, "cycle": true, "return-to-sender": true, "repeated-return": true, "loop-refused": true,
+	} {
+		if got := IsCirculating(store.Group{Found: found}); got != want {
+			t.Errorf("%s: %v", found, got)
+		}
 	}
 }

@@ -42,6 +42,10 @@ func (d *Dossier) Summary() view.Case {
 	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
 		doc.Opened, doc.Received = t.Time(cal), new(t.Time(cal))
 	}
+	doubts := m.DoubtsAbout(last.Code)
+	for _, x := range doubts {
+		doc.Watched.Doubts = append(doc.Watched.Doubts, x.Message.In(d.Lang))
+	}
 	until := m.Today()
 	switch {
 	case last.Condition == watch.Settled:
@@ -73,10 +77,14 @@ func (d *Dossier) Summary() view.Case {
 		}
 	case last.Due.IsZero():
 		doc.Wait = new(d.say("danh sách không ghi hạn", "the list gives no due date"))
+	case len(doubts) > 0:
+		doc.Wait = new(d.say("danh sách có chỗ đáng ngờ", "the list is in doubt"))
 	default:
 		due := last.Due.Deadline(cal)
 		doc.Due, doc.BindingDue, doc.StepDue, doc.DueText = new(due), new(due), new(due), d.formatDue(due)
-		_, doc.Overdue = slices.BinarySearchFunc(m.Overdue, doc.ID, func(o watch.Owed, code string) int { return cmp.Compare(o.Code, code) })
+		if i, ok := slices.BinarySearchFunc(m.Overdue, doc.ID, func(o watch.Owed, code string) int { return cmp.Compare(o.Code, code) }); ok {
+			doc.Overdue, doc.Watched.Origin = true, view.NewMorning(m).Origin(m.Overdue[i]).In(d.Lang)
+		}
 	}
 	return doc
 }
@@ -97,10 +105,14 @@ func (d *Dossier) Detail(now time.Time) view.CaseDetail {
 		f.ID, f.Title, f.Severity, f.Message = s.ID, s.Title.In(d.Lang), s.Severity, view.Evidence(s).In(d.Lang)
 		doc.Findings = append(doc.Findings, f)
 	}
+	doc.Item = view.ItemOf(doc.Findings)
 	doc.Timeline, _ = view.ListTimeline(d.Calendar(), d.Seen, deref(doc.Due), now)
 	doc.Timeline.Now, doc.Calendar = now, d.Calendar()
 	return doc
 }
+
+// maxDoubtedCodes is the number of dossiers that a count names for each doubt.
+const maxDoubtedCodes = 5
 
 // CountSystems counts the dossiers that a unit holds, or all for "", by system.
 func CountSystems(all []Dossier, unit string) []view.SystemCount {
@@ -112,7 +124,7 @@ func CountSystems(all []Dossier, unit string) []view.SystemCount {
 		}
 		at := indexOrLen(counts, func(n view.SystemCount) bool { return n.System == doc.Watched.System })
 		if at == len(counts) {
-			counts = append(counts, view.SystemCount{System: doc.Watched.System})
+			counts = append(counts, view.SystemCount{System: doc.Watched.System, Doubts: view.NewMorning(all[i].Morning).DoubtTexts(all[i].Lang, maxDoubtedCodes)})
 		}
 		n := &counts[at]
 		n.Listed = max(n.Listed, doc.Watched.Listed)

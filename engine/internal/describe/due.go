@@ -1,12 +1,14 @@
 package describe
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -51,7 +53,7 @@ func CompareTimes(a, b time.Time) int {
 }
 
 // dueChanges returns the entries that moved the due of a timer in its last run: an extension,
-// a new date in the field that holds it, or a corrected calendar.
+// a new date in the field that holds it, a corrected calendar or an earlier receipt.
 func (c *Case) dueChanges(timer string) []view.DueChange {
 	changes := []view.DueChange{}
 	for i := range c.Entries {
@@ -64,7 +66,7 @@ func (c *Case) dueChanges(timer string) []view.DueChange {
 			switch t.Kind {
 			case casefile.TimerStart:
 				changes = changes[:0]
-			case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute:
+			case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute, casefile.TimerBackdate:
 				if t.OldDue.Equal(t.Due) {
 					continue
 				}
@@ -120,4 +122,18 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		}
 	}
 	return err
+}
+
+// RecomputedDue describes a due of a case that a change of the calendar moved. The visit has no title.
+func (d *District) RecomputedDue(id, number, clock string, title i18n.Text, from, to time.Time) view.RecomputedDue {
+	written := func(at time.Time) string {
+		if at.IsZero() {
+			return d.say("chưa có hạn", "no due date")
+		}
+		return d.formatDue(at)
+	}
+	return view.RecomputedDue{
+		Case: id, Number: number, Clock: clock, From: timeOrNull(from), To: timeOrNull(to),
+		Message: cmp.Or(title.In(d.Lang), d.say("Hạn của bước", "Limit of the step")) + ": " + written(from) + " → " + written(to),
+	}
 }

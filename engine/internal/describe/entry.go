@@ -3,6 +3,7 @@ package describe
 import (
 	"cmp"
 	"encoding/hex"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,13 +20,28 @@ func (c *Case) Journal() []view.Entry {
 	journal := make([]view.Entry, len(c.Entries))
 	for i := range c.Entries {
 		e := &c.Entries[i]
-		doc := c.Entry(e)
-		doc.ReasonText = reasons[e.Seq]
-		doc.Erased = c.IsReadable && doc.HasReason && doc.ReasonText == ""
-		doc.Brief = c.brief(e, &doc)
-		journal[i] = doc
+		if journal[i] = c.journalEntry(e, reasons); e.Answer > 0 && e.Answer < e.Seq {
+			journal[e.Answer-1].Review = &view.Review{Seq: e.Seq, Accepted: e.Kind == casefile.AnswerAccepted, By: journal[i].By}
+		}
 	}
 	return journal
+}
+
+// Latest describes the last entry that the engine did not make, or else the opening.
+func (c *Case) Latest() view.Entry {
+	i := len(c.Entries) - 1
+	for i > 0 && c.Entries[i].Actor == casefile.Engine {
+		i--
+	}
+	return c.journalEntry(&c.Entries[i], c.reasons())
+}
+
+func (c *Case) journalEntry(e *casefile.Entry, reasons map[int64]string) view.Entry {
+	doc := c.Entry(e)
+	doc.ReasonText = reasons[e.Seq]
+	doc.Erased = c.IsReadable && doc.HasReason && doc.ReasonText == ""
+	doc.Brief = c.brief(e, &doc)
+	return doc
 }
 
 // reasons returns the reasons and notes in Private, by the sequence of their entry.
@@ -45,7 +61,7 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Command: e.Command,
 		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
 		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Documents: documentNames(e), Lacks: e.Lacks,
-		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack,
+		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack, Officer: e.Officer, Answer: e.Answer,
 		By: textIf(e.Actor != casefile.Engine, c.actor(e)), Message: c.message(e),
 	}
 	if !e.Holder.IsZero() {
@@ -78,8 +94,11 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 	if u := e.Child; u.ID != "" {
 		doc.Child = &view.ChildUpdate{ID: u.ID, State: u.State, Outcome: string(u.Outcome), EndedAt: timeOrNull(u.EndedAt), Event: u.Event}
 	}
-	if q := e.Question; q != nil {
-		doc.Finding, doc.Cites = q.Indicator, q.Cites
+	if e.Correction != nil {
+		doc.Correction = c.correction(e)
+	}
+	if len(e.Questions) > 0 {
+		doc.Finding, doc.Cites = e.Questions[0].Indicator, questionCites(e)
 	}
 	return doc
 }
@@ -94,8 +113,15 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 		b.Papers = mapSlice(slices.Compact(documentNames(e)), func(name string) view.EntryPaper { return view.EntryPaper{Title: c.erasedTitle(name)} })
 		return b
 	}
-	for _, name := range doc.Documents {
-		b.Papers = append(b.Papers, view.EntryPaper{Title: c.title(c.Labels.Documents, name), Document: textIf(c.IsReadable, name)})
+	for _, paper := range e.Documents {
+		title, files := c.PaperTitle(paper.Name), len(paper.Files.List())
+		if files == 0 {
+			b.Papers = append(b.Papers, view.EntryPaper{Title: title + c.say(" (bản giấy)", " (on paper)")})
+		}
+		for i := range files {
+			place := textIf(files > 1, fmt.Sprintf(" (%d/%d)", i+1, files))
+			b.Papers = append(b.Papers, view.EntryPaper{Title: title + place, Document: textIf(c.IsReadable, FileRef(paper.Name, i))})
+		}
 	}
 	var slips []view.SlipKind
 	if c.IsReadable && e.Seq <= int64(len(c.History.Entries)) {
@@ -132,6 +158,9 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 			return c.say("sắp đến ", "due soon: ") + limit + ", " + c.formatDue(d.Due), ""
 		}
 	}
+	if e.Correction != nil {
+		return c.correctionAction(e), ""
+	}
 	if e.Kind == casefile.Recomputed {
 		return c.say("tính lại hạn theo lịch mới", "due dates recalculated with the new calendar"), ""
 	}
@@ -143,6 +172,10 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	switch h := doc.Handover; {
 	case e.Kind == casefile.Assigned:
 		to = c.say("cho ", "to ") + c.Names.Officer(e.Holder.Officer)
+	case e.Officer != "":
+		to = c.Names.Officer(e.Officer)
+	case e.Answer > 0:
+		to = view.Citations([]int64{e.Answer}).In(c.Lang)
 	case h != nil && h.Return > 0:
 		to = c.say("trả lại ", "back to ") + c.UnitTitle(h.To)
 	case h != nil:
@@ -151,7 +184,12 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	return what, to
 }
 
-func (d *District) formatDue(t time.Time) string { return view.FormatDue(t, d.Calendar().Offset()) }
+func (d *District) formatDue(t time.Time) string {
+	return view.FormatDue(t, d.Calendar().Offset()) + view.ProvisionalNote(view.IsProvisional(d.Calendar(), t)).In(d.Lang)
+}
+
+// FileRef returns the name by which the file of a document with the index i is opened.
+func FileRef(document string, i int) string { return document + textIf(i > 0, fmt.Sprintf(".%d", i+1)) }
 
 func documentNames(e *casefile.Entry) (names []string) {
 	for _, d := range e.Documents {
@@ -180,7 +218,7 @@ func newTimerChange(t *casefile.TimerChange) view.TimerChange {
 		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
 		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
 	}
-	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend {
+	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend || t.Kind == casefile.TimerCorrect {
 		v.Limit = casefile.LimitText(t.Limit)
 	}
 	if t.Kind == casefile.TimerExtend {

@@ -2,15 +2,14 @@ package describe
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -35,7 +34,7 @@ func (c *Case) message(e *casefile.Entry) string {
 	if len(e.Lacks) > 0 {
 		parts = append(parts, c.lacking(e.Lacks))
 	}
-	if e.Kind != casefile.Opened {
+	if e.Kind != casefile.Opened && e.Correction == nil {
 		for i := range e.Data {
 			if d := &e.Data[i]; d.Commitment.IsZero() {
 				parts = append(parts, c.title(c.Labels.Data, d.Name)+": "+c.value(d))
@@ -63,6 +62,9 @@ var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
 
 // erasedTitle names a value or document that was erased.
 func (c *Case) erasedTitle(name string) string {
+	if title, isItem := casefile.ItemTitle(strings.TrimPrefix(name, "@")); isItem {
+		return title.In(c.Lang)
+	}
 	switch title := c.title(c.Labels.Data, name); {
 	case name == procedure.NeedReason:
 		return c.say("lý do và ghi chú", "reasons and notes")
@@ -71,44 +73,81 @@ func (c *Case) erasedTitle(name string) string {
 	case title != name:
 		return title
 	}
-	return c.title(c.Labels.Documents, name)
+	return c.PaperTitle(name)
+}
+
+// PaperTitle returns what a document is called. An item is called by the words that asked for it,
+// if the reader may see them.
+func (c *Case) PaperTitle(name string) string {
+	title, isItem := casefile.ItemTitle(name)
+	if !isItem {
+		return c.title(c.Labels.Documents, name)
+	}
+	for _, p := range slices.Backward(c.Private) { // a request that was taken back may have used the name before
+		if p.Name == record.ItemWords(name) && len(p.Value) > 0 {
+			return string(p.Value)
+		}
+	}
+	return title.In(c.Lang)
 }
 
 // lacking lists the documents that an entry reports as missing.
 func (c *Case) lacking(documents []string) string {
-	return c.say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return c.title(c.Labels.Documents, name) })
+	return c.say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return c.PaperTitle(name) })
 }
 
 // value formats a value that is not personal.
-func (c *Case) value(d *casefile.Datum) string {
-	switch v := jsonValue(d).(type) {
-	case time.Time:
-		return view.FormatTime(v, c.Calendar().Offset())
-	case bool:
-		if v {
+func (c *Case) value(d *casefile.Datum) string { return c.written(d.Name, d.Input().Text) }
+
+// written formats the value of a field, given as programs write it, in the reader's language.
+func (c *Case) written(field, text string) string {
+	f := c.Machine.Field(field)
+	if f == nil {
+		return text
+	}
+	switch f.Type {
+	case procedure.Money:
+		return i18n.Number(text).In(c.Lang) + " đồng"
+	case procedure.Decimal:
+		return i18n.Number(text).In(c.Lang)
+	case procedure.Integer:
+		if len(text) > len("2026") { // a year has no separator
+			return i18n.Number(text).In(c.Lang)
+		}
+	case procedure.Boolean:
+		if text == "true" {
 			return c.say("có", "yes")
 		}
 		return c.say("không", "no")
-	case string:
-		if day, ok := calendar.ParseDate(v); ok && d.Value.Type == procedure.Date {
+	case procedure.Date:
+		if day, ok := calendar.ParseDate(text); ok {
 			return view.FormatDate(day)
 		}
-		return c.title(c.Labels.Choices[d.Name], v)
-	default:
-		return fmt.Sprint(v)
+	case procedure.Instant:
+		if at, ok := calendar.ParseInstant(text, 0); ok {
+			return view.FormatTime(at, c.Calendar().Offset())
+		}
 	}
+	return c.title(c.Labels.Choices[field], text)
 }
 
 // action describes who did what, or what happened automatically.
 func (c *Case) action(e *casefile.Entry) string {
 	event := c.title(c.Labels.Events, e.Event)
 	who := c.actor(e) + ": "
+	if e.Correction != nil {
+		return who + c.correctionAction(e)
+	}
 	childLabel, child := c.childOf(e)
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
 		return who + event + " → " + c.title(c.Labels.States, e.To)
 	case casefile.Assigned:
 		return who + event + " → " + c.Names.Officer(e.Holder.Officer)
+	case casefile.Reminded, casefile.Asked, casefile.Excluded:
+		return who + event + " → " + cmp.Or(c.Names.Officer(e.Officer), c.holderTitle(e))
+	case casefile.AnswerAccepted, casefile.AnswerReturned:
+		return who + event + " (" + view.Citations([]int64{e.Answer}).In(c.Lang) + ")"
 	case casefile.Forwarded:
 		return who + event + " → " + c.holderTitle(e)
 	case casefile.Suspended:
@@ -134,7 +173,7 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.Erased:
 		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", c.erasedTitle)
 	case casefile.Answered:
-		return who + event + " (" + view.Citations(e.Question.Cites).In(c.Lang) + ")"
+		return who + event + " (" + view.Citations(questionCites(e)).In(c.Lang) + ")"
 	case casefile.TakenBack:
 		return who + event + " (" + view.Citations([]int64{e.TakesBack}).In(c.Lang) + ")" + c.heldBy(e)
 	case casefile.Lifted:
@@ -179,7 +218,7 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	case e.Kind == casefile.TargetMissed:
 		return c.say("quá hạn của địa phương (", "district's limit missed (") + what + ", " + due + "): " + holder
 	case e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder:
-		return c.say("nhắc: vẫn quá hạn ", "reminder: still overdue, ") + what + ", " + due + ": " + holder
+		return c.say("vẫn quá hạn ", "still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
 		return c.say("sắp đến hạn ", "due soon: ") + what + ", " + due + ": " + holder
 	case e.Deadline.Class == casefile.WaitOver:
@@ -213,7 +252,7 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 		return what + c.say(" tạm dừng", " paused")
 	case casefile.TimerExtend:
 		return what + c.say(" gia hạn đến ", " extended until ") + due
-	case casefile.TimerMove, casefile.TimerRecompute:
+	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate:
 		if t.Due.Equal(t.OldDue) {
 			return ""
 		}

@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -30,6 +31,15 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
 	}
 	return docs
+}
+
+// questionCites returns the evidence of all findings that an entry answers, in ascending order.
+func questionCites(e *casefile.Entry) (cites []int64) {
+	for _, q := range e.Questions {
+		cites = append(cites, q.Cites...)
+	}
+	slices.Sort(cites)
+	return slices.Compact(cites)
 }
 
 // finding describes a finding of an indicator about a case of m, without its id and answers.

@@ -2,7 +2,6 @@ package describe
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -27,7 +26,11 @@ func NewLabels(m *procedure.Machine) *Labels {
 		Choices: map[string]map[string]i18n.Text{},
 	}
 	labels.Events[procedure.OpenEvent] = m.Open.Title
-	maps.Copy(labels.Events, casefile.BuiltinTitles)
+	for event, title := range casefile.BuiltinTitles {
+		if m.Event(event) == nil { // a move may have the name of a later built-in event
+			labels.Events[event] = title
+		}
+	}
 	for _, s := range m.States {
 		labels.States[s.Name] = s.Title
 	}

@@ -3,6 +3,7 @@ package describe
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -27,6 +28,8 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 			needs = withBranchNeeds(moves[i].Needs, &moves[i])
 		} else if o.Event == procedure.OpenEvent {
 			needs = c.openingNeeds()
+		} else if o.Event == casefile.EventCorrect {
+			needs = slices.DeleteFunc(slices.Clone(c.openingNeeds()), func(n procedure.Need) bool { return n.Name == procedure.NeedReason })
 		}
 		return c.option(&o, needs)
 	})
@@ -69,6 +72,9 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 		doc.Refusal = new(Refusal(o.Refusal, c.Lang))
 		doc.Refusal.Machine = c.Machine
 	}
+	if o.Preview != nil {
+		doc.Preview = c.preview(o)
+	}
 	if o.Move != nil {
 		c.classify(&doc, o.Move)
 	}
@@ -84,8 +90,17 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 		Name: f.Name, Title: f.Title.In(c.Lang), Kind: f.Kind, Type: orNull(string(f.Type)), Need: f.Need, Given: f.Filled,
 		Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
 	}
+	if _, isItem := casefile.ItemTitle(f.Name); isItem {
+		doc.Title = c.PaperTitle(f.Name)
+	}
 	for _, choice := range f.Choices {
 		name := textIf(f.Kind == casefile.OfficerField, c.Names.Officers[choice.Value].Name)
+		if seq, _ := strconv.Atoi(choice.Value); f.Kind == casefile.AnswerField && seq <= len(c.Entries) {
+			name = c.actor(&c.Entries[seq-1]) + ", " + choice.Title.In(c.Lang)
+		}
+		if _, isItem := casefile.ItemTitle(choice.Value); isItem && f.Kind == casefile.LacksField {
+			name = c.PaperTitle(choice.Value)
+		}
 		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(name, choice.Title.In(c.Lang), choice.Value)})
 	}
 	return doc
@@ -130,10 +145,14 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 		return c.say("hồ sơ mẹ", "the parent case")
 	case by == casefile.ByOfficer:
 		return c.say("công chức tham gia thủ tục", "any officer of the procedure")
+	case by == casefile.ByReceiver:
+		return c.say("đơn vị đã tiếp nhận", "the receiving unit")
 	case by == casefile.ByMaker:
 		return c.say("người vừa làm bước đó", "the person who made the move")
 	case by == casefile.ByRespondent:
 		return c.say("người hoặc đơn vị liên quan", "whom the finding concerns")
+	case by == casefile.ByLeader:
+		return c.say("lãnh đạo đơn vị đã xử lý hoặc cấp trên", "a head of or above a unit that held the case")
 	case by == casefile.ByHead:
 		return c.say("trưởng đơn vị đang giữ", "the head of the holding unit")
 	case c.File.Holder.Officer != "":

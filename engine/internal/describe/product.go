@@ -31,6 +31,9 @@ func (c *Case) Products(officer string, from, to time.Time) (all []view.Product,
 		if e.Kind == casefile.TakenBack {
 			receivedAt = receivedAfter[e.TakesBack-2]
 			all = slices.DeleteFunc(all, func(p view.Product) bool { return p.Entry == e.TakesBack })
+		} else if e.Kind == casefile.Reopened {
+			receivedAt = e.At
+			all = slices.DeleteFunc(all, func(p view.Product) bool { return p.Entry == e.TakesBack })
 		} else if e.To != "" || f.Holder.Unit != before.Unit || before.Officer != "" && f.Holder.Officer != before.Officer {
 			receivedAt = e.EffectiveAt()
 		}

@@ -76,11 +76,12 @@ type changeDescriber struct {
 	roles, procedures map[string]string // current titles
 	limits            map[string]string // titles by "procedure/limit"
 	people            *Names
+	offset            calendar.Offset
 }
 
 func (d *District) newChangeDescriber(changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string) (*changeDescriber, error) {
 	r := &changeDescriber{
-		Printer: view.Printer{Lang: d.Lang}, people: d.Names,
+		Printer: view.Printer{Lang: d.Lang}, people: d.Names, offset: d.Calendar().Offset(),
 		units: elsewhere, roles: d.roleTitles(runs), procedures: map[string]string{}, limits: map[string]string{},
 	}
 	for _, m := range runs {
@@ -111,6 +112,11 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, r.calendar)
 	case register.FrameworkKind:
 		return describeAs(ch, r.indicators)
+	case register.GapKind:
+		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
+			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),
+				view.FormatTime(gap.From, r.offset), view.FormatTime(gap.To, r.offset))
+		})
 	}
 	switch organisation.Kind(ch.Kind) {
 	case organisation.UnitFact:
@@ -268,6 +274,8 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	differs("cấp", "level", old.Level, now.Level)
 	differs("khối", "division", old.Division, now.Division)
 	differs("trưởng", "head", r.people.Officer(old.Head), r.people.Officer(now.Head))
+	differs("điện thoại", "telephone", old.Phone, now.Phone)
+	differs("địa chỉ", "address", old.Address, now.Address)
 	differs("kế thừa", "succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
 	parts = append(parts, r.officers(old.Officers, now.Officers)...)
 	what := titleOf(r.units, id)

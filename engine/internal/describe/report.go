@@ -25,6 +25,8 @@ type Survey struct {
 	// those with an answered finding, both by id.
 	Numbers  map[string]string
 	Journals map[string][]view.Entry
+	// Hidden are the ids of the confidential cases that the report counts but must not name.
+	Hidden map[string]bool
 	// Others are the districts that the ward continues, by id.
 	Others map[string]*District
 }
@@ -43,6 +45,9 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	s.addBacklogs(&doc)
 	s.addOffices(&doc)
 	s.addUnits(&doc)
+	doc.Corrections = mapSlice(s.Sum.Corrections, func(x finding.Corrections) view.UnitCorrections {
+		return view.UnitCorrections{Corrections: x, Title: cmp.Or(s.Others[x.District], s.District).UnitTitle(x.Unit)}
+	})
 	if s.Owner.Unit != "" {
 		doc.Owner = s.UnitTitle(s.Owner.Unit)
 	} else {
@@ -56,12 +61,23 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 		doc.Readings = mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
 		addManifestations(&doc, s.Lang, framework.Data())
 	}
+	s.removeHidden(&doc)
 	place := view.DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
 	for i := range doc.Backlogs {
 		place.Late += doc.Backlogs[i].Late
 	}
 	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(int) bool { return true })
 	return doc, place
+}
+
+// removeHidden removes the evidence that names a hidden case, once everything has been counted.
+func (s *Survey) removeHidden(doc *view.DistrictReport) {
+	doc.Findings = slices.DeleteFunc(doc.Findings, func(f view.CaseFinding) bool { return s.Hidden[f.Case] })
+	doc.Accounts = slices.DeleteFunc(doc.Accounts, func(a view.TimeAccount) bool { return s.Hidden[a.Case] })
+	for i := range doc.Offices {
+		f := &doc.Offices[i]
+		f.Entries = slices.DeleteFunc(slices.Clone(f.Entries), func(c finding.Citation) bool { return s.Hidden[c.Case] })
+	}
 }
 
 // indicator returns an indicator of the framework that found something.
@@ -127,6 +143,7 @@ func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 		doc.Backlogs = append(doc.Backlogs, view.Backlog{
 			Unit: x.Unit, UnitTitle: s.UnitTitle(x.Unit), Procedure: x.Procedure, ProcedureTitle: x.Title.In(s.Lang),
 			State: x.State, StateTitle: x.Step.In(s.Lang), Cases: x.Cases, Late: x.Late, Since: x.Since,
+			Inherited: len(x.LateFrom), InheritedFrom: nonNil(mapSlice(slices.Compact(slices.Sorted(slices.Values(x.LateFrom))), s.UnitTitle)),
 		})
 		if u := s.District.Unit(x.Unit); s.Query.To != "" || u == nil || len(u.OfficersInRole(x.Role)) > 0 {
 			continue

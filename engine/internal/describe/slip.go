@@ -35,14 +35,28 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	due, limit := promisedDue(after.Clocks)
 	s = view.Slip{
 		SlipForm: form, Case: c.Number, Ward: c.Title(), Procedure: c.Machine.Title.VI, Limit: limit,
-		Received: slipTime(h.Calendar, c.File.Opened), Day: slipDay(h.Calendar.DateOf(e.At)),
+		Received: slipTime(h.Calendar, c.File.Arrived), Day: slipDay(h.Calendar.DateOf(e.At)),
 	}
 	if kind == view.SlipControl {
-		s.Day, s.Due = slipDay(h.Calendar.DateOf(h.Until)), slipTime(h.Calendar, due)
-		s.Office, s.Handovers = c.holderTitle(h.Entries[0].Entry), c.handovers()
+		s.Day, s.Due = slipDay(h.Calendar.DateOf(h.Until)), slipDue(h.Calendar, due)
+		s.Office, s.Handovers = c.unitTitleAt(c.receivingUnit(), h.Entries[0].At), c.handovers()
 		return s, true
 	}
-	unit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
+	for i := at + 1; i < len(h.Entries); i++ {
+		x := &h.Entries[i]
+		if x.Kind != casefile.Corrected {
+			continue
+		}
+		s.Corrected = view.FormatDate(h.Calendar.DateOf(x.At))
+		if kind == view.SlipReceipt && slices.ContainsFunc(x.TimerChanges, func(t casefile.TimerChange) bool { return t.Timer != procedure.VisitClock }) {
+			clocks := h.Case.Clocks
+			if i+1 < len(h.Entries) {
+				clocks = h.Entries[i+1].Before.Clocks
+			}
+			due, s.Limit = promisedDue(clocks)
+		}
+	}
+	unit := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
 	s.Office = c.unitTitleAt(unit, e.At)
 	if u := c.Register.Timeline.At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
 		s.Signer = c.Names.Officer(u.Head)
@@ -51,10 +65,14 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	}
 	switch kind {
 	case view.SlipReceipt:
-		s.Received = slipTime(h.Calendar, e.At)
+		if e.Kind != casefile.Opened {
+			s.Received = slipTime(h.Calendar, cmp.Or(c.File.Predecessor.Receipt, e.At))
+		} else if !c.File.Arrived.Equal(c.File.Opened) {
+			due = c.backdatedDue()
+		}
 		for i := range h.Entries[:at+1] {
 			for _, d := range h.Entries[i].Documents {
-				if t := c.Labels.Documents[d.Name].VI; !slices.Contains(s.Papers, t) {
+				if t := c.PaperTitle(d.Name); !slices.Contains(s.Papers, t) {
 					s.Papers = append(s.Papers, t)
 				}
 			}
@@ -62,15 +80,41 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	case view.SlipSupplement:
 		due = after.Visit.Due
 		for _, name := range e.Lacks {
-			s.Papers = append(s.Papers, c.Labels.Documents[name].VI)
+			s.Papers = append(s.Papers, c.PaperTitle(name))
 		}
 	case view.SlipApology:
 		before, _ := promisedDue(e.Before.Clocks)
 		s.Before = slipTime(h.Calendar, before)
 	}
-	s.Due, s.Applicant, s.Reason = slipTime(h.Calendar, due), c.Applicant(), c.reasons()[e.Seq]
+	s.Due, s.Applicant, s.Reason = slipDue(h.Calendar, due), c.Applicant(), c.reasons()[e.Seq]
 	s.Address, s.Phone, s.ResultBy = c.contact()
+	s.Values, s.Desk = c.entered(), c.desk()
 	return s, true
+}
+
+// backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time.
+func (c *Case) backdatedDue() time.Time {
+	clocks := slices.Clone(c.File.Clocks)
+	for i := range clocks {
+		t := &clocks[i]
+		t.Active, t.Due, t.Promised = t.FirstStarted.Equal(c.File.Arrived), t.FirstDue, time.Time{}
+	}
+	due, _ := promisedDue(slices.DeleteFunc(clocks, func(t casefile.Timer) bool { return !t.Active }))
+	return due
+}
+
+// slipDue is slipTime for a due. It tells the applicant if the date may still move, and why.
+func slipDue(cal *calendar.Calendar, due time.Time) string {
+	return slipTime(cal, due) + textIf(view.IsProvisional(cal, due), " (tạm tính, vì chưa có lịch nghỉ chính thức của năm này)")
+}
+
+// entered returns the values that were entered at the opening, as they are now, without those
+// for which the forms have a line of their own.
+func (c *Case) entered() []view.Value {
+	return slices.DeleteFunc(c.fields(c.Values()), func(v view.Value) bool {
+		return slices.Contains([]string{c.ApplicantField(), procedure.Address, procedure.Phone, procedure.ResultBy}, v.Name) ||
+			!slices.ContainsFunc(c.Entries[0].Data, func(d casefile.Datum) bool { return d.Name == v.Name })
+	})
 }
 
 // contact returns the applicant's contact details, and how they want to get the result.
@@ -89,15 +133,15 @@ func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 func (c *Case) RegisterRow() view.SlipCase {
 	cal := c.Calendar()
 	row := view.SlipCase{
-		Number: c.Number, Procedure: c.Machine.Title.VI, Received: view.FormatDate(cal.DateOf(c.File.Opened)), Applicant: c.Applicant(),
+		Number: c.Number, Procedure: c.Machine.Title.VI, Received: view.FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
 	}
 	address, phone, resultBy := c.contact()
 	row.Contact, row.ResultBy = address+textIf(address != "" && phone != "", ", ")+phone, resultBy
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
-		row.Due = view.FormatDate(cal.DueDate(due))
+		row.Due = view.FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).VI
 	}
 	if c.File.Ended() {
-		row.Ended, row.Note = view.FormatDate(cal.DateOf(c.File.Visit.Stopped)), c.Machine.State(c.File.State).Title.VI
+		row.Ended, row.Note = view.FormatDate(cal.DateOf(c.File.Visit.Stopped)), casefile.StatusOf(c.Machine, c.File).Title.VI
 	}
 	return row
 }

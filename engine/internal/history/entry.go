@@ -72,8 +72,10 @@ func (e *Entry) IsArrival() bool {
 }
 
 // IsActivity reports whether the entry shows that the case is not forgotten: it is an
-// arrival, or an officer made it.
-func (e *Entry) IsActivity() bool { return e.ByOfficer() && !e.Kind.IsAnnotation() || e.IsArrival() }
+// arrival, or an officer made it. A correction does not show that.
+func (e *Entry) IsActivity() bool {
+	return e.ByOfficer() && !e.Kind.IsAnnotation() && !e.Kind.IsCorrection() || e.IsArrival()
+}
 
 // ChangesTurn reports whether the turn passes between the applicant and the office
 // within a state: the requested papers are complete, or were handed back.
@@ -105,7 +107,7 @@ func IsReview(s *procedure.State) bool {
 
 // classify fills in the meaning of an entry that has not been applied yet.
 func (h *History) classify(e *Entry) {
-	if e.Kind.IsAnnotation() {
+	if e.Kind.IsAnnotation() || e.Kind.IsCorrection() {
 		return
 	}
 	byApplicant := e.Actor == casefile.Applicant || e.For == casefile.Applicant

@@ -83,12 +83,15 @@ func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.TakenBack {
 		return h.takeBack(e)
 	}
+	if e.Kind == casefile.Reopened && 0 < e.TakesBack && e.TakesBack < e.Seq {
+		h.blankEnding(&h.Entries[e.TakesBack-1])
+	}
 	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(e), DayCalendar: h.Register.Calendar(e.Calendar)})
 	x := &h.Entries[len(h.Entries)-1]
 	h.Calendar = x.DayCalendar
 	h.classify(x)
 	h.trackHolders(x)
-	if h.Settled.IsZero() && e.Kind.ChangesState() && (e.Outcome != "" || h.Machine != nil && settles(h.Machine, e.To, nil)) {
+	if h.Settled.IsZero() && (e.Kind.ChangesState() || e.Kind == casefile.Voided) && (e.Outcome != "" || h.Machine != nil && settles(h.Machine, e.To, nil)) {
 		h.Settled, x.Settles = e.EffectiveAt(), true
 	}
 	if e.Kind == casefile.Lifted && 0 < e.Deadline.Lifts && e.Deadline.Lifts < e.Seq {
@@ -122,6 +125,19 @@ func (h *History) takeBack(e *casefile.Entry) error {
 		}
 	}
 	return nil
+}
+
+// blankEnding blanks an ending that proved false, so that no count, finding or slip rests on it.
+// Nobody holds the case from then until it is reopened.
+func (h *History) blankEnding(x *Entry) {
+	if x.Settles {
+		h.Settled = time.Time{}
+	}
+	blank := casefile.Entry{
+		Seq: x.Seq, At: x.At, Effective: x.Effective, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
+		Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, TakesBack: x.Seq,
+	}
+	*x = Entry{Entry: &blank, Before: x.Before, DayCalendar: x.DayCalendar}
 }
 
 // Settle appends the entries that fall due until an instant and are not written yet,

@@ -150,7 +150,7 @@ func (c *copier) logOf(district string) *copiedLog {
 // copyToEnd copies everything up to where it ends now. again reports that values were
 // erased meanwhile.
 func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
-	if c.result.At, err = c.Now(ctx); err != nil {
+	if c.result.At, err = c.Trusted(ctx); err != nil {
 		return false, err
 	}
 	districts, err := c.Store.Districts(ctx)
@@ -262,8 +262,8 @@ func (c *copier) copyPapers(ctx context.Context, e *casefile.Entry) error {
 	if c.options.Papers == nil || c.options.ForAudit {
 		return nil
 	}
-	for _, d := range e.Documents {
-		if err := c.copyPaper(ctx, d.Commitment); err != nil {
+	for _, file := range record.FilesOf(e.Documents) {
+		if err := c.copyPaper(ctx, file); err != nil {
 			return err
 		}
 	}
@@ -467,8 +467,8 @@ func (c *copier) finish(ctx context.Context) error {
 			if err := c.to.removePapers(ctx, c.options.Papers, m.from.Case, &m.entry); err != nil {
 				return err
 			}
-			for _, d := range m.entry.Documents {
-				delete(c.missing, d.Commitment)
+			for _, file := range record.FilesOf(m.entry.Documents) {
+				delete(c.missing, file)
 			}
 		}
 	}

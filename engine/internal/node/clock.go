@@ -12,12 +12,20 @@ import (
 )
 
 // Now returns the instant at which a command would be decided, in UTC and truncated to microseconds.
+// It returns a *HoldError if the clock is not believed.
 func (n *Node) Now(ctx context.Context) (time.Time, error) {
-	if !n.Virtual {
-		return n.clock.now(ctx)
+	if n.Virtual {
+		now, _, err := n.Store.Now(ctx)
+		return calendar.Truncate(now), err
 	}
-	now, _, err := n.Store.Now(ctx)
-	return calendar.Truncate(now), err
+	now, err := n.clock.now(ctx)
+	if err == nil && n.doubtsClock() {
+		err = n.believe(ctx, now)
+	}
+	if err != nil {
+		return time.Time{}, err
+	}
+	return now, nil
 }
 
 // A reading of the store's clock is refreshed after clockRefresh, and unusable after clockExpiry.

@@ -8,21 +8,30 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Reassignment is an open case that got another holder through a change of the register.
-type Reassignment struct {
-	Case     string
-	Number   string
-	From, To casefile.Holder
+// Adjustment is what a change of the register did to an open case.
+type Adjustment struct {
+	Case, Number string
+	From, To     casefile.Holder // equal if the holder stayed
+	Dues         []MovedDue
+}
+
+// MovedDue is a running time limit that was counted again with another result.
+type MovedDue struct {
+	Clock    string    // or procedure.VisitClock
+	Title    i18n.Text // empty for the visit
+	From, To time.Time
 }
 
 // Correct applies new register records to the open cases that they concern, and returns
 // the cases that have another holder as a result. Whether and when it is called changes
 // no journal. An interrupted call can be repeated: it skips the cases that are done.
-func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Reassignment, error) {
+func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Adjustment, error) {
 	w := n.workers.get(district)
 	w.working.Lock()
 	defer w.working.Unlock()
@@ -31,7 +40,7 @@ func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]R
 
 // correct runs the correction reader of a district. One pass over the open cases handles
 // all new records of the register.
-func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Reassignment, err error) {
+func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Adjustment, err error) {
 	state, err := n.Districts.Refresh(ctx, w.district)
 	if err != nil {
 		return nil, err
@@ -57,7 +66,7 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 }
 
 // correctOpenCases brings the open cases of a district up to date.
-func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Reassignment, err error) {
+func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Adjustment, err error) {
 	var errs errorList
 	q := store.Query{District: w.district, Status: store.Open, Limit: casePage}
 	for {
@@ -68,7 +77,7 @@ func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *r
 		if err != nil {
 			return all, errors.Join(errs.join(), err)
 		}
-		moved := make([][]Reassignment, len(rows))
+		moved := make([][]Adjustment, len(rows))
 		n.parallel(len(rows), maxParallelCases, func(i int) {
 			var err error
 			if moved[i], err = n.correctCase(ctx, &rows[i], state, now, w.fence); err != nil {
@@ -87,20 +96,38 @@ func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *r
 }
 
 // correctCase settles a case if the register has changed for it.
-func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reassignment, error) {
-	c, _, err := n.Read(ctx, row)
+func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Adjustment, error) {
+	c, m, err := n.Read(ctx, row)
 	if err != nil || !casefile.IsBehindRegister(state, state.Timeline, c, now) {
 		return nil, err
 	}
 	from := c.Holder
 	res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
-	var moved []Reassignment
+	var moved []Adjustment
 	for i := range res.Entries {
 		e := &res.Entries[i]
-		if (e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed) && e.Holder != from {
-			moved = append(moved, Reassignment{Case: c.ID, Number: row.Number.String(), From: from, To: e.Holder})
+		if e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed {
+			a := Adjustment{Case: c.ID, Number: row.Number.String(), From: from, To: e.Holder, Dues: movedDues(m, e)}
+			if a.From != a.To || len(a.Dues) > 0 {
+				moved = append(moved, a)
+			}
 		}
 		from = e.Holder
 	}
 	return moved, err
+}
+
+// movedDues returns the dues that an entry moved from one instant to another.
+func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
+	for _, t := range e.TimerChanges {
+		if t.Kind != casefile.TimerRecompute || t.Due.Equal(t.OldDue) {
+			continue
+		}
+		due := MovedDue{Clock: t.Timer, From: t.OldDue, To: t.Due}
+		if k := m.Clock(t.Timer); k != nil {
+			due.Title = k.Title
+		}
+		dues = append(dues, due)
+	}
+	return dues
 }

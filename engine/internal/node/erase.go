@@ -75,8 +75,8 @@ func (n *Node) erasedValues(ctx context.Context, k store.Key, e *casefile.Entry)
 			continue
 		}
 		commitment := record.Commitment(p.Salt, p.Value)
-		if slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == commitment }) {
-			erased = append(erased, casefile.Document{Name: p.Name, Commitment: commitment})
+		if i := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == commitment }); i >= 0 {
+			erased = append(erased, casefile.Document{Name: p.Name, Commitment: commitment, Files: e.Documents[i].Files})
 		}
 	}
 	return erased, err

@@ -43,7 +43,7 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 func (n *Node) round(ctx context.Context) time.Time {
 	for progressed := true; ctx.Err() == nil; {
 		todo, next, err := n.plan(ctx, summaryPause)
-		if err != nil {
+		if err != nil && !isHold(err) { // WatchClock logs that
 			n.logError(ctx, "cannot read the pending background work", "", err)
 		}
 		if err != nil || len(todo) == 0 || !progressed {

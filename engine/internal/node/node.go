@@ -11,7 +11,8 @@
 // Background work ([Node.Loop], [Node.Settle]) goes district by district: it corrects open
 // cases after a change of the register, fires timers, delivers messages between cases and
 // writes summaries. A lease gives each district to one of the nodes that share a store,
-// and all nodes use the store's clock.
+// and all nodes use the store's clock. A node that does not believe the clock holds: see
+// [HoldError].
 //
 // A [Projector] over an [Overlay] does the same work in memory, to answer as of an instant.
 //
@@ -64,6 +65,7 @@ type Node struct {
 
 	id            uuid.UUID // identifies this node as the owner of leases
 	clock         *clock
+	trust         trust
 	committer     *committer
 	rows          *batcher[store.Key, store.Row]
 	cache         cache

@@ -31,8 +31,8 @@ func (n *Node) AttachPapers(ctx context.Context, e *casefile.Entry) {
 		return
 	}
 	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
-	for _, d := range e.Documents {
-		if err := n.Papers.Attach(ctx, PaperName(d.Commitment)); err != nil {
+	for _, file := range record.FilesOf(e.Documents) {
+		if err := n.Papers.Attach(ctx, PaperName(file)); err != nil {
 			n.logError(ctx, "cannot store a submitted paper", "", err)
 		}
 	}
@@ -44,10 +44,10 @@ func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID
 	if from == nil {
 		return nil
 	}
-	for _, d := range e.Documents {
-		attached, err := n.isAttached(ctx, d.Commitment, id)
+	for _, file := range record.FilesOf(e.Documents) {
+		attached, err := n.isAttached(ctx, file, id)
 		if err == nil && !attached {
-			err = from.Remove(ctx, PaperName(d.Commitment))
+			err = from.Remove(ctx, PaperName(file))
 		}
 		if err != nil {
 			return err
@@ -60,7 +60,7 @@ func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID
 func (n *Node) isAttached(ctx context.Context, paper casefile.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := n.Store.Districts(ctx)
 	for _, d := range districts {
-		cases, err := n.Store.Search(ctx, d.Name, string(record.PaperSearchValue("", paper).Value), 2)
+		cases, err := n.Store.Search(ctx, d.Name, record.FileSearchText(paper), 2)
 		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != except }) {
 			return err == nil, err
 		}
@@ -73,6 +73,9 @@ func (n *Node) isAttached(ctx context.Context, paper casefile.Commitment, except
 func (n *Node) sweepPapers(ctx context.Context) {
 	now := n.LocalNow()
 	if last := n.papersSweptAt.Load(); n.Papers == nil || last != nil && now.Sub(*last) < paperSweepInterval {
+		return
+	}
+	if _, err := n.Now(ctx); err != nil { // a clock that has leapt would expire every upload
 		return
 	}
 	n.papersSweptAt.Store(&now)

@@ -214,8 +214,15 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	row, err := baseSummary(state, m, c, now)
 	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
 	row.Settled, row.SettledLate = finding.SettledAt(h)
+	if c.Pending != nil {
+		row.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + row.AwaitsAnswerFrom)
+	}
 	return row, err
 }
+
+// AwaitsHead begins Summary.AwaitsAnswerFrom while a correction is pending. It names nobody,
+// because who may confirm changes with leave, without a change of the case.
+const AwaitsHead = "?"
 
 // baseSummary returns the part of a summary that needs no history.
 func baseSummary(state *register.State, m *procedure.Machine, c *casefile.Case, now time.Time) (store.Summary, error) {
@@ -238,7 +245,7 @@ func indicatorIDs(found []finding.Finding) string {
 }
 
 // awaitedParties returns the officers and units (with a trailing "/") that have yet to
-// answer a finding, sorted and separated by spaces.
+// answer a finding or a leader's question, sorted and separated by spaces.
 func awaitedParties(state *register.State, h *history.History, found []finding.Finding) string {
 	var parties []string
 	for _, i := range finding.Unanswered(state, found, finding.AnswerEntries(h)) {
@@ -247,6 +254,11 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 			if p.Officer != "" {
 				parties = append(parties, p.Officer)
 			}
+		}
+	}
+	for _, p := range h.Case.Prompts {
+		if p.Kind == casefile.Asked {
+			parties = append(parties, p.Officer)
 		}
 	}
 	slices.Sort(parties)

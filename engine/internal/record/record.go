@@ -11,6 +11,7 @@ package record
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -105,6 +106,10 @@ const ApplicantName = "@applicant"
 // from the name of other reasons, so that erasing those keeps it.
 const ErasureName = "@erasure"
 
+// ItemWords returns the name of the private value that holds the words of an item. The item's own
+// name is that of the paper which supplies it.
+func ItemWords(item string) string { return "@" + item }
+
 // Commitments returns the commitments of an entry, keyed by the names of their private values.
 func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
 	all := map[string]casefile.Commitment{}
@@ -120,6 +125,9 @@ func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
 		if e.Kind != casefile.Erased { // an erasure only lists documents of other entries
 			commit(e.Documents[i].Name, e.Documents[i].Commitment)
 		}
+	}
+	for _, item := range e.Items {
+		commit(ItemWords(item.Name), item.Commitment)
 	}
 	if e.Kind == casefile.Erased {
 		commit(ErasureName, e.Reason)
@@ -152,8 +160,8 @@ const maxSearchBytes = 80
 // identity or telephone number becomes one word, however it is written.
 func SearchWords(text string) []string {
 	var words []string
-	inNumber := false                                                            // the previous word is a number that no comma has ended
-	for typed := range strings.FieldsSeq(strings.ReplaceAll(text, "+84", "0")) { // Viet Nam's country code
+	inNumber := false                                                                        // the previous word is a number that no comma has ended
+	for typed := range strings.FieldsSeq(strings.ReplaceAll(i18n.Plain(text), "+84", "0")) { // Viet Nam's country code
 		word := i18n.Fold(typed)
 		if word == "" {
 			continue
@@ -169,10 +177,63 @@ func SearchWords(text string) []string {
 	return words
 }
 
-// PaperSearchValue returns the search value that finds the case referring to a paper under a
-// document's name. It begins with NUL, so no typed text matches it.
-func PaperSearchValue(name string, to casefile.Commitment) store.PrivateValue {
-	return store.PrivateValue{Name: store.SearchPrefix + "#" + name, Value: append([]byte{0}, to[:]...)}
+// FileSearchValues returns the search values that find the case which has the files of a
+// paper, at most MaxFiles.
+func FileSearchValues(paper casefile.Document) (found []store.PrivateValue) {
+	files := paper.Files.List()
+	for i, file := range files[:min(len(files), MaxFiles)] {
+		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fileMarks[i:i+1] + paper.Name, Value: []byte(FileSearchText(file))})
+	}
+	return found
+}
+
+// FileSearchText returns the text that finds the case which has a file. It begins with NUL, so
+// no typed text matches it.
+func FileSearchText(file casefile.Commitment) string { return "\x00" + string(file[:]) }
+
+// fileMarks tell the search values of a paper's files apart.
+const fileMarks = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx"
+
+// MaxFiles is the most files that one paper may have.
+const MaxFiles = len(fileMarks)
+
+// File is one file of a paper. The list of them is the paper's private value.
+type File struct {
+	Salt   []byte `json:"salt"`
+	Digest []byte `json:"sha256"`
+	Name   string `json:"name,omitempty"`
+}
+
+// Commitment returns the commitment to the file's bytes, under which they are stored.
+func (f *File) Commitment() casefile.Commitment { return Commitment(f.Salt, f.Digest) }
+
+// EncodeFiles returns the private value of a paper, and what the journal holds of its files.
+func EncodeFiles(files []File) (value []byte, public casefile.Files) {
+	for i := range files {
+		public = public.With(files[i].Commitment())
+	}
+	value, _ = json.Marshal(files) // bytes and strings cannot fail
+	return value, public
+}
+
+// DecodeFiles returns the files in the private value of a paper, and what the journal must hold of
+// them. ok is false for any other value, such as the empty one that an erasure leaves.
+func DecodeFiles(value []byte) (files []File, public casefile.Files, ok bool) {
+	if json.Unmarshal(value, &files) != nil {
+		return nil, "", false
+	}
+	_, public = EncodeFiles(files)
+	return files, public, true
+}
+
+// Find returns the private value with a commitment, or nil if it was erased.
+func Find(private []store.PrivateValue, to casefile.Commitment) []byte {
+	for _, p := range private {
+		if len(p.Value) > 0 && Commitment(p.Salt, p.Value) == to {
+			return p.Value
+		}
+	}
+	return nil
 }
 
 // SearchValues returns the search values for a personal value: its words in order, and in reverse,
@@ -195,14 +256,22 @@ func SearchValues(name, value string) []store.PrivateValue {
 }
 
 // Handle returns the value that identifies an applicant's cases under one procedure. It is an HMAC
-// under the district's secret, so it reveals nothing by itself. Case, spacing and Unicode
-// composition do not affect it. It is stored as a private value of the opening, and must be erased
-// with the applicant.
+// under the district's secret, so it reveals nothing by itself. Case, spacing, look-alikes and
+// Unicode composition do not affect it. It is stored as a private value of the opening, and must be
+// erased with the applicant.
 func Handle(secret []byte, procedure, applicant string) []byte {
 	w := journal.NewWriter(nil)
 	w.Text(1, procedure)
-	w.Text(2, strings.Join(strings.Fields(norm.NFC.String(strings.ToLower(norm.NFC.String(applicant)))), " "))
+	w.Text(2, strings.Join(strings.Fields(norm.NFC.String(strings.ToLower(i18n.Plain(applicant)))), " "))
 	h := hmac.New(sha256.New, secret)
 	h.Write(w.Bytes())
 	return h.Sum(nil)
+}
+
+// FilesOf returns the commitments to all the files of some papers.
+func FilesOf(papers []casefile.Document) (files []casefile.Commitment) {
+	for _, d := range papers {
+		files = append(files, d.Files.List()...)
+	}
+	return files
 }

@@ -9,11 +9,21 @@ import (
 )
 
 // The kinds of records that put a calendar or an indicator framework in force. Every
-// other kind is an organisation.Kind.
+// other kind but GapKind is an organisation.Kind.
 const (
 	CalendarKind  = "calendar"   // the calendar in force
 	FrameworkKind = "indicators" // the set of indicators in force
 )
+
+// GapKind is the kind of a record that somebody confirmed a [Gap]. It puts nothing in force.
+const GapKind = "clock"
+
+// Gap is a time for which no machine can vouch: from the last trusted instant to the reading of the
+// clock that was confirmed.
+type Gap struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
+}
 
 // CommandLine is the Record.By of a file that was loaded without naming an officer.
 const CommandLine = "command line"
@@ -26,11 +36,11 @@ type Record struct {
 	At       time.Time
 	// By is the officer who made the change, or CommandLine.
 	By string
-	// Kind is CalendarKind, FrameworkKind or an organisation.Kind.
+	// Kind is CalendarKind, FrameworkKind, GapKind or an organisation.Kind.
 	Kind string
-	// Key is the fact's key, or the version of a calendar or framework.
+	// Key is the fact's key, the version of a calendar or framework, or the end of a gap.
 	Key string
-	// Body is the JSON of the fact, calendar or framework. It is empty to remove a fact.
+	// Body is the JSON of the fact, calendar, framework or gap. It is empty to remove a fact.
 	Body string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte

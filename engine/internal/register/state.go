@@ -87,6 +87,10 @@ func (s *State) fold(records []Record) error {
 				reason = s.addCalendar(r)
 			case FrameworkKind:
 				reason = s.addFramework(r)
+			case GapKind:
+				if err := json.Unmarshal([]byte(r.Body), new(Gap)); err != nil {
+					reason = journal.Unreadable(err)
+				}
 			default:
 				changes, positions = append(changes, r.fact()), append(positions, r.Position)
 			}
@@ -297,6 +301,15 @@ func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, fra
 // them may repeat a fact that is already in force.
 func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(recordsOf(facts), by, at)
+}
+
+// RecordsForGap is like RecordsForFile for the confirmation of a gap.
+func (s *State) RecordsForGap(gap Gap, by string, at time.Time) ([]Record, error) {
+	body, err := json.Marshal(gap)
+	if err != nil {
+		return nil, err
+	}
+	return s.chain([]Record{{Kind: GapKind, Key: gap.To.Format(time.RFC3339Nano), Body: string(body)}}, by, at)
 }
 
 func recordsOf(facts []organisation.Fact) []Record {

@@ -65,6 +65,7 @@ type Source interface {
 //   - each case row against the fold of its entries, including its next wake-up;
 //   - the holder and state in each summary;
 //   - the private values and papers against their commitments;
+//   - that nothing is dated in the future;
 //   - the case numbers, that each district's log has no gaps, and that no row is an orphan.
 //
 // It does not compare the dates, findings and counts in summaries. It cannot detect a history
@@ -163,14 +164,25 @@ func (a *audit) run() error {
 // auditStore runs the store's own check, which finds rows that belong nowhere.
 func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 
-// auditClock checks that a virtual clock is not behind the latest instant recorded.
+// clockTolerance is how far the clocks of an auditor and of a store's writers may differ.
+const clockTolerance = 5 * time.Minute
+
+// auditClock checks that nothing is dated after the store's time.
 func (a *audit) auditClock() error {
 	now, virtual, err := a.Clock()
-	if err != nil || !virtual || !now.Before(a.latest) {
+	switch {
+	case err != nil:
 		return err
+	case virtual && now.Before(a.latest):
+		return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
+			"the virtual clock shows %s, which is before the latest recorded time, %s", now, a.latest))
+	case !virtual && a.latest.Sub(now) > clockTolerance:
+		return a.discrepancy("", 0, i18n.Textf(
+			"có mục ghi lúc %s, sau giờ hiện tại (%s); nếu đồng hồ máy này đúng thì mục ấy do đồng hồ sai ghi ra, và phải khôi phục bản sao lưu trước đó",
+			"an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored",
+			a.latest.Truncate(time.Second), now.Truncate(time.Second)))
 	}
-	return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
-		"the virtual clock shows %s, which is before the latest recorded time, %s", now, a.latest))
+	return nil
 }
 
 // discrepancy returns a discrepancy in the current district.

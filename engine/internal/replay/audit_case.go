@@ -24,7 +24,7 @@ type caseAudit struct {
 	chain       journal.Chain
 	redecided   []redecidedEntry                         // expected next in the journal
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
-	papers      map[casefile.Commitment]bool             // the commitments to documents
+	papers      map[casefile.Commitment]casefile.Files   // the commitments to documents
 }
 
 // redecidedEntry is an entry that deciding again produced.
@@ -41,7 +41,7 @@ func (a *audit) auditCase(row *store.Row) error {
 		c:           &casefile.Case{ID: row.Case.String(), District: row.District},
 		chain:       journal.Chain{Header: entryHeader},
 		commitments: map[int64]map[string]casefile.Commitment{},
-		papers:      map[casefile.Commitment]bool{},
+		papers:      map[casefile.Commitment]casefile.Files{},
 	}
 	for rec, err := range a.Journal(row) {
 		if err != nil {
@@ -126,12 +126,12 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 	}
 	ca.noteInstant(e.At)
 	ca.commitments[e.Seq] = record.Commitments(&e)
-	names := ca.papers
-	if e.Kind == casefile.Erased {
-		names = ca.erased
-	}
 	for _, d := range e.Documents {
-		names[d.Commitment] = true
+		if e.Kind == casefile.Erased {
+			ca.erased[d.Commitment] = true
+		} else {
+			ca.papers[d.Commitment] = d.Files
+		}
 	}
 	return nil
 }

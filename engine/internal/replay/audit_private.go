@@ -63,24 +63,32 @@ func (ca *caseAudit) auditPrivate() error {
 	return nil
 }
 
-// auditPaper compares the file of a document, if available, with the digest that was handed
+// auditPaper compares the files of a document, if available, with the digests that were handed
 // in. A document that a child got from its parent is checked again.
 func (ca *caseAudit) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
-	if !ca.papers[to] {
+	listed, isPaper := ca.papers[to]
+	if !isPaper {
 		return nil
 	}
-	digest, err := ca.PaperDigest(to)
+	files, public, isList := record.DecodeFiles(p.Value)
+	matches, isMissing := isList && public == listed, false
+	for _, file := range files {
+		digest, err := ca.PaperDigest(file.Commitment())
+		if err != nil {
+			return err
+		}
+		isMissing = isMissing || digest == nil
+		matches = matches && (digest == nil || bytes.Equal(digest, file.Digest))
+	}
 	switch {
-	case err != nil:
-		return err
-	case digest == nil:
+	case !matches:
+		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
+			"the file of the document %q is not the one that was submitted", p.Name))
+	case isMissing:
 		if ca.verdict.MissingPapers++; ca.verdict.FirstMissingPaper == nil {
 			ca.verdict.FirstMissingPaper = ca.discrepancy(p.Seq, i18n.Verbatim(p.Name))
 		}
-	case !bytes.Equal(digest, p.Value):
-		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
-			"the file of the document %q is not the one that was submitted", p.Name))
-	default:
+	case len(files) > 0:
 		ca.verdict.Papers++
 	}
 	return nil
@@ -94,7 +102,8 @@ func (ca *caseAudit) auditSearchValue(search store.PrivateValue, values []store.
 			continue
 		}
 		matches := func(w store.PrivateValue) bool { return w.Name == search.Name && bytes.Equal(w.Value, search.Value) }
-		derived := append(record.SearchValues(p.Name, string(p.Value)), record.PaperSearchValue(p.Name, ca.commitments[p.Seq][p.Name]))
+		paper := casefile.Document{Name: p.Name, Files: ca.papers[ca.commitments[p.Seq][p.Name]]}
+		derived := append(record.SearchValues(p.Name, string(p.Value)), record.FileSearchValues(paper)...)
 		if len(p.Value) > 0 && len(search.Value) > 0 && !slices.ContainsFunc(derived, matches) {
 			return ca.wrongSearchValue(search)
 		}

@@ -76,6 +76,8 @@ func unitKeys(u *organisation.Unit) mapping {
 		key("level", word(&u.Level)),
 		key("division", word(&u.Division)),
 		key("head", id(&u.Head)),
+		key("phone", str(&u.Phone)),
+		key("address", str(&u.Address)),
 		key("officers", entries(&u.Officers, officer)),
 		key("succeeds", words(&u.Succeeds)),
 	}

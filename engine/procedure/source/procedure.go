@@ -142,6 +142,7 @@ func procedureKeys(d *procedure.Definition) mapping {
 		key("title", text(&d.Title)),
 		key("legal", with(&d.Legal, (*reader).legal)),
 		key("fee", text(&d.Fee)),
+		key("confidential", boolean(&d.Confidential)),
 		key("roles", entries(&d.Roles, named)),
 		key("documents", entries(&d.Documents, document)),
 		key("data", entries(&d.Data, fieldKeys)),
@@ -223,6 +224,7 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 		key("type", word(&f.Type)),
 		key("values", decodeFunc(func(r *reader, n *node, path string) { f.Values, f.Titles = r.enumValues(n, path) })),
 		key("personal", boolean(&f.Personal)),
+		key("from_parent", boolean(&f.FromParent)),
 		key("title", text(&f.Title)),
 	}
 }

@@ -22,7 +22,7 @@ func main() {
 		return nil
 	}))
 	check(err)
-	scan, err := c.DocumentSendWithBodyWithResponse(ctx, "application/octet-stream", strings.NewReader("%PDF-1.7 a scan"))
+	scan, err := c.DocumentSendWithBodyWithResponse(ctx, &client.DocumentSendParams{FileName: new("scan.pdf")}, "application/octet-stream", strings.NewReader("%PDF-1.7 a scan"))
 	check(err)
 	opened, err := c.CaseOpenWithResponse(ctx, &client.CaseOpenParams{}, client.Opening{
 		Procedure: "extract",

@@ -27,7 +27,6 @@ data:
   owner: {type: string, personal: true, title: Chủ đầu tư | Owner}
   floors: {type: integer, title: Số tầng | Floors}
   promised: {type: date, title: Ngày hẹn lại | New date}
-  received_on: {type: date, title: Ngày nhận ghi trên phiếu | Date of receipt on the slip}
 clocks:
   legal:
     title: Thời hạn cấp phép | Time limit for the permit
@@ -36,7 +35,7 @@ clocks:
     starts: [receive]
     stops: [supplement, collect]
     warn_at: [50%, 2 working days before]
-open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, land_title, owner, floors, "received_on?"], to: receive}
+open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, land_title, owner, floors], to: receive}
 everywhere:
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
   suspend:

@@ -122,6 +122,11 @@ func (c countingWallStore) WallTime(ctx context.Context) (time.Time, error) {
 	return c.Store.(store.WallClock).WallTime(ctx)
 }
 
+// IsElsewhere implements [store.WallClock].
+func (c countingWallStore) IsElsewhere(ctx context.Context) (bool, error) {
+	return c.Store.(store.WallClock).IsElsewhere(ctx)
+}
+
 // reconnect makes an idle counting store use the connections of another one of the same type.
 func reconnect(s, other store.Store) {
 	switch s := s.(type) {

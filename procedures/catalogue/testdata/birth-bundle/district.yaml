@@ -19,9 +19,9 @@ roles:
   police_head: [police]
   insurer: [insurance]
 procedures:
-  birth-bundle: {version: 2}
-  birth-registration: {version: 2}
+  birth-bundle: {version: 3}
+  birth-registration: {version: 3}
   verification-request: {version: 1}
-  residence-registration: {version: 1}
-  health-insurance-card: {version: 1}
-  identity-card: {version: 1}
+  residence-registration: {version: 2}
+  health-insurance-card: {version: 2}
+  identity-card: {version: 2}

@@ -21,9 +21,9 @@ roles:
   police_head: [police]
   insurer: [insurance]
 procedures:
-  death-bundle: {version: 1}
-  death-registration: {version: 2}
+  death-bundle: {version: 2}
+  death-registration: {version: 3}
   verification-request: {version: 1}
-  residence-removal: {version: 1}
-  funeral-support: {version: 1}
-  survivor-benefit: {version: 1}
+  residence-removal: {version: 2}
+  funeral-support: {version: 2}
+  survivor-benefit: {version: 2}

@@ -16,7 +16,7 @@ indicators:
   backdated:
     title: Ghi lùi ngày | Backdated
     detector: backdated-receipt
-    with: {field: Ngày nhận, apart: 1 working day}
+    with: {apart: 1 working day}
     says: "{holder} ghi lùi ngày | {holder} wrote an earlier date"
     severity: warning
   on-time:

@@ -1,0 +1,82 @@
+package console
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// promptNote is a leader's reminder or question to which nobody has responded yet.
+type promptNote struct {
+	Title, When, Words string
+	Answer             *moveButton // nil unless the user is asked
+}
+
+// reviewNote is an answer that the user, as a leader, can accept or return.
+type reviewNote struct {
+	By, When, Words string
+	Question        string
+	Moves           []moveButton
+}
+
+// addSupervision adds what leaders have asked, and the answers that the user can review.
+func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
+	explain := findOption(c.Next, engine.Explain)
+	for _, x := range c.Prompts {
+		note := promptNote{Title: view.Capitalise(x.Message), When: req.formatMoment(c, x.Seq), Words: c.Journal[x.Seq-1].ReasonText}
+		if x.Kind == casefile.Asked && explain != nil && explain.Possible {
+			note.Answer, explain = new(newMoveButton(&c.Case, explain)), nil // one explanation answers all who ask
+		}
+		p.Prompts = append(p.Prompts, note)
+	}
+	accept := findOption(c.Next, engine.AcceptAnswer)
+	if accept == nil || !accept.Possible {
+		return
+	}
+	for _, choice := range accept.Fields[0].Choices {
+		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
+		e := &c.Journal[seq-1]
+		yes := newMoveButton(&c.Case, accept)
+		yes.Answer, yes.Primary = seq, !p.hasDecision()
+		note := reviewNote{By: e.By, When: req.formatMoment(c, seq), Words: e.ReasonText, Question: questionOf(c, e), Moves: []moveButton{yes}}
+		if back := findOption(c.Next, engine.ReturnAnswer); back != nil && back.Possible {
+			no := newMoveButton(&c.Case, back)
+			no.FormURL = strings.Replace(formURL(c.Number, back.Event), "#", "&answer="+choice.Value+"#", 1)
+			note.Moves = append(note.Moves, no)
+		}
+		p.Reviews = append(p.Reviews, note)
+		for i := range p.Signs { // it is shown once, where it is reviewed
+			p.Signs[i].Answers = slices.DeleteFunc(p.Signs[i].Answers, func(a view.Entry) bool { return a.Seq == seq })
+		}
+	}
+}
+
+// hasDecision reports whether a note asks the user to decide. Its button is then the filled one.
+func (p *casePage) hasDecision() bool {
+	return len(p.Reviews) > 0 || p.Pending != nil && len(p.Pending.Moves) > 0 && p.Pending.Moves[0].Primary
+}
+
+// questionOf returns what an answer is about: a finding, or the last question to its author.
+func questionOf(c *view.CaseDetail, answer *view.Entry) string {
+	for i := range c.Findings {
+		if f := &c.Findings[i]; slices.ContainsFunc(f.Answers, func(e view.Entry) bool { return e.Seq == answer.Seq }) {
+			return sentence(f.Message)
+		}
+	}
+	for _, e := range slices.Backward(c.Journal[:answer.Seq]) {
+		if e.Kind == casefile.Asked && e.Officer == answer.Actor {
+			return e.By + ": " + e.ReasonText
+		}
+	}
+	return ""
+}
+
+// formatMoment returns when an entry was made.
+func (req *request) formatMoment(c *view.CaseDetail, seq int64) string {
+	at := c.Journal[seq-1].At
+	return c.Calendar.Local(at).Format("15:04 ") + view.ShortDate(c.Calendar.DateOf(at)).In(req.lang)
+}

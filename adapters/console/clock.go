@@ -1,0 +1,49 @@
+package console
+
+import (
+	"net/http"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// clockPage asks an administrator for the date and time while the engine doubts the clock.
+type clockPage struct {
+	layout
+	Typed  string
+	Notice *banner
+}
+
+func (req *request) showClock() error {
+	if err := req.client.Within("").Can(req.ctx(), engine.OpClockConfirm, ""); err != nil {
+		return err
+	}
+	if req.hold == nil {
+		return req.redirect("/")
+	}
+	return req.renderClock(http.StatusOK, nil)
+}
+
+func (req *request) renderClock(status int, notice *banner) error {
+	p := clockPage{req.newLayout(req.say("Xác nhận ngày giờ", "Confirm the date and time"), ""), req.r.PostForm.Get("now"), notice}
+	p.MayConfirmClock = false // this is the page
+	return req.render(status, "clock.html", p)
+}
+
+func (req *request) confirmClock() error {
+	if err := req.parseForm(); err != nil {
+		return err
+	}
+	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Offset())
+	if err == nil {
+		_, err = req.client.ConfirmClock(req.ctx(), stated, req.BackUp)
+	}
+	switch code, status := web.Classify(err); {
+	case err == nil:
+		return req.redirect("/")
+	case code == web.CodeInvalid:
+		return req.renderClock(status, &banner{Text: req.explain(err), IsError: true})
+	}
+	return err
+}

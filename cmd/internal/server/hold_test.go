@@ -1,0 +1,96 @@
+package server_test
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/procedures"
+)
+
+// After a leap every door says what the server saw, and an administrator confirms the clock on a page.
+func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var ahead atomic.Int64
+	now := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store: memory.New(memory.Config{Now: now}), Now: now, Calendars: procedures.Calendar,
+		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+	})
+	check(err)
+	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, engine.LoadOptions{})
+	check(err)
+	folder := t.TempDir()
+	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{
+		Engine: eng, Backup: func(_ context.Context, file string, _ bool) error { return os.WriteFile(file, nil, 0o600) },
+	}, slog.New(slog.DiscardHandler))
+	check(err)
+	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	check(err)
+	ended := make(chan error)
+	go func() { ended <- s.Run(t.Context(), l) }()
+	t.Cleanup(func() { <-ended })
+	auth, err := access.New(eng, access.Config{})
+	check(err)
+
+	// expect makes a request as an officer, and looks for a text in the response. A body is a form or JSON.
+	expect := func(officer, path, body string, status int, text string) string {
+		t.Helper()
+		method, contentType := http.MethodPost, "application/x-www-form-urlencoded"
+		if body == "" {
+			method = http.MethodGet
+		} else if body[0] == '{' {
+			contentType = "application/json"
+		}
+		r, err := http.NewRequestWithContext(t.Context(), method, "http://"+l.Addr().String()+path, strings.NewReader(body))
+		check(err)
+		session, _, err := auth.StartSession(t.Context(), "xa-a", officer)
+		check(err)
+		r.AddCookie(&http.Cookie{Name: "motcua", Value: session})
+		r.Header.Set("Content-Type", contentType)
+		r.Header.Set("Accept-Language", "en")
+		response, err := http.DefaultTransport.RoundTrip(r)
+		check(err)
+		defer response.Body.Close()
+		got, err := io.ReadAll(response.Body)
+		if check(err); response.StatusCode != status || !strings.Contains(string(got), text) {
+			t.Errorf("%s, %s %s: want %d and %q, got %d:\n%s", officer, method, path, status, text, response.StatusCode, got)
+		}
+		return string(got)
+	}
+	const doubt = "the last time that could be trusted"
+	ahead.Store(int64(48 * time.Hour))
+	expect("an", "/readyz", "", http.StatusServiceUnavailable, "motcua clock confirm")
+	expect("an", "/api/v1/cases", "", http.StatusOK, `"clock_hold"`)
+	expect("an", "/api/v1/cases", `{"procedure": "permit"}`, http.StatusServiceUnavailable, doubt)
+	if strings.Contains(expect("an", "/", "", http.StatusOK, doubt), `href="/clock"`) {
+		t.Error("an officer is invited to confirm the clock")
+	}
+	typed := "now=" + calendar.Vietnam.Local(now()).Format("2006-01-02T15:04")
+	expect("an", "/clock", typed, http.StatusForbidden, "")
+	expect("ich", "/procedures", "", http.StatusOK, `href="/clock"`)
+	expect("ich", "/clock", "now=2020-01-01T08:00", http.StatusUnprocessableEntity, "if the clock is wrong, put it right")
+	expect("ich", "/clock", typed, http.StatusSeeOther, "")
+	expect("an", "/readyz", "", http.StatusOK, "")
+	expect("ich", "/api/v1/districts/xa-a/history", "", http.StatusOK, "clock confirmed")
+	if files, _ := os.ReadDir(folder); len(files) == 0 || !strings.HasPrefix(files[len(files)-1].Name(), "motcua-before-") {
+		t.Errorf("the backups are %v", files)
+	}
+}

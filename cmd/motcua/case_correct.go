@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// These verbs put a mistake right with a new entry.
+
+func caseCorrectCmd(a *app) *cobra.Command {
+	return newCorrectionFlags(engine.Correct).verb(a, &cobra.Command{
+		Use:   "correct CASE --reason TEXT",
+		Short: a.Say("Sửa nội dung (--set) hoặc giấy tờ (--doc) nhập sai", "Correct a value (--set) or a paper (--doc) that was entered wrongly"),
+		Example: `  motcua case correct 0001 --as diep --set requester="Mai Thị Hoa" --reason "Gõ nhầm tên"
+  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason "Đính nhầm tệp"`,
+	})
+}
+
+func caseVoidCmd(a *app) *cobra.Command {
+	f := newCorrectionFlags(engine.Void)
+	c := f.verb(a, &cobra.Command{
+		Use:     "void CASE --reason TEXT",
+		Short:   a.Say("Đề nghị hủy hồ sơ tiếp nhận nhầm hoặc trùng", "Ask to void a case that was entered by mistake or twice"),
+		Example: `  motcua case void 0002 --as diep --twin 0001 --reason "Nhập hai lần"`,
+	})
+	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "hồ sơ nhập trước mà hồ sơ này trùng", "Name the earlier case that this one duplicates")
+	return c
+}
+
+func caseConfirmCmd(a *app) *cobra.Command {
+	f := newCorrectionFlags(engine.Confirm)
+	c := f.verb(a, &cobra.Command{
+		Use:   "confirm CASE [--decline]",
+		Short: a.Say("Xác nhận, hoặc không chấp nhận, đề nghị sửa sai sót đang chờ", "Confirm or decline the correction that waits for a head"),
+		Example: `  motcua case confirm 0002 --as minh
+  motcua case confirm 0002 --as minh --decline --reason "Hai hồ sơ khác nhau"`,
+	})
+	a.Flags(c).Add(&f.declines, "--decline", "không chấp nhận, kèm lý do; người đề nghị dùng để rút đề nghị",
+		"Decline it, with a reason; whoever asked for it withdraws it this way")
+	return c
+}
+
+// correctionFlags are the flags of a verb that asks for a correction or answers such a request.
+type correctionFlags struct {
+	*commandFlags
+	declines bool
+}
+
+func newCorrectionFlags(event string) *correctionFlags {
+	return &correctionFlags{commandFlags: newCommandFlags(event)}
+}
+
+// verb completes c, which takes one case, and returns it.
+func (f *correctionFlags) verb(a *app, c *cobra.Command) *cobra.Command {
+	c.Args, c.RunE = cobra.ExactArgs(1), a.update(f.correct)
+	f.add(a, c)
+	return c
+}
+
+// add adds the flags of every command, and those of every correction.
+func (f *correctionFlags) add(a *app, c *cobra.Command) {
+	f.commandFlags.add(a, c)
+	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao; như --set reason=…", "State why; the same as --set reason=…")
+	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Only say what the correction would do")
+}
+
+// setter returns the parser of a flag that stands for --set name=….
+func (f *correctionFlags) setter(name string) func(string) error {
+	return func(typed string) error { return f.parseValue(name + "=" + typed) }
+}
+
+// correct says what the command would do to the case in args[0], and then sends it.
+func (f *correctionFlags) correct(ctx context.Context, s *session, args []string) error {
+	if f.declines {
+		f.Event = engine.Decline
+	}
+	if err := f.complete(ctx, s, args[0]); err != nil {
+		return s.printRefusal(err)
+	}
+	if now, err := s.engine.Now(ctx); err == nil && f.At.After(now) && !f.isDraft {
+		_ = s.engine.Advance(ctx, f.At) // the preview must see what falls due until then; Do reports a real clock
+	}
+	doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command})
+	if f.isDraft {
+		return s.printRefusal(s.app.PrintResult(doc, err))
+	}
+	if err == nil && doc.Options[0].Possible && doc.Options[0].Preview != nil { // else Do says what is wrong
+		fmt.Fprint(s.app.Err, doc.Options[0].Preview)
+	}
+	result, err := s.Do(ctx, f.ref, f.Command)
+	return s.printAnswer(ctx, result, err)
+}

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine"
+)
+
+func caseReopenCmd(a *app) *cobra.Command {
+	f := newCorrectionFlags(engine.Reopen)
+	c := f.verb(a, &cobra.Command{
+		Use:   "reopen CASE --reason TEXT",
+		Short: a.Say("Mở lại hồ sơ kết thúc nhầm; mã và hạn giữ nguyên", "Reopen a case that was ended by mistake; its number and deadlines stay"),
+		Example: `  motcua case reopen 0001 --as diep --reason "Rút nhầm hồ sơ"
+  motcua case reopen 0002 --as diep --supplied 2026-03-10T09:00 --doc drawings=scan.pdf --reason "Đã nộp bổ sung, chưa vào sổ"`,
+	})
+	a.Flags(c).Add(f.setter(engine.Stated), "--supplied TIME", "hồ sơ hết hạn chờ nhưng người nộp đã bổ sung vào lúc này",
+		"State when the applicant brought the papers, if the case lapsed all the same")
+	return c
+}
+
+func caseReceivedCmd(a *app) *cobra.Command {
+	f := newCorrectionFlags(engine.ReceivedEarlier)
+	c := f.verb(a, &cobra.Command{
+		Use:     "received CASE TIME --reason TEXT",
+		Short:   a.Say("Ghi nhận hồ sơ đã nhận bản giấy từ trước; thời hạn tính từ lúc đó", "State that an open case was received earlier; its time limits count from then"),
+		Example: `  motcua case received 0001 2026-03-02T09:00 --as diep --reason "Mất điện, nhận bản giấy"`,
+	})
+	c.Args, c.RunE = cobra.ExactArgs(2), a.update(func(ctx context.Context, s *session, args []string) error {
+		f.Values[engine.Stated] = args[1]
+		return f.correct(ctx, s, args)
+	})
+	return c
+}
+
+// addReceivedFlag adds the flag that states the earlier receipt of a case to open.
+func addReceivedFlag(a *app, c *cobra.Command, received *string) {
+	a.Flags(c).Add(received, "--received TIME", "hồ sơ đã nhận bản giấy từ lúc này (cần nêu lý do)",
+		"State when the dossier was taken on paper (needs a reason)")
+}
+
+// printReceiptPreview says what the earlier receipt of a case to open would do. If it would be refused, OpenCase says why.
+func (s *session) printReceiptPreview(ctx context.Context, o engine.Opening) {
+	if now, err := s.engine.Now(ctx); err == nil && o.At.After(now) {
+		_ = s.engine.Advance(ctx, o.At) // OpenCase reports a real clock
+	}
+	if doc, err := s.Options(ctx, "", o); err == nil && doc.Options[0].Preview != nil {
+		fmt.Fprint(s.app.Err, doc.Options[0].Preview)
+	}
+}

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func clockCmd(a *app) *cobra.Command {
+	return cli.Group("clock", a.Say("Xác nhận đồng hồ của máy sau thời gian dài ngừng chạy", "Confirm the machine's clock after long downtime"),
+		clockConfirmCmd(a))
+}
+
+func clockConfirmCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "confirm DATE TIME",
+		Short: a.Say("Xác nhận đồng hồ của máy là đúng, để hệ thống làm việc tiếp", "Confirm that the machine's clock is right, so that work goes on"),
+		Long: a.Say(`Khi đồng hồ của máy nhảy, hoặc máy ngừng hơn mười ngày làm việc, motcua không ghi gì và không để hạn nào trôi qua.
+Nếu đồng hồ sai, chỉ cần chỉnh lại nó. Nếu đồng hồ đúng, xem ngày giờ trên một đồng hồ khác rồi gõ vào đây.
+Không sửa được mục nhật ký đã ghi sai giờ, nên tệp SQLite được sao lưu trước, vào một tệp bên cạnh.`,
+			`When the machine's clock leaps, or after more than ten working days of downtime, motcua records nothing
+and fires no timer. If the clock is wrong, just put it right. If it is right, read the date and time
+from another clock and type them here.
+
+An entry with a wrong date cannot be undone, so a SQLite database is first backed up to a file beside it.`),
+		Example: "  motcua clock confirm 2027-03-01 08:30",
+		Args:    cobra.RangeArgs(1, 2),
+		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
+			stated, err := view.ParseInstant(strings.Join(args, " "), calendar.Vietnam)
+			if err != nil {
+				return err
+			}
+			doc, err := s.ConfirmClock(ctx, stated, func(ctx context.Context) error {
+				if cli.IsPostgres(a.DB) {
+					return nil
+				}
+				file := filepath.Join(filepath.Dir(a.DB), calendar.Vietnam.Local(stated).Format(server.BeforeConfirmLayout))
+				_, err := a.Backup(ctx, s.engine, file, false)
+				if err == nil {
+					fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)
+				}
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			s.warnUnsettled(s.engine.Settle(ctx))
+			return a.Print(doc)
+		}),
+	}
+}

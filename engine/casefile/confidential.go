@@ -1,0 +1,110 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// A case of a confidential procedure is open only to its readers: the officers who have a role in
+// which their unit received, holds or held it, less those who were excluded. Rank gives nothing.
+
+// EventExclude closes a confidential case to Command.Officer for good, and releases it if they hold
+// it. Whoever received or holds the case may do so. Like [EventRemind], the name is not reserved.
+const EventExclude = "exclude_officer"
+
+// isExcluded reports whether an entry closed the case to an officer.
+func (c *Case) isExcluded(officer string) bool { return slices.Contains(c.fold.excluded, officer) }
+
+// hasPost reports whether an officer has the role of a post in its unit, or in a successor.
+func (d *decider) hasPost(officer string, post roleUnit) bool {
+	has := func(unit string) bool { return d.view.HasRole(officer, unit, post.role) }
+	return has(post.unit) || slices.ContainsFunc(d.view.Successors(post.unit), has)
+}
+
+// isOpenTo reports whether confidentiality lets a person know of the case in their own right.
+func (d *decider) isOpenTo(person string) bool {
+	if !d.m.Confidential || !d.c.Started() || !isOfficer(person) {
+		return true
+	}
+	posts := slices.Concat(d.c.fold.lastUnits, d.c.fold.formerUnits, receivingPosts(d.m, d.org, d.c))
+	return !d.c.isExcluded(person) && slices.ContainsFunc(posts, func(p roleUnit) bool { return d.hasPost(person, p) })
+}
+
+// checkConfidential refuses an officer who is neither a reader of a confidential case nor stands
+// in for one.
+func (d *decider) checkConfidential(now time.Time) error {
+	actor := d.cmd.Actor
+	if d.waive&WaiveBy != 0 || d.isOpenTo(actor) {
+		return nil
+	}
+	if !d.c.isExcluded(actor) && slices.ContainsFunc(d.view.StandsInFor(actor, now), d.isOpenTo) {
+		return nil
+	}
+	return d.refuse(CodeNotYours, textConfidential)
+}
+
+// mayExclude reports whether an officer received the case or holds it. Once it has ended, any
+// reader may exclude.
+func (d *decider) mayExclude(officer string) bool {
+	return isOfficer(officer) && (d.c.Ended() || d.isHolder(officer) || d.received(officer))
+}
+
+// excludable returns the serving officers who are not excluded yet.
+func (d *decider) excludable() []string { return slices.DeleteFunc(d.view.People(), d.c.isExcluded) }
+
+// exclude completes and emits the draft of an exclusion.
+func (d *decider) exclude(e *Entry) error {
+	e.Kind, e.Officer = Excluded, d.cmd.Officer
+	if !slices.Contains(d.excludable(), e.Officer) {
+		return d.refuse(CodeNeeds, textBadExcluded, officerName)
+	}
+	if err := d.checkSomebodyIsLeft(e.Holder, e.Officer); err != nil {
+		return err
+	}
+	if e.Holder.Officer == e.Officer {
+		e.Holder.Officer = ""
+	}
+	return d.emit(e)
+}
+
+// checkSomebodyIsLeft refuses to leave the case with a holder whose officers are all excluded,
+// because nobody would find it there. excluding is who is about to be excluded, or "".
+func (d *decider) checkSomebodyIsLeft(h Holder, excluding string) error {
+	if excluding == "" && len(d.c.fold.excluded) == 0 {
+		return nil
+	}
+	officers := d.view.OfficersInRole(h.Unit, h.Role)
+	if len(officers) == 0 || slices.ContainsFunc(officers, func(o string) bool { return o != excluding && !d.c.isExcluded(o) }) {
+		return nil
+	}
+	return d.refuse(CodeNameTheUnit, textNobodyLeft)
+}
+
+// secondReaders returns who may confirm a correction of a confidential case: any reader but the
+// one who asked for it.
+func (d *decider) secondReaders(asked *Correction) []string {
+	return slices.DeleteFunc(d.view.People(), func(person string) bool { return asked.isBy(person) || !d.isOpenTo(person) })
+}
+
+// recordFormerUnit remembers the unit that last held the case in a role, if another now does.
+func (f *foldState) recordFormerUnit(h Holder) {
+	former := roleUnit{h.Role, cmp.Or(f.lastUnit(h.Role), h.Unit)}
+	if former.unit != h.Unit && !slices.Contains(f.formerUnits, former) {
+		f.formerUnits = append(f.formerUnits, former)
+	}
+}
+
+var (
+	labelExcluded = text("Người không được tiếp cận hồ sơ", "Officer to exclude")
+
+	textConfidential = text("hồ sơ này được bảo mật; chỉ người được giao xử lý mới được tiếp cận",
+		"this case is confidential, and open only to those who work on it")
+	textNotConfidential = text("thủ tục này không thuộc diện bảo mật nên không loại trừ được ai",
+		"the procedure is not confidential, so nobody can be excluded")
+	textMayNotExclude = text("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
+		"only the receiving unit or the holder may exclude an officer")
+	textBadExcluded = text("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
+	textNobodyLeft  = text("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; giao vai trò cho người khác, hoặc chuyển hồ sơ đến nơi khác",
+		"everybody who could work on that step would be excluded; give the role to somebody else, or send the case elsewhere")
+)

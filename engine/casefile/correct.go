@@ -1,0 +1,129 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+func checkCorrect(c *Case) i18n.Text {
+	switch {
+	case c.Voided:
+		return textVoided
+	case len(c.Data)+len(c.Documents) == 0:
+		return textNothingEntered
+	}
+	return i18n.Text{}
+}
+
+// correctNeeds lists the values and papers that the case has, except those that a child returned.
+func correctNeeds(m *procedure.Machine, c *Case) (needs []procedure.Need) {
+	for i := range c.Data {
+		name := c.Data[i].Name
+		isReturned := slices.ContainsFunc(c.Children, func(ch Child) bool {
+			return ch.EndState != "" && slices.ContainsFunc(returnedFields(m, &ch), func(p procedure.Pair) bool { return p.To == name })
+		})
+		if !isReturned {
+			needs = append(needs, procedure.Need{Name: name, Optional: true})
+		}
+	}
+	for i := range c.Documents {
+		needs = append(needs, procedure.Need{Name: c.Documents[i].Name, Optional: true})
+	}
+	return needs
+}
+
+// decidesNothing reports whether the case is open and has no result, and no guard or limit reads
+// the values of the draft.
+func (d *decider) decidesNothing(e *Entry) bool {
+	return !d.c.Ended() && !d.c.fold.hasResult && !slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) })
+}
+
+// correct completes and emits the draft that replaces values and papers.
+func (d *decider) correct(e *Entry) error {
+	if len(e.Data)+len(e.Documents) == 0 {
+		return d.refuse(CodeNeeds, textNameWhat)
+	}
+	for i := range e.Data {
+		is := &e.Data[i]
+		if was := findDatum(d.c.Data, is.Name); was != nil && was.Input() == is.Input() {
+			return d.refuse(CodeNeeds, textUnchanged(d.titleOf(is.Name)), is.Name)
+		}
+	}
+	if d.c.Ended() {
+		return d.emit(e)
+	}
+	if err := d.checkWaitStays(e); err != nil {
+		return err
+	}
+	for _, name := range d.activeTimers() {
+		if err := d.chooseLimitAgain(e, name); err != nil {
+			return err
+		}
+	}
+	return d.emit(e)
+}
+
+// checkWaitStays refuses to bring forward the date after which an automatic move ends an
+// applicant's wait.
+func (d *decider) checkWaitStays(e *Entry) error {
+	for _, mv := range d.m.State(d.c.State).Moves {
+		if d.c.Wait != procedure.WaitsForApplicant || !mv.Automatic() {
+			continue
+		}
+		if datum := findDatum(e.Data, mv.After.Limit.Until); datum != nil {
+			was, _ := d.valueDue(d.c.Value(datum.Name))
+			if is, err := d.valueDue(datum.Value); err != nil || is.Before(was) {
+				return d.refuse(CodeClock, textWaitShrinks, datum.Name)
+			}
+		}
+	}
+	return nil
+}
+
+// chooseLimitAgain adds to the draft what its values do to a running timer. The limit that they
+// choose is counted from the same start, with the same pauses and extensions. A timer that has
+// run out never gets a later due, and an applicant's wait never an earlier one.
+func (d *decider) chooseLimitAgain(e *Entry, name string) error {
+	a, t := d.allowance(name), d.draftTimer(e, name)
+	d.setFacts(nil, "", e.At)
+	before, _, _ := d.chooseLimit(a) // a guard that fails on the wrong value must not prevent its correction
+	was, err := d.limitDue(t.Limit, t.Started, nil)
+	if err != nil {
+		return err
+	}
+	d.setFacts(e, "", e.At)
+	index, limit, err := d.chooseLimit(a)
+	switch {
+	case err != nil:
+		return err
+	case index != before && index != t.LimitIndex:
+		if own := a.Limits[t.LimitIndex].Limit; own.Until == "" && limit.Until == "" {
+			limit.N += t.Limit.N - own.N
+		}
+		t.Limit, t.LimitIndex = limit, index
+	case findDatum(e.Data, t.Limit.Until) == nil:
+		return nil
+	}
+	is, err := d.limitDue(t.Limit, t.Started, nil)
+	isWait := name == procedure.VisitClock && d.c.Wait == procedure.WaitsForApplicant
+	if err != nil || t.Expired && isLater(is, was) || isWait && isLater(was, is) {
+		return err
+	}
+	change := TimerChange{Timer: name, Kind: TimerCorrect, Limit: t.Limit, LimitIndex: t.LimitIndex, OldDue: t.Due, OldTarget: t.Target, Later: isLater(is, was)}
+	if t.Limit.Until == "" || !t.Paused() || !isLater(is, t.Pauses[len(t.Pauses)-1].From) {
+		if change.Due, err = d.limitDue(t.Limit, t.Started, t.Pauses); err != nil {
+			return err
+		}
+	}
+	if change.Target, err = d.timerTarget(t, d.c.State); err != nil {
+		return err
+	}
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// isLater reports whether the due a is after the due b. Zero is no due, which is the latest.
+func isLater(a, b time.Time) bool { return !b.IsZero() && (a.IsZero() || a.After(b)) }

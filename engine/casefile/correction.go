@@ -1,0 +1,431 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// The events that put a mistake right, and the two answers to a request for one. No move can
+// have a dot in its name, so procedures remain free to call their own moves "void" or "confirm".
+const (
+	// EventCorrect replaces values or papers that the case has.
+	EventCorrect = "correction.replace"
+	// EventVoid ends a case that should never have been opened.
+	EventVoid = "correction.void"
+	// EventReopen restores a case that was ended by mistake.
+	EventReopen = "correction.reopen"
+	// EventReceivedEarlier records that the dossier was received at Command.Stated.
+	EventReceivedEarlier = "correction.received_earlier"
+	// EventConfirm carries out the correction in Case.Pending.
+	EventConfirm = "correction.confirm"
+	// EventDecline drops the correction in Case.Pending. Whoever asked for it may do so too.
+	EventDecline = "correction.decline"
+)
+
+// Names of the form fields that fill in Command.Stated and Command.Twin.
+const (
+	StatedName = "stated"
+	TwinName   = "twin"
+)
+
+// Correction is what the entries of one correction share: the request, and the entry that
+// carries it out or declines it. The new values and papers are in Entry.Data and Entry.Documents.
+type Correction struct {
+	// Event is EventCorrect, EventVoid, EventReopen or EventReceivedEarlier.
+	Event string
+	// Request is the sequence number of the request, or 0 if none was needed.
+	Request int64
+	// By and For are who asked, as in Entry.Actor and Entry.For.
+	By, For string
+	// Alone means that a head had to confirm, but the one who asked has no head above them.
+	Alone bool
+	// Stated is an instant in the past that the person who asks vouches for, or zero.
+	Stated time.Time
+	// Twin is the number of the earlier case that a voided case duplicates, or "".
+	Twin string
+}
+
+// PendingCorrection is a correction that waits for a head. It has changed nothing yet, and stops
+// no clock. It is never modified, so copies of a case share it.
+type PendingCorrection struct {
+	Correction
+	At        time.Time // of the request
+	Data      []Datum
+	Documents []Document
+}
+
+// correctionRule is all that sets one kind of correction apart from the others.
+type correctionRule struct {
+	kind Kind     // of the entry that carries it out
+	by   []string // as in Option.By
+	// check returns why the case, as it is now, admits no such correction, or a zero text.
+	check func(c *Case) i18n.Text
+	// mayAsk reports whether an officer may ask for it in their own right.
+	mayAsk func(d *decider, officer string) bool
+	// needs lists the values and papers that it accepts besides the reason. It may be nil.
+	needs func(m *procedure.Machine, c *Case) []procedure.Need
+	// fields lists the form's fields for Command.Stated and Command.Twin. It may be nil.
+	fields func(d *decider, now time.Time) []Field
+	// isMinor reports whether the draft needs no confirmation. If it is nil, all do.
+	isMinor func(d *decider, e *Entry) bool
+	// take checks the draft, completes it and emits it. It runs on a copy of the case when the
+	// correction is previewed or requested, and again when it is confirmed, so it must read the
+	// input from the draft and never from the command.
+	take func(d *decider, e *Entry) error
+}
+
+// correctionEvents are the events that have a rule, in the order in which they are offered.
+var correctionEvents = []string{EventCorrect, EventReceivedEarlier, EventVoid, EventReopen}
+
+// ruleOf returns the rule of one of correctionEvents.
+func ruleOf(event string) correctionRule {
+	switch event {
+	case EventCorrect:
+		return correctionRule{
+			kind: Corrected, by: []string{ByReceiver, procedure.ByHolder}, check: checkCorrect, mayAsk: (*decider).receivedOrHolds,
+			needs: correctNeeds, isMinor: (*decider).decidesNothing, take: (*decider).correct,
+		}
+	case EventVoid:
+		return correctionRule{
+			kind: Voided, by: []string{ByReceiver, procedure.ByHolder}, check: checkVoid, mayAsk: (*decider).receivedOrHolds,
+			fields: (*decider).voidFields, take: (*decider).void,
+		}
+	case EventReopen:
+		return correctionRule{
+			kind: Reopened, by: []string{ByReceiver, procedure.ByHolder, ByMaker}, check: checkReopen, mayAsk: (*decider).mayReopen,
+			needs: reopenNeeds, fields: (*decider).reopenFields, take: (*decider).reopen,
+		}
+	case EventReceivedEarlier:
+		return correctionRule{
+			kind: ReceivedEarlier, by: []string{ByReceiver}, check: checkReceiveEarlier, mayAsk: (*decider).received,
+			fields: (*decider).receiptFields, take: (*decider).receiveEarlier,
+		}
+	}
+	return correctionRule{}
+}
+
+// IsCorrection reports whether an event asks for a correction or answers such a request.
+func IsCorrection(event string) bool {
+	return isAnswerToRequest(event) || slices.Contains(correctionEvents, event)
+}
+
+func isAnswerToRequest(event string) bool { return event == EventConfirm || event == EventDecline }
+
+// correctionOptions lists the corrections that a case admits, after the answers to the one that
+// is pending.
+func correctionOptions(m *procedure.Machine, c *Case) (list []Option) {
+	if !c.Started() {
+		return nil
+	}
+	add := func(event string, by []string, needs []procedure.Need) {
+		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: needs})
+	}
+	if c.Pending != nil {
+		add(EventConfirm, []string{ByHead}, builtinNeeds(EventConfirm))
+		add(EventDecline, []string{ByHead}, builtinNeeds(EventDecline))
+	}
+	for _, event := range correctionEvents {
+		if rule := ruleOf(event); rule.check(c).IsZero() {
+			add(event, rule.by, rule.allNeeds(m, c))
+		}
+	}
+	return list
+}
+
+// allNeeds returns the rule's needs, followed by the reason.
+func (r *correctionRule) allNeeds(m *procedure.Machine, c *Case) (needs []procedure.Need) {
+	if r.needs != nil {
+		needs = r.needs(m, c)
+	}
+	return append(slices.Clip(needs), procedure.Need{Name: procedure.NeedReason})
+}
+
+// resolveCorrection is resolveEvent for a correction, which a suspended or ended case may admit.
+func (d *decider) resolveCorrection() error {
+	if err := d.checkExpect(); err != nil {
+		return err
+	}
+	if !isAnswerToRequest(d.cmd.Event) {
+		return d.checkAdmits(d.cmd.Event)
+	}
+	if d.c.Pending == nil {
+		return d.refuse(CodeNoSuchMove, textNothingPending)
+	}
+	return nil
+}
+
+func (d *decider) checkAdmits(event string) error {
+	if why := ruleOf(event).check(d.c); !why.IsZero() {
+		return d.refuse(CodeFinal, why)
+	}
+	return nil
+}
+
+// authoriseCorrection checks that the actor may ask for the correction or answer the request,
+// and returns whom they act for.
+func (d *decider) authoriseCorrection(now time.Time) (string, error) {
+	if !isAnswerToRequest(d.cmd.Event) {
+		mayAsk := ruleOf(d.cmd.Event).mayAsk
+		if whom, ok := d.findPrincipal(now, func(p string) bool { return isOfficer(p) && mayAsk(d, p) }); ok {
+			return whom, nil
+		}
+		return "", d.refuse(CodeNotYours, textMayNotCorrect)
+	}
+	asked := &d.c.Pending.Correction
+	heads, isTop := d.confirmers(asked, now)
+	if asked.isBy(d.cmd.Actor) {
+		if d.cmd.For == "" && d.view.IsServing(d.cmd.Actor) && (isTop || d.cmd.Event == EventDecline) {
+			return "", nil
+		}
+	} else if whom, ok := d.findPrincipal(now, func(p string) bool { return slices.Contains(heads, p) }); ok {
+		return whom, nil
+	}
+	return "", d.refuseWithNames(CodeNotYours, textNotConfirmer(heads))
+}
+
+// isBy reports whether an officer asked for the correction, or it was asked for in their name.
+func (c *Correction) isBy(officer string) bool {
+	return officer != "" && (officer == c.By || officer == c.For)
+}
+
+// received reports whether an officer may open such a case in a unit that received this one. If
+// no officer opened it, any unit that could have done so counts.
+func (d *decider) received(officer string) bool {
+	posts := receivingPosts(d.m, d.org, d.c)
+	return slices.ContainsFunc(d.m.Open.By, func(role string) bool {
+		return slices.ContainsFunc(d.view.BoundUnits(d.m.Name, role), func(unit string) bool {
+			isIt := func(p roleUnit) bool { return p.unit == unit || slices.Contains(d.view.Successors(p.unit), unit) }
+			return d.view.HasRole(officer, unit, role) && (len(posts) == 0 || slices.ContainsFunc(posts, isIt))
+		})
+	})
+}
+
+// receivedOrHolds reports whether an officer is of the receiving unit, holds the case, heads the
+// unit that does, or is of the unit that held it last.
+func (d *decider) receivedOrHolds(officer string) bool {
+	return d.received(officer) || d.isHolder(officer) || d.leadsHoldingUnit(officer) ||
+		d.c.Ended() && d.view.IsMember(officer, d.view.CurrentUnit(d.c.fold.finalUnit))
+}
+
+// confirmers returns who may confirm a correction, the nearest first: the head of the unit that
+// holds the case or held it last and, while a head is away, the next one above. A head's own
+// request goes to the heads above them. isTop reports that there are none.
+func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
+	if d.m.Confidential {
+		return d.secondReaders(asked), false
+	}
+	unit := d.view.CurrentUnit(cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit))
+	for u := d.view.Unit(unit); u != nil; u = d.view.Unit(u.Parent) {
+		if asked.isBy(u.Head) {
+			heads, isTop = nil, true
+		} else if u.Head != "" && !slices.Contains(heads, u.Head) {
+			heads, isTop = append(heads, u.Head), false
+		}
+	}
+	for i, head := range heads {
+		if d.view.IsCovered(head, now) && !d.view.IsSubstitute(asked.By, head, now) {
+			return heads[:i+1], false
+		}
+	}
+	return heads, isTop
+}
+
+// Confirmers returns the heads who may confirm c.Pending at an instant, the nearest first. Their
+// substitutes may too. It returns nil if nothing is pending.
+func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time.Time) []string {
+	if c.Pending == nil {
+		return nil
+	}
+	d := decider{m: m, org: org, c: c}
+	d.setView(now)
+	heads, isTop := d.confirmers(&c.Pending.Correction, now)
+	if isTop {
+		return []string{c.Pending.By}
+	}
+	return heads
+}
+
+// takeCorrection completes the draft of a correction, a confirmation or a refusal to confirm,
+// and emits it. A correction that needs a head becomes a request.
+func (d *decider) takeCorrection(e *Entry) error {
+	if d.cmd.Event == EventDecline {
+		if err := d.checkBuiltinInput(e); err != nil {
+			return err
+		}
+		e.Kind, e.Correction = CorrectionDeclined, new(d.c.Pending.Correction)
+		return d.emit(e)
+	}
+	preview, err := d.previewCorrection(e)
+	if err != nil {
+		return err
+	}
+	if d.cmd.Event == EventConfirm || len(preview.Confirmers) == 0 {
+		return ruleOf(e.Correction.Event).take(d, e)
+	}
+	e.Kind, e.Correction.Request = CorrectionRequested, e.Seq
+	return d.emit(e)
+}
+
+// draftCorrection fills in the draft from the command or, for a confirmation, from the request.
+func (d *decider) draftCorrection(e *Entry) error {
+	if d.cmd.Event == EventConfirm {
+		if err := d.checkBuiltinInput(e); err != nil {
+			return err
+		}
+		p := d.c.Pending
+		e.Kind, e.Correction = ruleOf(p.Event).kind, new(p.Correction)
+		e.Data, e.Documents = append(e.Data, p.Data...), append(e.Documents, p.Documents...)
+		e.Correction.Alone = p.isBy(e.Actor)
+		return d.checkAdmits(p.Event)
+	}
+	rule := ruleOf(d.cmd.Event)
+	e.Kind = rule.kind
+	e.Correction = &Correction{Event: d.cmd.Event, By: e.Actor, For: e.For, Stated: d.cmd.Stated, Twin: d.cmd.Twin}
+	if err := d.copyInput(e); err != nil {
+		return err
+	}
+	needs, names := rule.allNeeds(d.m, d.c), d.inputNames(e)
+	for _, name := range names {
+		if !hasNeed(needs, name) {
+			return d.refuse(CodeNeeds, textNotCorrectable(d.titleOf(name)), name)
+		}
+	}
+	if len(d.cmd.Amounts) > 0 {
+		return d.refuse(CodeClock, textBadAmount(d.titleOf(d.cmd.Amounts[0].Clock), nil), d.cmd.Amounts[0].Clock)
+	}
+	if err := d.checkOwnFields(&rule, e.At); err != nil {
+		return err
+	}
+	return d.checkRequired(needs)
+}
+
+// checkOwnFields checks Command.Stated and Command.Twin against the fields of the rule's form.
+func (d *decider) checkOwnFields(rule *correctionRule, now time.Time) error {
+	var fields []Field
+	if rule.fields != nil {
+		fields = rule.fields(d, now)
+	}
+	lacks := func(name string) bool {
+		return !slices.ContainsFunc(fields, func(f Field) bool { return f.Name == name })
+	}
+	switch {
+	case d.cmd.Twin != "" && lacks(TwinName):
+		return d.refuse(CodeNeeds, textNotNeeded(i18n.Verbatim(TwinName)), TwinName)
+	case !d.cmd.Stated.IsZero() && lacks(StatedName):
+		return d.refuse(CodeNeeds, textNotNeeded(i18n.Verbatim(StatedName)), StatedName)
+	case !d.cmd.Stated.Before(now):
+		return d.refuse(CodeNeeds, textStatedAhead, StatedName)
+	}
+	for i := range fields {
+		if f := &fields[i]; f.IsMissing() {
+			return d.refuse(CodeNeeds, i18n.Textf("còn thiếu: %s", "missing: %s", f.Title), f.Name)
+		}
+	}
+	return nil
+}
+
+// Preview tells what a correction would do if it took effect now.
+type Preview struct {
+	// Event is the correction, also in the preview of its confirmation.
+	Event string
+	// Confirmers are the heads of whom one must confirm it, the nearest first. There are none if
+	// it needs no confirmation, or if Alone is set as in [Correction].
+	Confirmers []string
+	Alone      bool
+	// After is the case as the correction would leave it.
+	After *Case
+}
+
+// previewCorrection fills in the draft, finds out who must confirm it, and tries it on a copy
+// of the case.
+func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
+	if err := d.draftCorrection(e); err != nil {
+		return nil, err
+	}
+	rule := ruleOf(e.Correction.Event)
+	p := &Preview{Event: e.Correction.Event}
+	if rule.isMinor == nil || d.cmd.Event == EventConfirm || !rule.isMinor(d, e) {
+		p.Confirmers, p.Alone = d.confirmers(e.Correction, e.At)
+		switch {
+		case d.cmd.Event == EventConfirm:
+		case d.c.Pending != nil:
+			return nil, d.refuse(CodePending, textPending)
+		case len(p.Confirmers) == 0 && !p.Alone:
+			return nil, d.refuse(CodeNotYours, textNoHead)
+		default:
+			e.Correction.Alone = p.Alone
+		}
+	}
+
+	var buf Decision
+	t := buf.begin(d.c)
+	t.m, t.cal, t.calendars, t.org, t.cmd = d.m, d.cal, d.calendars, d.org, d.cmd
+	trial := t.draft(e.At, e.Kind)
+	t.stampCommand(trial, e.For)
+	trial.Correction, trial.Reason = new(*e.Correction), e.Reason
+	trial.Data, trial.Documents = slices.Clone(e.Data), slices.Clone(e.Documents)
+	if err := rule.take(t, trial); err != nil {
+		return nil, err
+	}
+	n := len(buf.Entries)
+	if err := t.settle(e.At); err != nil {
+		return nil, err
+	}
+	for i := n; i < len(buf.Entries); i++ {
+		if x := &buf.Entries[i]; x.isMove() {
+			return nil, d.refuse(CodeClock, textWouldTrigger(d.m.Event(x.Event).Title))
+		}
+	}
+	p.After = buf.After()
+	return p, nil
+}
+
+// addCorrectionForm adds the fields of a correction's own, and its preview as soon as nothing but
+// the reason is missing. refused is the refusal of the actor, or nil.
+func (d *decider) addCorrectionForm(o *Option, refused error, now time.Time) error {
+	if fields := ruleOf(o.Event).fields; fields != nil {
+		o.Fields = append(fields(d, now), o.Fields...)
+	}
+	isEmpty := o.Event == EventCorrect && !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Kind != ReasonField })
+	if o.Event == EventDecline || isEmpty || refused != nil && o.Event != EventConfirm ||
+		slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && f.Kind != ReasonField }) {
+		return refused
+	}
+	e := d.draft(now, Noted)
+	d.stampCommand(e, o.For)
+	var err error
+	o.Preview, err = d.previewCorrection(e)
+	return cmp.Or(refused, err)
+}
+
+// applyPending remembers a request, and forgets it once it is answered.
+func (c *Case) applyPending(e *Entry) {
+	switch {
+	case e.Kind == CorrectionRequested:
+		c.Pending = &PendingCorrection{Correction: *e.Correction, At: e.At, Data: slices.Clone(e.Data), Documents: slices.Clone(e.Documents)}
+	case e.Correction.Request > 0:
+		c.Pending = nil
+	}
+	c.fold.minExpect = e.Seq
+}
+
+// checkCorrectionEntry returns why an entry does not fit the request that is pending, or "".
+func checkCorrectionEntry(c *Case, e *Entry) string {
+	switch {
+	case e.Kind.IsCorrection() != (e.Correction != nil):
+		return "a correction, and only a correction, must say what it corrects"
+	case e.Correction == nil:
+	case e.Kind == CorrectionRequested:
+		if c.Pending != nil || e.Correction.Request != e.Seq || ruleOf(e.Correction.Event).take == nil {
+			return "requests a correction that is unknown, or while another is pending"
+		}
+	case e.Correction.Request > 0 && (c.Pending == nil || c.Pending.Request != e.Correction.Request):
+		return "answers a request that is not pending"
+	}
+	return ""
+}

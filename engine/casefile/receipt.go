@@ -1,0 +1,142 @@
+package casefile
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+func checkReceiveEarlier(c *Case) i18n.Text {
+	switch {
+	case c.Ended():
+		return textReceiptTooLate
+	case c.Parent.Case != "":
+		return textReceiptOfChild
+	}
+	return i18n.Text{}
+}
+
+func (d *decider) receiptFields(time.Time) []Field {
+	return []Field{d.statedField(labelReceivedAt, d.cal.Midnight(d.cal.Data().From), d.c.Arrived.Add(-calendar.Tick))}
+}
+
+// statedField returns the required field for Command.Stated, with its inclusive bounds.
+func (d *decider) statedField(title i18n.Text, from, until time.Time) Field {
+	return Field{
+		Name: StatedName, Title: title, Kind: ValueField, Type: procedure.Instant, Need: Required, Filled: !d.cmd.Stated.IsZero(),
+		Min: from.UTC().Format(time.RFC3339Nano), Max: until.UTC().Format(time.RFC3339Nano),
+	}
+}
+
+// receiveEarlier completes and emits the draft that dates the receipt of the case back. The time
+// that this adds is charged to the unit that received the case.
+func (d *decider) receiveEarlier(e *Entry) error {
+	asked := e.Correction
+	if !asked.Stated.Before(d.c.Arrived) {
+		return d.refuse(CodeNeeds, textNotEarlier(d.cal.Local(d.c.Arrived)), StatedName)
+	}
+	if first := d.cal.Midnight(d.cal.Data().From); asked.Stated.Before(first) {
+		return d.refuse(CodeNeeds, textBeforeCalendar(d.cal.Local(first)), StatedName)
+	}
+	e.Gap = Gap{From: asked.Stated, To: d.c.Arrived, Holder: d.receiver(asked)}
+	d.setFacts(nil, "", e.At)
+	for i := range d.c.Clocks {
+		if t := &d.c.Clocks[i]; t.FirstStarted.Equal(d.c.Arrived) {
+			if err := d.backdateTimer(e, d.draftTimer(e, t.Name)); err != nil {
+				return err
+			}
+		}
+	}
+	return d.emit(e)
+}
+
+// backdateTimer adds the change of a clock whose first run starts with the draft's gap. A date
+// that a field holds stays, and so do the dues of a later run. t comes from draftTimer.
+func (d *decider) backdateTimer(e *Entry, t *Timer) error {
+	change := TimerChange{
+		Timer: t.Name, Kind: TimerBackdate, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue, Due: t.Due, Target: t.Target,
+	}
+	if limits := d.allowance(t.Name).Limits; len(limits) > 0 && t.Limit.Until == "" {
+		first, err := d.limitDue(limits[t.FirstLimitIndex].Limit, e.Gap.From, nil)
+		if err != nil {
+			return err
+		}
+		change.FirstDue = earlierDue(first, t.FirstDue)
+	}
+	if t.Run == 1 && t.Limit.Until == "" {
+		t.Started = e.Gap.From
+		if n := len(t.Pauses); !t.Active && n > 0 && t.Due.IsZero() && t.Pauses[n-1].To.Equal(t.Stopped) {
+			t.Pauses[n-1].To = time.Time{} // stopped while paused: it never ran again
+		}
+		due, err := d.limitDue(t.Limit, t.Started, t.Pauses)
+		if err != nil {
+			return err
+		}
+		target, err := d.timerTarget(t, d.c.State)
+		if err != nil {
+			return err
+		}
+		change.Due, change.Target = earlierDue(due, t.Due), earlierDue(target, t.Target)
+	}
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// earlierDue returns the earlier of two dues, of which zero means none.
+func earlierDue(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// receiver returns the officer who opened the case, in the unit and role in which they did so. If
+// no officer opened it, the one who asked for the correction stands in their place.
+func (d *decider) receiver(asked *Correction) Holder {
+	for _, a := range d.c.fold.actions {
+		if a.event != EventOpen {
+			break // the opening comes first
+		}
+		if h := postOf(d.m, d.org.At(d.c.Opened), a.person, d.m.Open.By); !h.IsZero() {
+			return h
+		}
+	}
+	org := d.view
+	if d.c.Pending != nil {
+		org = d.org.At(d.c.Pending.At)
+	}
+	return postOf(d.m, org, cmp.Or(asked.For, asked.By), d.m.Open.By)
+}
+
+// postOf returns an officer in the first of the roles that they have in a unit bound to it, or zero.
+func postOf(m *procedure.Machine, org *organisation.View, officer string, roles []string) Holder {
+	for _, role := range roles {
+		for _, unit := range org.BoundUnits(m.Name, role) {
+			if org.HasRole(officer, unit, role) {
+				return Holder{Unit: unit, Role: role, Officer: officer}
+			}
+		}
+	}
+	return Holder{}
+}
+
+var (
+	labelReceivedAt = text("Đã nhận hồ sơ lúc", "When the dossier was received")
+
+	textReceiptTooLate = text("hồ sơ đã kết thúc nên không đổi được thời điểm nhận", "the case has ended, so its time of receipt cannot be changed")
+	textReceiptOfChild = text("hồ sơ thành phần tính từ lúc được yêu cầu; nếu cần, hãy ghi thời điểm nhận ở hồ sơ mẹ",
+		"a child case counts from when it was requested; state the earlier receipt in its parent if needed")
+)
+
+func textNotEarlier(arrived time.Time) i18n.Text {
+	return i18n.Textf("hồ sơ đang ghi là nhận lúc %s; thời điểm nhận phải sớm hơn lúc đó", "the case counts as received at %s; state an earlier time",
+		arrived.Format(minuteLayout))
+}
+
+func textBeforeCalendar(first time.Time) i18n.Text {
+	return i18n.Textf("lịch làm việc chỉ có từ ngày %s; hãy xem lại năm", "the calendar begins on %s; check the year", first.Format("02/01/2006"))
+}

@@ -1,0 +1,288 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// reopenWithin is how long after its ending a case may be reopened.
+var reopenWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+
+// ending is the move that ended a case. It is zero while the case is open, and if the case was
+// voided or ended at its opening.
+type ending struct {
+	seq   int64
+	actor string
+}
+
+// ReopenUntil returns the last instant at which an ended case may be reopened. cal is the calendar
+// that the case is counted under. It returns zero if the case can never be reopened.
+func (c *Case) ReopenUntil(cal *calendar.Calendar) time.Time {
+	if !c.isReopenable() {
+		return time.Time{}
+	}
+	until, _, err := cal.Due(reopenWithin, c.Visit.Stopped, nil)
+	if err != nil { // the calendar ends sooner
+		return cal.Midnight(cal.Data().To + 1)
+	}
+	return until
+}
+
+// isReopenable reports whether a move ended the case, and no other case was told of that.
+func (c *Case) isReopenable() bool {
+	seq := c.fold.ending.seq
+	return seq > 0 && c.Parent.Case == "" && !slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() || ch.EndedSeq > seq })
+}
+
+// beforeEnding returns the case as it was before its ending, or nil if it needs its journal for that.
+func (c *Case) beforeEnding() *Case {
+	if before := c.fold.lastMove.before; c.fold.ending.seq > 0 && before != nil && before.Started() {
+		return before
+	}
+	return nil
+}
+
+func checkReopen(c *Case) i18n.Text {
+	switch {
+	case !c.Ended():
+		return textNotEnded
+	case c.fold.ending.seq == 0:
+		return textNothingToRestore
+	case !c.isReopenable():
+		return textEndingWasTold
+	}
+	return i18n.Text{}
+}
+
+// reopenNeeds lists the papers that the case was waiting for. They are required after a lapse.
+func reopenNeeds(m *procedure.Machine, c *Case) (needs []procedure.Need) {
+	if before := c.beforeEnding(); before != nil && awaitsApplicant(m, before) {
+		for _, name := range before.Lacks {
+			needs = append(needs, procedure.Need{Name: name, Optional: c.fold.ending.actor != Engine})
+		}
+	}
+	return needs
+}
+
+// reopenFields asks when the applicant came, if the case was waiting for them.
+func (d *decider) reopenFields(now time.Time) []Field {
+	before := d.c.beforeEnding()
+	if before == nil || !awaitsApplicant(d.m, before) {
+		return nil
+	}
+	from, until := supplyBounds(before, now)
+	f := d.statedField(labelCameAt, from, until)
+	if d.c.fold.ending.actor != Engine {
+		f.Need = Optional
+	}
+	return []Field{f}
+}
+
+// mayReopen reports whether an officer ended the case, or may ask for any other correction.
+func (d *decider) mayReopen(officer string) bool {
+	return officer == d.c.fold.ending.actor && d.view.IsServing(officer) || d.receivedOrHolds(officer)
+}
+
+// reopen completes and emits the draft that restores the case to before its ending, and settles
+// what fell due since. The draft's Stated and Documents, if any, say when the applicant ended the
+// wait, and with which papers. It may refuse after it has emitted, which the trial
+// that precedes every correction finds out.
+func (d *decider) reopen(e *Entry) error {
+	now, stated, before := e.At, e.Correction.Stated, d.c.beforeEnding()
+	switch until := d.c.ReopenUntil(d.cal); {
+	case now.After(until):
+		return d.refuse(CodeFinal, textReopenTooLate(d.cal.Local(until)))
+	case d.cmd.IsFollowed:
+		return d.refuse(CodeFinal, textFollowed)
+	case before == nil:
+		return ErrNeedsJournal
+	}
+	if err := d.checkSupply(e, before); err != nil {
+		return err
+	}
+	e.TakesBack = d.c.fold.ending.seq
+	e.To, e.Wait, e.Holder, e.Gap = before.State, before.Wait, d.withUnitDetails(before.Holder), d.gapSinceEnding(before, now)
+	if d.c.isExcluded(e.Holder.Officer) {
+		e.Holder.Officer = ""
+	}
+	if err := d.emit(e); err != nil {
+		return err
+	}
+	if d.calendars != nil {
+		if _, err := d.applyRegisterChange(now); err != nil {
+			return err
+		}
+	}
+	if !stated.IsZero() {
+		if err := d.endWaitAt(stated); err != nil {
+			return err
+		}
+	}
+	return d.settleWithoutMove(now)
+}
+
+// gapSinceEnding returns the time since the ending. It is charged to the officer who ended the case
+// or, if none did, to the last holder, who only waited.
+func (d *decider) gapSinceEnding(before *Case, now time.Time) Gap {
+	end := &d.c.fold.ending
+	g := Gap{From: d.c.Visit.Stopped, To: now, Holder: before.Holder, Wait: string(before.Wait)}
+	roles := []string{before.Holder.Role}
+	for i := range d.m.Roles {
+		roles = append(roles, d.m.Roles[i].Name)
+	}
+	switch then := d.org.At(g.From); {
+	case end.actor == Applicant:
+		g.Wait = string(procedure.WaitsForApplicant)
+	case !isOfficer(end.actor):
+	case then.HasRole(end.actor, g.Holder.Unit, g.Holder.Role):
+		g.Holder.Officer = end.actor
+	default:
+		if h := postOf(d.m, then, end.actor, roles); !h.IsZero() { // otherwise they stood in for the holder
+			g.Holder = h
+		}
+	}
+	if before.Suspended() {
+		g.Wait = WaitSuspended
+	}
+	return g
+}
+
+// awaitsApplicant reports whether the case waits for the applicant, and one move follows the wait.
+func awaitsApplicant(m *procedure.Machine, c *Case) bool {
+	return c.Wait == procedure.WaitsForApplicant && !c.Suspended() && m.SupplementMove(m.State(c.State)) != nil
+}
+
+// checkSupply checks what a reopening says about the wait that the case was in: the applicant came
+// within it, and brought everything that was requested.
+func (d *decider) checkSupply(e *Entry, before *Case) error {
+	stated := e.Correction.Stated
+	if stated.IsZero() && len(e.Documents) == 0 {
+		return nil
+	}
+	from, until := supplyBounds(before, e.At)
+	if stated.Before(from) || stated.After(until) {
+		return d.refuse(CodeNeeds, textOutsideWait(d.cal.Local(from), d.cal.Local(until)), StatedName)
+	}
+	missing := slices.DeleteFunc(slices.Clone(before.Lacks), func(name string) bool { return findDocument(e.Documents, name) != nil })
+	if len(missing) > 0 {
+		return d.refuse(CodeNeeds, d.textMissing(missing), missing...)
+	}
+	return nil
+}
+
+// supplyBounds returns when, at the earliest and at the latest, the wait of a case may be stated to
+// have ended. A wait that was suspended or handed back counts from when it last resumed.
+func supplyBounds(c *Case, now time.Time) (from, until time.Time) {
+	from, until = c.Visit.Started, now
+	if n := len(c.Visit.Pauses); n > 0 {
+		from = c.Visit.Pauses[n-1].To
+	}
+	if due := c.Visit.Due; !due.IsZero() && due.Before(now) {
+		until = due
+	}
+	return from, until
+}
+
+// endWaitAt ends the wait of a reopened case at an earlier instant, and lifts what was recorded
+// about the wait since. The holder then owes the move that follows it.
+func (d *decider) endWaitAt(stated time.Time) error {
+	for _, passed := range slices.Clone(d.c.fold.deadlines) {
+		if passed.Timer == procedure.VisitClock && passed.at.After(stated) {
+			if err := d.liftDeadline(&passed); err != nil {
+				return err
+			}
+		}
+	}
+	d.setFacts(nil, "", stated)
+	return d.endWait(d.draftAlarm(&alarm{at: stated}, Supplied))
+}
+
+// settleWithoutMove settles after a reopening, and refuses it if a time limit makes
+// the engine move the case at once.
+func (d *decider) settleWithoutMove(now time.Time) error {
+	n, isWaiting := len(d.out.Entries), awaitsApplicant(d.m, d.c)
+	state := d.m.State(d.c.State)
+	if err := d.settle(now); err != nil {
+		return err
+	}
+	for i := range d.out.Entries[n:] {
+		e := &d.out.Entries[n+i]
+		if !e.isMove() {
+			continue
+		}
+		switch mv := state.Move(e.Event); {
+		case mv == nil || mv.After.Kind == procedure.TriggerSupplied:
+			return nil // the case went on as the applicant's papers demand
+		case isWaiting && d.c.Ended():
+			return d.refuse(CodeNeeds, textWaitRanOut, StatedName)
+		default:
+			return d.refuse(CodeClock, textWouldTrigger(mv.Title))
+		}
+	}
+	return nil
+}
+
+// correctBeforeEnding makes the correction of an ended case outlast a reopening. What the ending
+// itself brought is dropped with it.
+func (c *Case) correctBeforeEnding(e *Entry) {
+	before := c.beforeEnding()
+	if before == nil {
+		return
+	}
+	for _, is := range e.Data {
+		if was := findDatum(before.Data, is.Name); was != nil {
+			*was = is
+		}
+	}
+	for _, is := range e.Documents {
+		if was := findDocument(before.Documents, is.Name); was != nil {
+			*was = is
+		}
+	}
+}
+
+// applyReopening restores the case to before its ending. What was done to supervise it since stays.
+func (c *Case) applyReopening(e *Entry) {
+	before := c.beforeEnding().Clone() // cloned, because the snapshot is part of c
+	before.Prompts, before.fold.answers = slices.Clone(c.Prompts), slices.Clone(c.fold.answers)
+	before.fold.excluded = slices.Clone(c.fold.excluded)
+	c.copyFrom(before)
+	c.applyData(e)
+	c.Holder, c.Pending, c.Seq, c.At = e.Holder, nil, e.Seq, e.At
+	// What fell due in the gap takes effect at its own instant, but nothing precedes a stated supply.
+	c.fold.minExpect, c.fold.notBefore = e.Seq, calendar.Later(c.fold.notBefore, e.Gap.From)
+	if !e.Correction.Stated.IsZero() {
+		c.fold.notBefore = e.At
+	}
+}
+
+var (
+	labelCameAt = text("Người nộp đã đến lúc", "When the applicant came")
+
+	textNotEnded         = text("hồ sơ chưa kết thúc nên không có gì để mở lại", "the case has not ended, so there is nothing to reopen")
+	textNothingToRestore = text("hồ sơ đã bị hủy hoặc kết thúc ngay khi tiếp nhận nên không mở lại được"+openAnew.VI,
+		"the case was voided or ended at its reception, so it cannot be reopened"+openAnew.EN)
+	textEndingWasTold = text("việc kết thúc đã được báo cho hồ sơ mẹ hoặc hồ sơ thành phần nên không mở lại được"+openAnew.VI,
+		"a parent or child case was told of the ending, so the case cannot be reopened"+openAnew.EN)
+	textFollowed = text("đã có hồ sơ khác tiếp nối hồ sơ này; hãy ghi thời điểm nhận sớm hơn cho hồ sơ đó",
+		"another case follows this one; state the earlier receipt in that case")
+	textWaitRanOut = text("thời gian chờ đã hết; hãy ghi thời điểm người nộp đã đến trong thời gian chờ, kèm các giấy tờ được yêu cầu",
+		"the wait has run out; state when the applicant came within it, and hand in the requested papers")
+	openAnew = text("; hãy tiếp nhận hồ sơ mới và ghi thời điểm nhận sớm hơn", "; open a new case and state its earlier receipt")
+)
+
+const minuteLayout = "15:04 02/01/2006"
+
+func textReopenTooLate(until time.Time) i18n.Text {
+	at := until.Format(minuteLayout)
+	return text("chỉ mở lại được trong 10 ngày làm việc, tức là đến "+at+openAnew.VI, "a case can be reopened for ten working days, which ended at "+at+openAnew.EN)
+}
+
+func textOutsideWait(from, until time.Time) i18n.Text {
+	return i18n.Textf("hãy ghi thời điểm người nộp đã đến, trong thời gian chờ từ %s đến %s", "state when the applicant came, within the wait from %s to %s",
+		from.Format(minuteLayout), until.Format(minuteLayout))
+}

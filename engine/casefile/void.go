@@ -1,0 +1,45 @@
+package casefile
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// VoidedTitle takes the place of the state's title once a case is voided.
+var VoidedTitle = text("Đã hủy vì tiếp nhận nhầm", "Voided as entered by mistake")
+
+func checkVoid(c *Case) i18n.Text {
+	switch {
+	case c.Voided:
+		return textVoided
+	case c.Ended(), c.fold.hasResult:
+		return textVoidTooLate
+	case c.Parent.Case != "":
+		return textVoidChild
+	}
+	return i18n.Text{}
+}
+
+func (d *decider) voidFields(time.Time) []Field {
+	return []Field{{Name: TwinName, Title: labelTwin, Kind: ValueField, Type: procedure.String, Need: Optional, Filled: d.cmd.Twin != ""}}
+}
+
+// void completes and emits the draft that ends the case in the state that it is in.
+func (d *decider) void(e *Entry) error {
+	e.Outcome, e.Holder = procedure.Cancelled, Holder{}
+	for _, name := range d.activeTimers() {
+		e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: name, Kind: TimerStop})
+	}
+	d.notifyChildren(e)
+	return d.emit(e)
+}
+
+func (c *Case) applyVoid(e *Entry) {
+	c.Outcome, c.Voided, c.Suspension = e.Outcome, true, Suspension{}
+	c.fold.finalUnit, c.fold.parentMove = c.Holder.Unit, ""
+	c.applyWait(e)
+	c.fold.pruneDeadlines(c)
+	c.applyHolder(e)
+}

@@ -1,0 +1,90 @@
+package engine
+
+import (
+	"context"
+	"errors"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// isHidden reports whether a case is confidential and closed to the caller, for whom it then does
+// not exist. An auditor sees its entries, but not its personal values.
+func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
+	if !m.Confidential || !f.Started() {
+		return false, nil
+	}
+	if seesAll, err := c.seesAll(ctx, f.District); err != nil || seesAll {
+		return false, err
+	}
+	may, err := c.mayRead(ctx, m, f)
+	return !may, err
+}
+
+// seesAll reports whether no case of a district is hidden from the caller.
+func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
+	reach, err := c.reach(ctx, OpAuditExport, district)
+	return reach > ReachNothing, err
+}
+
+// hides is isHidden for a case that is not read yet. One that does not exist is not hidden.
+func (c *call) hides(ctx context.Context, k store.Key) (bool, error) {
+	if seesAll, err := c.seesAll(ctx, k.District); err != nil || seesAll {
+		return false, err
+	}
+	l, err := c.today().loadCase(ctx, k)
+	if errors.Is(err, ErrNotFound) && c.present != nil { // a child that is only projected
+		l, err = c.loadCase(ctx, k)
+	}
+	if errors.Is(err, ErrNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return c.isHidden(ctx, l.machine, l.Case)
+}
+
+// withoutHidden returns the items whose cases are not hidden from the caller. It reuses the slice.
+func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) store.Key) ([]T, error) {
+	shown := items[:0]
+	for i := range items {
+		isHidden, err := c.hides(ctx, key(&items[i]))
+		if err != nil {
+			return nil, err
+		}
+		if !isHidden {
+			shown = append(shown, items[i])
+		}
+	}
+	return shown, nil
+}
+
+// withoutHiddenMoves is withoutHidden for the cases that a change of a ward moved, in any of its logs.
+func (c *call) withoutHiddenMoves(ctx context.Context, ward string, moved []view.ReorganisedCase) ([]view.ReorganisedCase, error) {
+	if len(moved) == 0 {
+		return moved, nil
+	}
+	logs, err := c.logs(ctx, ward)
+	for i := 0; err == nil && i < len(logs); i++ {
+		moved, err = withoutHidden(ctx, c, moved, func(r *view.ReorganisedCase) store.Key { return keyOf(logs[i], r.Case) })
+	}
+	return moved, err
+}
+
+// unlessHidden returns the error of a command, unless that would tell the caller of a case that
+// is hidden from them.
+func (c *call) unlessHidden(ctx context.Context, k store.Key, err error) error {
+	if err == nil || errors.Is(err, ErrUnavailable) {
+		return err
+	}
+	switch isHidden, failure := c.hides(ctx, k); {
+	case failure != nil:
+		return failure
+	case isHidden:
+		return noCase(k.Case.String())
+	}
+	return err
+}

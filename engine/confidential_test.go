@@ -1,0 +1,131 @@
+package engine_test
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+// confidentialFile is file with every procedure confidential.
+func confidentialFile(name string) ([]byte, error) {
+	text, err := file(name)
+	return bytes.Replace(text, []byte("\nroles:"), []byte("\nconfidential: true\nroles:"), 1), err
+}
+
+// newConfidential returns a probed city whose cases are confidential and closed to Binh, who has the
+// role of the desk. Son chairs the committee above the desk, and Lan serves at the desk in another role.
+func newConfidential(t *testing.T, withCases bool) *probed {
+	ward := replaced(staffedWard, "  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], binh: [desk]}}",
+		"  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n"+
+			"  desk: {title: Một cửa | Desk, parent: committee, head: an, officers: {an: [desk], binh: [desk], lan: [boss]}}")
+	p := probedWith(t, ward, confidentialFile, withCases)
+	for _, c := range p.cases("ward", engine.Query{Own: true}) {
+		_, err := p.as("ward", "an").Do(t.Context(), c.ID, engine.Command{Event: engine.Exclude, Officer: "binh", Values: anyReason})
+		must(t, err)
+	}
+	return p
+}
+
+var anyReason = map[string]string{engine.Reason: "because"}
+
+// secretsIn returns the markers of a case that a text shows. Those of the lists are not confidential.
+func secretsIn(text string) []string {
+	return slices.DeleteFunc(markersIn(text), func(m string) bool { return m == markedListed || m == markedPhone })
+}
+
+func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
+	t.Parallel()
+	for _, officer := range []string{"binh", "son", "lan", "hoa"} {
+		t.Run(officer, func(t *testing.T) {
+			full, empty := newConfidential(t, true), newConfidential(t, false)
+			var names []string
+			for _, c := range full.cases("ward", engine.Query{Own: true}) {
+				names = append(names, c.ID, c.Number)
+			}
+			clients := func(p *probed) map[string]*engine.Client {
+				all := full.copies(p.as("ward", officer))
+				return map[string]*engine.Client{"now": all["In"], "then": all["At, in the ward"], "at an entry": all["AtEntry, of "+full.id]}
+			}
+			// Asked by name, it is like a case that was never opened.
+			refs, isOfCase := []string{full.id, full.number, "0001", full.number + ".1"}, func(q *question) bool { return q.is(ofCase) }
+			sameReplies(t, full.probe(clients(full), refs, isOfCase), empty.probe(clients(empty), refs, isOfCase), func(line string) bool {
+				return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of")
+			})
+			// Nothing else names it.
+			for _, r := range full.probe(map[string]*engine.Client{"now": full.as("ward", officer), "then": clients(full)["then"]}, nil,
+				func(q *question) bool { return !q.is(ofCase) }) {
+				text := r.text()
+				if len(secretsIn(text)) > 0 || slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) }) {
+					t.Fatalf("%s shows it:\n%s", r.what, text)
+				}
+			}
+			if city, err := full.as("ward", officer).Overview(t.Context()); err != nil || city.Cases < len(names)/2 {
+				t.Errorf("the overview counts %d cases: %v", city.Cases, err)
+			}
+		})
+	}
+}
+
+func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
+	t.Parallel()
+	p := newConfidential(t, true)
+	for who, reads := range map[[2]string]bool{{"ward", "an"}: true, {"ward", "dung"}: true, {"ward", "em"}: false, {"province", "huong"}: false} {
+		client := p.as(who[0], who[1]).Within("ward")
+		if doc, err := client.Case(t.Context(), p.id); err != nil || len(doc.Journal) < 5 {
+			t.Errorf("%s does not see its entries: %v", who[1], err)
+		}
+		var all strings.Builder
+		for _, r := range p.probe(map[string]*engine.Client{who[1]: client}, []string{p.id}, reading) {
+			all.WriteString(r.text())
+		}
+		if seen := secretsIn(all.String()); reads != (len(seen) > 0) {
+			t.Errorf("%s sees %q", who[1], seen)
+		}
+	}
+	p.checkAudit()
+}
+
+func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
+	p := newConfidential(t, true)
+	try := func(want casefile.Code, cmd engine.Command) {
+		t.Helper()
+		_, err := p.Do(t.Context(), p.id, cmd)
+		if refused, ok := errors.AsType[*engine.RefusedError](err); want == "" && err != nil || want != "" && (!ok || refused.Refusal.Code != want) {
+			t.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, want)
+		}
+	}
+	try(casefile.CodeNotYours, engine.Command{Event: engine.Claim, Actor: "binh"})
+	try(casefile.CodeNotYours, engine.Command{Event: engine.Assign, Actor: "son", Officer: "an"})
+	try(casefile.CodeNeeds, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
+	try(casefile.CodeNameTheUnit, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "an", Values: anyReason}) // nobody would be left
+	try("", engine.Command{Event: "pass", Actor: "an"})
+	try("", engine.Command{Event: engine.Claim, Actor: "chi"})
+	try("", engine.Command{Event: engine.Exclude, Actor: "an", Officer: "chi", Values: anyReason})
+	if holder := p.row("ward", p.id).Holder; holder.Unit != "office" || holder.Officer != "" {
+		t.Errorf("it is held by %+v", holder)
+	}
+	// A second reader confirms, and no head who is not one.
+	try("", engine.Command{Event: casefile.EventVoid, Actor: "dung", Values: anyReason})
+	for _, actor := range []string{"son", "chi", "dung"} {
+		try(casefile.CodeNotYours, engine.Command{Event: casefile.EventConfirm, Actor: actor})
+	}
+	try("", engine.Command{Event: casefile.EventConfirm, Actor: "an"})
+	p.checkAudit()
+}
+
+func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
+	p := newConfidential(t, true)
+	p.do(p.id, "pass", "an", probeTime)
+	p.do(p.id, engine.Claim, "chi", probeTime)
+	must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
+	doc, err := p.as("ward", "gam").LoadDistrict(t.Context(), districtFile(replaced(p.file, "chi: [boss], ", "")), engine.LoadOptions{})
+	must(t, err)
+	if holder := p.row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
+		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)
+	}
+}

@@ -1,0 +1,337 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// erring is a ward whose people work, make mistakes and correct them at random.
+type erring struct {
+	*city
+	r        *rapid.T
+	now      time.Time
+	cases    []string
+	office   string
+	officers string
+	closures []string
+
+	carriedOut int // the corrections that checkDues has met
+}
+
+func oneOf[T any](w *erring, label string, list ...T) T {
+	return rapid.SampledFrom(list).Draw(w.r, label)
+}
+
+func (w *erring) must(err error) {
+	w.r.Helper()
+	if err != nil {
+		w.r.Fatal(err)
+	}
+}
+
+// try sends a command, and reports whether it was accepted.
+func (w *erring) try(district, id string, cmd engine.Command) bool {
+	cmd.At = w.now
+	_, err := w.Within(district).Do(w.r.Context(), id, cmd)
+	if _, isRefused := errors.AsType[*engine.RefusedError](err); !isRefused {
+		w.must(err)
+	}
+	w.must(w.Settle(w.r.Context()))
+	w.r.Logf("%s %s %s %s %v: %v", w.now.Format(time.DateTime), id, cmd.Actor, cmd.Event, cmd.Values, err)
+	return err == nil
+}
+
+// complete returns a command of an actor with random values for the option's form.
+func (w *erring) complete(actor string, o *view.Option) engine.Command {
+	cmd := engine.Command{Event: o.Event, Actor: actor, Values: map[string]string{}, Documents: map[string]string{}}
+	for _, f := range o.Fields {
+		if f.Need != casefile.Required && oneOf(w, "skip "+f.Name, true, false) {
+			continue
+		}
+		switch f.Name {
+		case "form", "plan":
+			cmd.Documents[f.Name] = scan
+		case "lacks":
+			cmd.Lacks = []string{"plan"}
+		case "size":
+			cmd.Values[f.Name] = oneOf(w, "size", "3", "9")
+		case "name", engine.Reason:
+			cmd.Values[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
+		case engine.Stated:
+			last, err := time.Parse(time.RFC3339Nano, deref(f.Max))
+			w.must(err)
+			cmd.Values[f.Name] = last.Add(-oneOf(w, "before", 0, time.Hour, 30*time.Hour, 100*time.Hour)).Format(time.RFC3339Nano)
+		}
+	}
+	return cmd
+}
+
+// act makes somebody choose one of the options of a case that keep accepts, and reports whether it
+// was accepted.
+func (w *erring) act(id string, keep func(event string) bool) bool {
+	var commands []engine.Command
+	events := map[string]bool{}
+	options := map[[2]string]*view.Option{}
+	for _, actor := range []string{"binh", "em", "an", "chi", "tam"} {
+		doc, err := w.Options(w.r.Context(), id, engine.Opening{Command: engine.Command{Actor: actor}})
+		w.must(err)
+		for i := range doc.Options {
+			if o := &doc.Options[i]; o.Possible && keep(o.Event) {
+				commands, events[o.Event], options[[2]string{actor, o.Event}] = append(commands, engine.Command{Event: o.Event, Actor: actor}), true, o
+			}
+		}
+	}
+	if len(commands) == 0 {
+		return false
+	}
+	event := oneOf(w, "event", slices.Sorted(maps.Keys(events))...)
+	actor := oneOf(w, "actor", slices.DeleteFunc(commands, func(c engine.Command) bool { return c.Event != event })...).Actor
+	return w.try("ward", id, w.complete(actor, options[[2]string{actor, event}]))
+}
+
+// licenceWork are the events by which a licence goes on.
+var licenceWork = []string{"request", "supplied", "consult", "halt", "sign", "give", "withdraw", engine.Claim, engine.Resume, engine.TakeBack, engine.HandBack}
+
+func (w *erring) work(id string) {
+	for _, child := range w.row("ward", id).Children {
+		if child.Open() && oneOf(w, "reply", true, false) {
+			w.try("police", child.ID, engine.Command{Event: "agree", Actor: "dung"})
+			return
+		}
+	}
+	w.act(id, func(event string) bool {
+		return slices.Contains(licenceWork, event)
+	})
+}
+
+// correct asks for a correction or answers the request, and checks that no lateness is lost by it.
+func (w *erring) correct(id string) {
+	late, counted := w.lateness()
+	before := w.row("ward", id)
+	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
+	if before.Pending == nil {
+		w.act(id, func(event string) bool {
+			return casefile.IsCorrection(event) && (event != engine.Void || before.Seq%3 == 0)
+		})
+	}
+	switch oneOf(w, "answer", "confirm", "confirm", "confirm", "any", "later") {
+	case "confirm":
+		w.act(id, func(event string) bool { return event == engine.Confirm })
+	case "any":
+		w.act(id, isAnswer)
+	}
+	after := w.row("ward", id)
+	still, countedNow := w.lateness()
+	for _, x := range late {
+		// A voided twin counts nowhere, and a reopened case meets the closures declared since its end.
+		mayVanish := strings.HasPrefix(x, id) && (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
+		if !slices.Contains(still, x) && !mayVanish {
+			w.r.Fatalf("%s vanished from the report: %s", x, kinds(w.journal("ward", id)))
+		}
+	}
+}
+
+func (w *erring) report() view.DistrictReport {
+	doc, err := w.Report(w.r.Context(), view.ReportQuery{})
+	w.must(err)
+	return doc.Districts[0]
+}
+
+// lateness returns the overdue entries that the report shows, and how many corrections it counts.
+func (w *erring) lateness() (late []string, corrections int) {
+	report := w.report()
+	for _, f := range report.Findings {
+		if f.Indicator == "overdue" || f.Indicator == "overdue-step" {
+			late = append(late, fmt.Sprint(f.Case, " ", f.Indicator, " ", slices.Max(f.Entries)))
+		}
+	}
+	for _, u := range report.Corrections {
+		corrections += u.Corrected + u.Voided + u.Reopened + u.ReceivedEarlier
+	}
+	return late, corrections
+}
+
+func (w *erring) changeRegister() {
+	switch oneOf(w, "change", "closure", "officer", "office") {
+	case "closure":
+		day := w.now.AddDate(0, 0, rapid.IntRange(-3, 3).Draw(w.r, "day")).Format(time.DateOnly)
+		if closure := `{date: "` + day + `", title: Bão | Storm}`; !slices.Contains(w.closures, closure) {
+			w.closures = append(w.closures, closure)
+		}
+	case "officer":
+		w.officers = oneOf(w, "officers", "", ", em: [boss]")
+	case "office":
+		w.office = "bureau"
+	}
+	_, err := w.tryLoad(licenceWard(w.office, w.officers, w.closures), engine.LoadOptions{})
+	w.must(err)
+	w.pass(time.Minute)
+}
+
+func (w *erring) pass(d time.Duration) {
+	w.now = w.now.Add(d)
+	w.must(w.Advance(w.r.Context(), w.now))
+}
+
+// checkTime checks that every working moment from the receipt to the end is charged exactly once.
+func (w *erring) checkTime(id string, cal *calendar.Calendar) {
+	var ledger casefile.Ledger
+	for _, e := range w.journal("ward", id) {
+		ledger.Step(&e)
+	}
+	c, until := w.row("ward", id), w.now
+	if c.Ended() {
+		until = c.Visit.Stopped
+	}
+	var work, elapsed time.Duration
+	for _, s := range ledger.Shares(cal, w.now) {
+		if work, elapsed = work+s.Work, elapsed+s.Elapsed; s.Unit == "" || s.Elapsed < 0 {
+			w.r.Fatalf("%s: the share %+v", id, s)
+		}
+	}
+	shown := w.caseOf("ward", id)
+	for _, h := range shown.Holders {
+		shown.Time -= h.Worked + h.Waited
+	}
+	if shown.Time != 0 {
+		w.r.Fatalf("%s: the holders' parts miss the whole by %d µs", id, shown.Time)
+	}
+	if want := cal.Between(c.Arrived, until); work != want || ledger.Total(cal, w.now) != want || elapsed != until.Sub(c.Arrived) {
+		w.r.Fatalf("%s: %v are charged in %v, of %v in %v", id, work, elapsed, want, until.Sub(c.Arrived))
+	}
+}
+
+// checkDues checks what each correction of a case did to its timers, and counts the corrections.
+func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[string]int) {
+	isReported := func(indicator string, seq int64) bool {
+		return slices.ContainsFunc(report.Findings, func(f view.CaseFinding) bool {
+			return f.Case == id && f.Indicator == indicator && slices.Contains(f.Entries, seq)
+		})
+	}
+	c, open := &casefile.Case{}, &casefile.Case{} // open is the case when it last was so
+	for _, e := range w.journal("ward", id) {
+		if !c.Ended() {
+			open = c.Clone()
+		}
+		w.must(casefile.Apply(c, &e))
+		x := e.Correction
+		if x == nil {
+			continue
+		}
+		if seen[string(e.Kind)]++; e.Kind == casefile.Reopened && !x.Stated.IsZero() {
+			seen["lapse cancelled"]++
+		}
+		if !e.Kind.IsAnnotation() {
+			w.carriedOut++
+		}
+		if e.Kind == casefile.Reopened && !isReported("reopened", e.Seq) {
+			w.r.Fatalf("%s: the reopening %d is not reported", id, e.Seq)
+		}
+		isConfirmed := x.Request > 0 && e.Actor != x.By && slices.Contains([]string{"an", "chi", "tam"}, e.Actor) || x.Alone && e.Actor == "tam"
+		if !isConfirmed && !e.Kind.IsAnnotation() && e.Kind != casefile.Corrected {
+			w.r.Fatalf("%s: no head confirmed entry %d", id, e.Seq)
+		}
+		if c.Ended() {
+			continue
+		}
+		for _, name := range []string{"legal", procedure.VisitClock} {
+			was, is := open.Timer(name), c.Timer(name)
+			isLater := !was.Due.IsZero() && (is.Due.IsZero() || is.Due.After(was.Due)) || is.Limit.N > was.Limit.N
+			switch {
+			case is.FirstDue.After(was.FirstDue) || e.Kind != casefile.ReceivedEarlier && !is.FirstDue.Equal(was.FirstDue):
+				w.r.Fatalf("%s: entry %d moves the first due of %s from %v to %v", id, e.Seq, name, was.FirstDue, is.FirstDue)
+			case was.Expired && (isLater || !is.Expired):
+				w.r.Fatalf("%s: entry %d gives the expired %s more time", id, e.Seq, name)
+			case isLater && (e.Kind != casefile.Corrected || !isConfirmed || !isReported("due-moved", e.Seq)):
+				w.r.Fatalf("%s: entry %d moves the due of %s later, unconfirmed or unreported", id, e.Seq, name)
+			case isLater:
+				seen["later due"]++
+			}
+		}
+	}
+}
+
+// checkListed checks that the lists and the report agree with the rows on which cases are open.
+func (w *erring) checkListed(report *view.DistrictReport) {
+	var open []string
+	unsettled := 0
+	for _, id := range w.cases {
+		if c := w.row("ward", id); !c.Ended() {
+			if open = append(open, id); c.State != "collect" {
+				unsettled++
+			}
+		}
+	}
+	if got := w.listed(engine.Query{Open: true}); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(open))) {
+		w.r.Fatalf("listed as open: %v, want %v", got, open)
+	}
+	if got := report.Cases.Due.Open(); got != unsettled {
+		w.r.Fatalf("the report has %d open cases, want %d", got, unsettled)
+	}
+}
+
+// Corrections of every kind are mixed into random histories, with children and changes of the
+// register. None of them hides lateness or wins time, and the audit decides each again.
+func TestCorrectionsHideNothing(t *testing.T) {
+	t.Parallel()
+	cal, err := procedures.Calendar("vietnam")
+	must(t, err)
+	seen, runs := map[string]int{}, 0
+	rapid.Check(t, func(r *rapid.T) {
+		w := &erring{city: licenceCity(t), r: r, now: monday, office: "office", officers: ", em: [boss]"}
+		for range 2 {
+			o := openLicence(oneOf(w, "size", 3, 9), w.now)
+			o.ID = uuid.NewSHA1(uuid.Nil, []byte{byte(len(w.cases))}).String()
+			opened, err := w.OpenCase(r.Context(), o)
+			w.must(err)
+			w.cases = append(w.cases, opened.Case)
+		}
+		for range 24 {
+			switch id := oneOf(w, "case", w.cases...); oneOf(w, "step", "work", "correct", "pass", "work", "correct", "pass", "work", "register") {
+			case "work":
+				w.work(id)
+			case "correct":
+				w.correct(id)
+			case "pass":
+				w.pass(oneOf(w, "time", 25*time.Hour, 73*time.Hour, 3*time.Hour, time.Minute))
+			case "register":
+				w.changeRegister()
+			}
+		}
+		report := w.report()
+		for _, id := range w.cases {
+			w.checkTime(id, cal)
+			w.checkDues(id, &report, seen)
+		}
+		w.checkListed(&report)
+		if _, counted := w.lateness(); counted != w.carriedOut {
+			r.Fatalf("the report counts %d corrections of %d", counted, w.carriedOut)
+		}
+		verdict, err := engine.AuditStore(r.Context(), w.store, nil)
+		if w.must(err); !verdict.OK {
+			r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)
+		}
+		runs++
+	})
+	t.Log(seen)
+	for _, what := range []string{"corrected", "voided", "reopened", "received_earlier", "correction_declined", "lapse cancelled", "later due"} {
+		if runs >= 100 && !t.Failed() && seen[what] == 0 {
+			t.Errorf("no history has %q: %v", what, seen)
+		}
+	}
+}

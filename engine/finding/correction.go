@@ -1,0 +1,118 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// Corrections counts the corrections that took effect on cases that a unit held, or held last.
+type Corrections struct {
+	District        string `json:"district"`         // the unit's district at the time
+	Unit            string `json:"unit"`             // the id of the unit
+	Corrected       int    `json:"corrected"`        // how often values or papers were replaced
+	Voided          int    `json:"voided"`           // how many cases were voided
+	Reopened        int    `json:"reopened"`         // how often a case was reopened
+	ReceivedEarlier int    `json:"received_earlier"` // how often an earlier receipt was recorded
+	Alone           int    `json:"alone"`            // how many of all these a top head made with nobody to confirm
+}
+
+// countCorrections adds the corrections of a case that fall in the period.
+func (s *Sum) countCorrections(h *history.History) {
+	unit := ""
+	for i := range h.Entries {
+		e := &h.Entries[i]
+		unit = cmp.Or(e.Holder.Unit, unit)
+		if e.Correction != nil {
+			s.countCorrection(e.Entry, unitKey{DistrictAt(h, e.At), unit})
+		}
+	}
+}
+
+// countCorrection counts an entry for a unit, if it carries out its correction in the period.
+func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
+	if e.Kind.IsAnnotation() || e.At.Before(s.From) {
+		return
+	}
+	key := Corrections{District: unit.district, Unit: unit.unit}
+	at, known := slices.BinarySearchFunc(s.Corrections, key, func(a, b Corrections) int {
+		return cmp.Or(strings.Compare(a.Unit, b.Unit), strings.Compare(a.District, b.District))
+	})
+	if !known {
+		s.Corrections = slices.Insert(s.Corrections, at, key)
+	}
+	x := &s.Corrections[at]
+	switch e.Kind {
+	case casefile.Corrected:
+		x.Corrected++
+	case casefile.Voided:
+		x.Voided++
+	case casefile.Reopened:
+		x.Reopened++
+	case casefile.ReceivedEarlier:
+		x.ReceivedEarlier++
+	}
+	if e.Correction.Alone {
+		x.Alone++
+	}
+}
+
+// isExcused reports whether a case was voided and counts in no rate, even if no case follows it:
+// it was not late yet, or it duplicates a case that counts.
+func (f *caseCount) isExcused() bool {
+	hasTwin := func(e history.Entry) bool { return e.Kind == casefile.Voided && e.Correction.Twin != "" }
+	return f.Case.Voided && (f.judge(dueInForce, f.Until) != endedLate || slices.ContainsFunc(f.Entries, hasTwin))
+}
+
+// lateVoid is what a case that was voided after its due added to the tallies.
+type lateVoid struct {
+	procedure string
+	isCarried bool
+}
+
+// takeOver lets a case that counts from the receipt of a voided one take its place in the
+// tallies. The two may be added in either order.
+func (s *Sum) takeOver(c *casefile.Case) {
+	if c.Predecessor.Receipt.IsZero() {
+		return
+	}
+	if s.followed == nil {
+		s.followed = map[string]bool{}
+	}
+	s.followed[c.Follows] = true
+	v, ok := s.lateVoids[c.Follows]
+	if !ok {
+		return
+	}
+	delete(s.lateVoids, c.Follows)
+	i := slices.IndexFunc(s.Procedures, func(p ProcedureTally) bool { return p.Name == v.procedure })
+	for _, t := range [...]*Tally{&s.Filed, &s.Procedures[i].Filed} {
+		if v.isCarried {
+			t.Carried--
+		} else {
+			t.New--
+		}
+		t.First.Late--
+		t.Due.Late--
+		t.Promised.Late--
+	}
+	if p := &s.Procedures[i]; p.Filed.Received()+p.Children.Received() == 0 {
+		s.Procedures = slices.Delete(s.Procedures, i, i+1)
+	}
+}
+
+// countsVoided reports whether a voided case stays late, and remembers it if so.
+func (s *Sum) countsVoided(f *caseCount) bool {
+	c := f.Case
+	if f.isExcused() || s.followed[c.ID] {
+		return false
+	}
+	if s.lateVoids == nil {
+		s.lateVoids = map[string]lateVoid{}
+	}
+	s.lateVoids[c.ID] = lateVoid{c.Procedure, c.Opened.Before(s.From)}
+	return true
+}

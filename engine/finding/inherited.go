@@ -1,0 +1,104 @@
+package finding
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Inherited is lateness that arose before an open case came to its present holder, who answers
+// only for their own time.
+type Inherited struct {
+	// From is where it arose: the party that the overdue detector holds answerable or, if every
+	// step was within its limit, the unit in which the time ran out.
+	From Party
+	// Due is the due that was missed. Received is when the present holder got the case, which may
+	// be shortly before Due.
+	Due, Received time.Time
+	// IsHolderLate reports that the present holder has overrun the limit of their step too.
+	IsHolderLate bool
+}
+
+// InheritedLateness returns where an open case became late. It is nil if the case is not late,
+// or if the lateness is its present holder's own.
+func InheritedLateness(h *history.History) *Inherited {
+	s := search{History: h}
+	clock, step := s.missedLimits()
+	if clock == nil && step == nil {
+		return nil
+	}
+	came := s.lastHandover()
+	x := Inherited{Received: came.EffectiveAt(), IsHolderLate: step != nil && s.isPresentHolder(s.stepHolder(step), step, came)}
+	cause := cmp.Or(clock, step)
+	if x.Due = cause.Deadline.Due; clock == nil {
+		x.From = s.stepHolder(step)
+	} else {
+		_, _, cites, parties := s.worstDelay(clock, clock.Before.Clock(clock.Deadline.Timer).Started, x.Due)
+		switch {
+		case len(parties) > 0 && parties[0].Part != Received:
+			if x.From = parties[0]; len(cites) > 0 {
+				cause = &s.Entries[cites[0]-1]
+			}
+		case x.Received.After(x.Due):
+			x.From = Party{Part: Held, Unit: clock.Before.Holder.Unit}
+		default:
+			return nil
+		}
+	}
+	if s.isPresentHolder(x.From, cause, came) {
+		return nil
+	}
+	return &x
+}
+
+// missedLimits returns the entries that record the first expiry of a clock that still runs, and
+// the expiry of the current step. Either may be nil.
+func (s *search) missedLimits() (clock, step *history.Entry) {
+	if s.Case.Ended() {
+		return nil, nil
+	}
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		if !e.IsOverdue() {
+			continue
+		}
+		switch t := s.Case.Timer(e.Deadline.Timer); {
+		case !t.Expired:
+		case e.Deadline.Timer == procedure.VisitClock:
+			if e.Before.Visits == s.Case.Visits {
+				step = e
+			}
+		case clock == nil && t.Active && t.Run == e.Deadline.Run:
+			clock = e
+		}
+	}
+	return clock, step
+}
+
+// lastHandover returns the entry that gave the case to its present holder. A claim is none: the
+// officer could have taken the case ever since it came to their unit.
+func (s *search) lastHandover() *history.Entry {
+	for i := len(s.Entries) - 1; i > 0; i-- {
+		e := &s.Entries[i]
+		was, is := &e.Before.Holder, &e.Holder
+		isTaken := was.Officer == "" && e.Kind != casefile.Assigned
+		if is.Unit != was.Unit || is.Role != was.Role || is.Officer != was.Officer && !isTaken {
+			return e
+		}
+	}
+	return &s.Entries[0]
+}
+
+// isPresentHolder reports whether p, who missed the due that e records, is the holder to whom
+// came gave the case. An officer is not their unit if they were assigned the case or have
+// another role in it.
+func (s *search) isPresentHolder(p Party, e, came *history.Entry) bool {
+	h := &s.Case.Holder
+	if p.Officer != "" {
+		return p.Officer == h.Officer
+	}
+	return p.Unit == h.Unit && e.Before.Holder.Role == h.Role && came.Kind != casefile.Assigned
+}

@@ -1,0 +1,125 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Hold returns nil unless the engine has stopped believing the clock. It does so
+//
+//   - if, while it runs, the clock and elapsed time drift five minutes apart;
+//   - if, at start, the clock is five minutes behind the last instant at which the store was in
+//     use, or more than ten working days ahead of it.
+//
+// While it holds, no timer fires and nothing can be changed; queries answer as of the trusted
+// instant. The hold ends when the clock is put right, or with [Client.ConfirmClock]. A virtual
+// clock is never doubted, nor one that agrees with a database server on another machine, nor any
+// if Config.Skew is negative.
+func (e *Engine) Hold(ctx context.Context) (*view.ClockHold, error) {
+	if e.virtual {
+		return nil, nil
+	}
+	_, err := e.node.Now(ctx)
+	if hold, ok := errors.AsType[*node.HoldError](err); ok {
+		return &view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted}, nil
+	}
+	return nil, wrap(err)
+}
+
+// checkClock returns an ErrUnavailable if the engine holds.
+func (e *Engine) checkClock(ctx context.Context) error {
+	if e.virtual {
+		return nil
+	}
+	_, err := e.node.Now(ctx)
+	return wrap(err)
+}
+
+// errHeld is the error of a change during a hold.
+func errHeld(hold *node.HoldError) *Error {
+	return &Error{
+		Kind: ErrUnavailable, Noun: NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted}.Doubt(),
+		Hint: bilingual("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
+			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
+	}
+}
+
+// ConfirmClock ends a hold after real downtime; see [Engine.Hold]. stated is the date and time as
+// a person has read them from another clock. The register of every district records who confirmed
+// what gap. Timers then fire at their own instants, so a hold hides no lateness.
+//
+// It returns ErrInvalid if the engine does not hold, if stated is five minutes or more from the
+// machine's clock, or if that is before the last entry.
+//
+// No entry can undo one that a wrong clock has dated in the future. So if backUp is not nil, it is
+// called once all checks have passed, and its error is returned before anything is written.
+func (c *Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (view.ClockConfirmed, error) {
+	ctx, q, err := c.beginUnheld(ctx)
+	if err == nil {
+		err = q.check(ctx, OpClockConfirm, "", "")
+	}
+	if err != nil {
+		return view.ClockConfirmed{}, err
+	}
+	hold, err := q.Hold(ctx)
+	if err == nil {
+		err = q.checkStated(ctx, hold, stated)
+	}
+	if err == nil && backUp != nil {
+		err = backUp(ctx)
+	}
+	if err != nil {
+		return view.ClockConfirmed{}, err
+	}
+	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen}, q.recordConfirmation(ctx, hold)
+}
+
+// checkStated checks that there is a hold, and that a stated time bears out the machine's clock.
+func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated time.Time) error {
+	if hold == nil {
+		return newError(ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")
+	}
+	format := func(t time.Time) string { return view.FormatTime(t, calendar.Vietnam) }
+	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
+		return newError(ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
+			"the machine's clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, put it right")
+	}
+	districts, err := c.store.Districts(ctx)
+	for _, d := range districts {
+		if d.Last.After(hold.Seen) {
+			return newError(ErrInvalid, "nhật ký đã có mục ghi lúc "+format(d.Last)+", sau giờ này; nếu mục ấy sai giờ thì phải khôi phục bản sao lưu trước đó",
+				"the journal has an entry of "+format(d.Last)+", which is later; if a wrong clock made it, restore an earlier backup")
+		}
+	}
+	return wrap(err)
+}
+
+// recordConfirmation writes the gap of a hold into every register, and then ends the hold.
+func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) error {
+	districts, err := c.store.Districts(ctx)
+	if err != nil {
+		return wrap(err)
+	}
+	for _, d := range districts {
+		by, err := c.authorIn(ctx, d.Name)
+		if err == nil {
+			_, err = c.appendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
+				return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)
+			})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	now, err := c.Hold(ctx) // a backup may have taken minutes
+	if now == nil {
+		return err
+	}
+	return wrap(c.node.Trust(ctx, now.Seen))
+}

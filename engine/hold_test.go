@@ -1,0 +1,206 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/procedures"
+)
+
+const day = 24 * time.Hour
+
+// machine is a store and a clock that can be set wrong. It is for a synctest bubble, in which
+// elapsed time is that of time.Sleep.
+type machine struct {
+	t     *testing.T
+	store *memory.Store
+	began time.Time
+	wrong atomic.Int64
+	log   strings.Builder
+}
+
+// newMachine returns a machine whose clock shows start, and the one case of its store.
+func newMachine(t *testing.T, start time.Time) (*machine, string) {
+	m := &machine{t: t, began: time.Now()}
+	m.wrong.Store(int64(start.Sub(monday)))
+	m.store = memory.New(memory.Config{Now: m.now})
+	c := m.start()
+	for _, file := range []string{inspectorate, police, staffedWard} {
+		c.load(file)
+	}
+	time.Sleep(time.Second)
+	o := opening("")
+	o.At = time.Time{}
+	opened, err := c.OpenCase(t.Context(), o)
+	must(t, err)
+	return m, opened.Case
+}
+
+func (m *machine) now() time.Time {
+	return monday.Add(time.Since(m.began) + time.Duration(m.wrong.Load()))
+}
+
+func (m *machine) leap(by time.Duration) { m.wrong.Add(int64(by)) }
+
+// start opens a new engine, as a new process does.
+func (m *machine) start() *city {
+	return openCity(m.t, engine.Config{
+		Store: m.store, Now: m.now, Procedures: file, Calendars: procedures.Calendar, Poll: time.Minute,
+		Log: slog.New(slog.NewTextHandler(&m.log, nil)),
+	})
+}
+
+// run starts an engine that does its background work until stop is called.
+func (m *machine) run() (c *city, stop func()) {
+	c = m.start()
+	ctx, cancel := context.WithCancel(m.t.Context())
+	go c.Run(ctx)
+	synctest.Wait()
+	return c, func() { cancel(); synctest.Wait() }
+}
+
+func (c *city) holds() bool {
+	c.t.Helper()
+	hold, err := c.Hold(c.t.Context())
+	must(c.t, err)
+	return hold != nil
+}
+
+func (c *city) claim(id string) error {
+	_, err := c.Do(c.t.Context(), id, engine.Command{Event: engine.Claim, Actor: "an"})
+	return err
+}
+
+func TestALeapEndsNoCaseAndMakesNobodyLate(t *testing.T) {
+	for _, by := range []time.Duration{365 * day, 2 * day, 6 * time.Minute, -time.Hour, -365 * day} {
+		synctest.Test(t, func(t *testing.T) {
+			m, id := newMachine(t, monday)
+			c, stop := m.run()
+			m.leap(by)
+			time.Sleep(3 * time.Minute)
+			if err := c.claim(id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") {
+				t.Errorf("%v: a command: %v", by, err)
+			}
+			list, err := c.Cases(t.Context(), engine.Query{})
+			if err != nil || list.AsOf.Hold == nil || list.AsOf.At.Sub(monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].Overdue {
+				t.Errorf("%v: a query: %+v, %v", by, list, err)
+			}
+			if seq := c.row("ward", id).Seq; seq != 1 || !m.start().holds() {
+				t.Errorf("%v: entry %d is written, or another process believes the clock", by, seq)
+			}
+			m.leap(-by)
+			time.Sleep(2 * time.Minute)
+			must(t, c.claim(id))
+			stop()
+			if log := m.log.String(); strings.Count(log, "not believed") != 1 || strings.Count(log, "\n") != 2 || m.start().holds() {
+				t.Errorf("%v: it still holds, or the log is:\n%s", by, log)
+			}
+		})
+	}
+}
+
+func TestWhatHoldsAtStart(t *testing.T) {
+	beforeTet := time.Date(2026, time.February, 6, 3, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		start time.Time
+		gap   time.Duration
+		holds bool
+	}{
+		"a weekend":           {monday, 3 * day, false},
+		"ten working days":    {monday, 14 * day, false},
+		"eleven working days": {monday, 15 * day, true},
+		"ten, around Tết":     {beforeTet, 21 * day, false},
+		"beyond the calendar": {monday, 200 * 365 * day, true},
+		"four minutes behind": {monday, -4 * time.Minute, false},
+		"six minutes behind":  {monday, -6 * time.Minute, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m, _ := newMachine(t, c.start)
+			m.leap(c.gap)
+			city := m.start()
+			if city.holds() != c.holds {
+				t.Errorf("%s: holds: %v", name, !c.holds)
+			}
+			m.leap(-c.gap)
+			if time.Sleep(2 * time.Second); c.holds && city.holds() {
+				t.Errorf("%s: it holds although the clock was put right", name)
+			}
+		})
+	}
+}
+
+func TestAServerWithoutWorkIsNotDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &machine{t: t, began: time.Now()}
+		m.store = memory.New(memory.Config{Now: m.now})
+		m.start().load(inspectorate)
+		_, stop := m.run()
+		for range 4 { // small corrections of the clock add up to nothing
+			time.Sleep(4 * day)
+			m.leap(4 * time.Minute)
+		}
+		time.Sleep(2 * time.Minute)
+		if stop(); m.start().holds() || m.log.Len() > 0 {
+			t.Errorf("it holds:\n%s", &m.log)
+		}
+	})
+}
+
+func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, id := newMachine(t, monday)
+		time.Sleep(30 * day)
+		server, stop := m.run()
+		defer stop()
+		c, backups := m.start(), 0
+		backUp := func(context.Context) error { backups++; return nil }
+		if _, err := c.as("ward", "gam").ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("the administrator of one ward: %v", err)
+		}
+		if _, err := c.ConfirmClock(t.Context(), m.now().Add(-day), backUp); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("another day: %v", err)
+		}
+		full := errors.New("the disk is full")
+		if _, err := c.ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !server.holds() {
+			t.Errorf("without a backup: %v", err)
+		}
+		_, err := c.ConfirmClock(t.Context(), m.now().Truncate(time.Minute), backUp)
+		must(t, err)
+		time.Sleep(2 * time.Minute)
+		if v := server.caseOf("ward", id); server.holds() || backups != 1 || !v.Overdue || server.row("ward", id).Seq != v.Seq {
+			t.Errorf("%d backups; %+v", backups, v.Case)
+		}
+		history, err := c.DistrictHistory(t.Context())
+		must(t, err)
+		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "clock confirmed: from 02/03/2026") || last.By == "" {
+			t.Errorf("the register ends with %+v", last)
+		}
+		if audit, err := engine.AuditStore(t.Context(), m.store, nil); err != nil || !audit.OK {
+			t.Errorf("%v, %v", audit.FirstDiscrepancy, err)
+		}
+		if _, err := c.ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("once more: %v", err)
+		}
+	})
+}
+
+func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, _ := newMachine(t, monday.AddDate(0, 6, 0))
+		m.wrong.Store(0)
+		if _, err := m.start().ConfirmClock(t.Context(), m.now(), nil); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
+			t.Errorf("confirming: %v", err)
+		}
+		if audit, err := engine.AuditStore(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {
+			t.Errorf("%+v, %v", audit, err)
+		}
+	})
+}

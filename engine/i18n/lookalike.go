@@ -1,0 +1,85 @@
+package i18n
+
+import (
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// foreignLetters maps lower-case Cyrillic and Greek letters to the Latin letter that they, or
+// their capitals, look like.
+var foreignLetters = pairs(
+	"аa вb еe кk мm нh оo рp сc тt уy хx іi јj ѕs һh ԁd ԛq ԝw үy " + // Cyrillic
+		"αa βb εe ζz ηh ιi κk μm νn οo ρp τt υy χx ϲc") // Greek
+
+// latinTwins maps characters that old fonts and word processors put in place of Vietnamese
+// letters, hyphens and spaces.
+var latinTwins = pairs("\u00d0Đ \u00f0đ \u0189Đ \u0256đ \u01cdĂ \u01ceă \u0131i \u0251a \u0261g \u2010- \u2011- \u2012- \u2212-")
+
+func pairs(list string) map[rune]rune {
+	m := map[rune]rune{}
+	for pair := range strings.FieldsSeq(list) {
+		both := []rune(pair)
+		m[both[0]] = both[1]
+	}
+	return m
+}
+
+// Plain returns the text that a reader sees in s, so that texts that look the same compare
+// equal. It keeps case and accents, composes them (NFC), drops invisible characters, and
+// replaces look-alikes, such as the Icelandic Ð or a Cyrillic о. Cyrillic and Greek letters stay
+// if some of them look like no Latin letter, because the text is then really in that script.
+func Plain(s string) string {
+	if !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		return s
+	}
+	s = norm.NFC.String(s)
+	isForeign := strings.ContainsFunc(s, func(r rune) bool {
+		return unicode.In(r, unicode.Cyrillic, unicode.Greek) && foreignLetters[unicode.ToLower(r)] == 0
+	})
+	return norm.NFC.String(strings.Map(func(r rune) rune {
+		switch latin := foreignLetters[unicode.ToLower(r)]; {
+		case latin == 0 || isForeign:
+			return plainRune(r)
+		case unicode.IsUpper(r):
+			return unicode.ToUpper(latin)
+		default:
+			return latin
+		}
+	}, s))
+}
+
+// plainRune returns the usual character that looks like r, or -1 if r is invisible.
+func plainRune(r rune) rune {
+	switch {
+	case r < utf8.RuneSelf:
+		return r
+	case latinTwins[r] != 0:
+		return latinTwins[r]
+	case '！' <= r && r <= '～': // the full-width forms of ASCII
+		return r - '！' + '!'
+	case unicode.Is(unicode.Zs, r) || r == '\u2800': // the latter is the blank of Braille
+		return ' '
+	case unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point):
+		return -1
+	}
+	return r
+}
+
+// Fold reduces a name to lower-case letters and digits without diacritics or look-alikes, for
+// comparison. "Một cửa", "mot-cua" and "MOT CUA" fold to the same string.
+func Fold(s string) string {
+	return strings.Map(func(r rune) rune {
+		switch r = unicode.ToLower(plainRune(r)); {
+		case r == 'đ':
+			return 'd' // Unicode has no decomposition for it
+		case r > unicode.MaxASCII && foreignLetters[r] != 0:
+			return foreignLetters[r]
+		case unicode.IsLetter(r) && r != 'ʼ' || unicode.IsDigit(r): // that apostrophe counts as a letter
+			return r
+		}
+		return -1
+	}, norm.NFKD.String(s))
+}

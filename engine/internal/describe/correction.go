@@ -1,0 +1,166 @@
+package describe
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func (c *Case) person(officer string) view.Person {
+	return view.Person{ID: officer, Name: c.Names.Officer(officer)}
+}
+
+// correction describes the correction of an entry. It has the old values only if Entries are read.
+func (c *Case) correction(e *casefile.Entry) *view.Correction {
+	x := e.Correction
+	doc := &view.Correction{
+		Event: x.Event, Title: casefile.BuiltinTitles[x.Event].In(c.Lang), Request: x.Request, AskedBy: c.person(x.By),
+		Alone: x.Alone, Stated: timeOrNull(x.Stated), Twin: x.Twin,
+	}
+	if x.Event != casefile.EventCorrect {
+		return doc
+	}
+	var before casefile.Case
+	for i := 0; i < len(c.Entries) && c.Entries[i].Seq < e.Seq; i++ {
+		if casefile.Apply(&before, &c.Entries[i]) != nil {
+			break
+		}
+	}
+	for i := range e.Data {
+		is := &e.Data[i]
+		change := view.ValueChange{Name: is.Name, Title: c.title(c.Labels.Data, is.Name), New: c.readable(is)}
+		if at := slices.IndexFunc(before.Data, func(was casefile.Datum) bool { return was.Name == is.Name }); at >= 0 {
+			change.Old = c.readable(&before.Data[at])
+		}
+		doc.Changes = append(doc.Changes, change)
+	}
+	for _, paper := range e.Documents {
+		doc.Changes = append(doc.Changes, view.ValueChange{Name: paper.Name, Title: c.PaperTitle(paper.Name), IsPaper: true})
+	}
+	return doc
+}
+
+// readable formats a value for people. It returns "" for a personal one that is not in Private.
+func (c *Case) readable(d *casefile.Datum) string {
+	if d.Commitment.IsZero() {
+		return c.value(d)
+	}
+	return c.title(c.Labels.Choices[d.Name], string(c.PrivateValue(d.Name, d.Commitment)))
+}
+
+// correctionAction says what an entry of a correction did.
+func (c *Case) correctionAction(e *casefile.Entry) string {
+	x := c.correction(e)
+	what := x.Title
+	var details []string
+	for _, change := range x.Changes {
+		details = append(details, change.String())
+	}
+	if x.Twin != "" {
+		details = append(details, c.say("trùng với ", "duplicate of ")+x.Twin)
+	}
+	if x.Stated != nil {
+		details = append(details, view.FormatTime(*x.Stated, c.Calendar().Offset()))
+	}
+	what += inParentheses(details, "; ")
+	switch {
+	case e.Kind == casefile.CorrectionRequested:
+		return c.say("Đề nghị: ", "Request: ") + view.Uncapitalise(what)
+	case e.Kind == casefile.CorrectionDeclined && e.Actor == x.AskedBy.ID:
+		return c.say("Rút đề nghị: ", "Request withdrawn: ") + view.Uncapitalise(what)
+	case e.Kind == casefile.CorrectionDeclined:
+		return c.say("Không chấp nhận đề nghị của ", "Declined the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
+	case x.Alone:
+		return what + c.say(", tự quyết định vì không có cấp trên xác nhận", ", alone, with no head above to confirm")
+	case x.Request > 0:
+		return c.say("Xác nhận đề nghị của ", "Confirmed the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
+	}
+	return what
+}
+
+// pending describes the correction that waits for a head, or returns nil.
+func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
+	p := c.File.Pending
+	if p == nil {
+		return nil
+	}
+	request := &journal[p.Request-1]
+	return &view.PendingCorrection{
+		Correction: *request.Correction, At: p.At, Reason: request.ReasonText, Message: request.Message,
+		Confirmers: mapSlice(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now), c.person),
+	}
+}
+
+// preview describes what the correction of an option would do.
+func (c *Case) preview(o *casefile.Option) *view.Preview {
+	p := o.Preview
+	doc := &view.Preview{Dues: []view.MovedDue{}, Ends: p.After.Ended() && !c.File.Ended(), Confirmers: mapSlice(p.Confirmers, c.person), Alone: p.Alone}
+	say := func(title, text string) { doc.Effects = append(doc.Effects, view.Effect{Title: title, Text: text}) }
+	due := func(at time.Time) string {
+		if at.IsZero() {
+			return c.say("chưa có hạn", "no due date")
+		}
+		return c.formatDue(at)
+	}
+	for _, is := range append(slices.Clip(p.After.Clocks), p.After.Visit) {
+		was := c.File.Timer(is.Name)
+		if !is.Active || was == nil {
+			continue
+		}
+		text := due(was.Due) + " → " + due(is.Due)
+		if was.Due.Equal(is.Due) {
+			if !is.Due.IsZero() || was.Limit == is.Limit {
+				continue
+			}
+			text = was.Limit.Text().In(c.Lang) + " → " + is.Limit.Text().In(c.Lang) // a pause holds both dues off
+		}
+		doc.Dues = append(doc.Dues, view.MovedDue{Clock: is.Name, Old: timeOrNull(was.Due), New: timeOrNull(is.Due)})
+		doc.Reprint = doc.Reprint || is.Name != procedure.VisitClock
+		say(c.limitTitle(is.Name), text+textIf(is.Expired, c.say(", đã quá hạn", ", already overdue")))
+	}
+	switch {
+	case p.Event == casefile.EventReopen:
+		say(c.say("Hồ sơ", "Case"), c.reopening(p.After))
+	case doc.Ends && slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired }):
+		say(c.say("Hồ sơ", "Case"), c.say("Hủy; đã quá hạn nên vẫn tính là trễ, trừ khi là hồ sơ trùng hoặc có hồ sơ thay thế",
+			"Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
+	case doc.Ends:
+		say(c.say("Hồ sơ", "Case"), c.say("Hủy, không tính vào báo cáo; hồ sơ thay thế giữ thời điểm tiếp nhận",
+			"Voided and counted in no rate; a case that follows it keeps the time of receipt"))
+	case len(doc.Dues) == 0:
+		say(c.say("Thời hạn", "Time limits"), c.say("Không đổi", "Unchanged"))
+	}
+	onReceipt := func(d casefile.Datum) bool {
+		return d.Name == c.ApplicantField() || slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
+	}
+	doc.Reprint = !p.After.Ended() && (doc.Reprint || slices.ContainsFunc(p.After.Data, func(d casefile.Datum) bool {
+		return onReceipt(d) && !slices.Contains(c.File.Data, d)
+	}))
+	if doc.Reprint {
+		say(c.say("Giấy hẹn", "Receipt"), c.say("Cần in lại", "Print it again"))
+	}
+	switch who := c.say("Người xác nhận", "Confirmed by"); {
+	case o.Event == casefile.EventConfirm:
+	case p.Alone:
+		say(who, c.say("Không có cấp trên; nhật ký ghi rõ là tự quyết định", "Nobody is above you; the journal will say that you acted alone"))
+	case len(p.Confirmers) == 0:
+		say(who, c.say("Không cần", "Not needed"))
+	default:
+		say(who, joinMapped(p.Confirmers, c.say(" hoặc ", " or "), c.Names.Officer)+
+			c.say("; chưa xác nhận thì chưa có gì thay đổi", "; nothing changes until then"))
+	}
+	return doc
+}
+
+// reopening says where a reopened case would stand.
+func (c *Case) reopening(after *casefile.Case) string {
+	status := casefile.StatusOf(c.Machine, after)
+	text := c.say("Trở lại bước «", "Back in step «") + status.Title.In(c.Lang) + "», " + c.UnitTitle(after.Holder.Unit)
+	if !status.Limit.IsZero() {
+		text += c.say(", hạn ", ", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", đã quá hạn", ", already overdue"))
+	}
+	return text + c.say("; thời gian từ lúc kết thúc vẫn được tính", "; the time since its ending counts")
+}

@@ -1,0 +1,100 @@
+package describe
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Progress describes the case to whoever holds its receipt. It names no person.
+func (c *Case) Progress() view.Progress {
+	doc := view.Progress{Case: c.Summary(), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
+	doc.Desk, doc.Now = c.desk(), c.Now
+	if c.File.Ended() {
+		return doc
+	}
+	doc.Holder.Officer, doc.Holder.OfficerName, doc.Holder.Back, doc.Inherited = nil, "", nil, nil
+	doc.IsReady = !c.History.Settled.IsZero()
+	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
+		due, _ := promisedDue(c.File.Clocks)
+		doc.Promised, doc.PromisedIsProvisional = timeOrNull(due), view.IsProvisional(c.Calendar(), due)
+		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
+			doc.PromisedBefore = timeOrNull(printed)
+		}
+	}
+	if doc.IsLate = doc.Overdue; doc.Promised != nil {
+		doc.IsLate = doc.Promised.Before(c.Now)
+	}
+	if c.File.Wait == procedure.WaitsForApplicant {
+		doc.Awaits, doc.AwaitedBy = view.Uncapitalise(doc.StateTitle), timeOrNull(c.File.Visit.Due)
+		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
+			doc.Awaits = status.Text().In(c.Lang)
+		}
+	}
+	for _, name := range c.File.Lacks {
+		doc.Lacks = append(doc.Lacks, c.withoutNames(c.PaperTitle(name)))
+	}
+	for _, e := range slices.Backward(c.History.Entries) {
+		if len(doc.Lacks) > 0 && len(e.Lacks) > 0 {
+			doc.Why = c.withoutNames(c.reasons()[e.Seq])
+			break
+		}
+	}
+	return doc
+}
+
+// withoutNames blanks, in an officer's words, the personal texts of the case and the names of
+// its officers. It cannot know a name that is written differently, or that of a third person.
+func (c *Case) withoutNames(words string) string {
+	names := []string{c.Applicant()}
+	for name, value := range c.Values() {
+		if f := c.Machine.Field(name); f != nil && f.Personal && f.Type == procedure.String {
+			names = append(names, value)
+		}
+	}
+	for i := range c.Entries {
+		names = append(names, c.Names.Officers[c.Entries[i].Actor].Name)
+	}
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) }) // one may contain another
+	for _, name := range slices.Compact(names) {
+		if whole, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`); err == nil && name != "" {
+			words = whole.ReplaceAllString(words, "${1}…${2}")
+		}
+	}
+	return words
+}
+
+// printedDue returns the date that the latest receipt promised, or zero.
+func (c *Case) printedDue() (due time.Time) {
+	after := c.History.Case
+	for _, e := range slices.Backward(c.History.Entries) {
+		if slices.Contains(e.Issued, procedure.Receipt) {
+			due, _ = promisedDue(after.Clocks)
+			break
+		}
+		after = e.Before
+	}
+	return due
+}
+
+// receivingUnit returns the unit that took the case in, or else its first holder.
+func (c *Case) receivingUnit() string {
+	return cmp.Or(casefile.ReceivingUnit(c.Machine, c.Register.Timeline, c.File), c.Entries[0].Holder.Unit)
+}
+
+// desk describes where the applicant turns to: the receiving unit or its successor. What that
+// unit does not state is taken from the units above it.
+func (c *Case) desk() view.Desk {
+	org := c.Organisation()
+	id := cmp.Or(org.CurrentUnit(c.receivingUnit()), c.receivingUnit())
+	desk := view.Desk{Title: c.UnitTitle(id)}
+	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
+		desk.Phone, desk.Address = cmp.Or(desk.Phone, u.Phone), cmp.Or(desk.Address, u.Address)
+	}
+	return desk
+}

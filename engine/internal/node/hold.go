@@ -1,0 +1,287 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	// MaxLeap is how far the clock may step, or be behind at start, and still be believed.
+	MaxLeap = 5 * time.Minute
+	// maxDowntime is how many working days may lie between the last trusted instant and a start.
+	maxDowntime = 10
+	// trustInterval is how often a running node records that it trusts its clock.
+	trustInterval = time.Minute
+	// holdRecheck is how often a node that holds looks for a confirmation.
+	holdRecheck = time.Second
+)
+
+// The note of the last trusted instant. It concerns the whole store, so its district is a name
+// that no district can have.
+const (
+	trustKind     = "clock"
+	trustDistrict = "*"
+)
+
+// trustNote is the value of that note.
+type trustNote struct {
+	At time.Time `json:"at"`
+	// LeaptTo is what the clock showed when a running node stopped believing it. It keeps a restart,
+	// or another process, from believing the same clock.
+	LeaptTo time.Time `json:"leapt_to,omitzero"`
+}
+
+// HoldError reports that the clock is not believed, so that nothing may be decided. One machine
+// cannot tell a leap of its clock from downtime, and an entry that is dated in the future can
+// never be undone. It matches store.ErrUnavailable.
+type HoldError struct {
+	// Seen is what the clock shows. Trusted is the last instant that was believed, plus the time
+	// that this process has measured since.
+	Seen, Trusted time.Time
+}
+
+func (e *HoldError) Error() string {
+	return fmt.Sprintf("the clock shows %s, but the last trusted instant is %s", e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
+}
+
+// Is matches store.ErrUnavailable, because the clock can be corrected or confirmed.
+func (e *HoldError) Is(target error) bool { return target == store.ErrUnavailable }
+
+func isHold(err error) bool {
+	_, ok := errors.AsType[*HoldError](err)
+	return ok
+}
+
+// anchor ties an instant to this machine's measures of elapsed time, which no setting of its
+// clock changes.
+type anchor struct {
+	at     time.Time
+	set    time.Time // for its monotonic reading, which may stand still while the machine sleeps
+	uptime time.Duration
+}
+
+func newAnchor(at time.Time) anchor { return anchor{at: at, set: time.Now(), uptime: uptime()} }
+
+// now returns the instant that elapsed time has led to.
+func (a anchor) now() time.Time {
+	return a.at.Add(max(time.Since(a.set), uptime()-a.uptime)).Truncate(time.Microsecond)
+}
+
+// explains reports whether elapsed time accounts for a reading of the clock.
+func (a anchor) explains(seen time.Time) bool {
+	return seen.Sub(a.at.Add(time.Since(a.set))).Abs() < MaxLeap || seen.Sub(a.now()).Abs() < MaxLeap
+}
+
+// trust is what a node believes about its clock.
+type trust struct {
+	mu        sync.RWMutex
+	state     trustState
+	anchor    anchor    // the last trusted instant
+	checkedAt time.Time // when a hold was last checked against the store
+}
+
+type trustState int
+
+const (
+	unjudged    trustState = iota
+	trusting               // the clock is believed as long as the anchor explains it
+	heldAtStart            // the clock has never been believed
+	heldSinceLeap
+	witnessed // the clock agrees with that of another machine, which is proof enough
+)
+
+// believe returns a *HoldError unless a reading of the clock is to be believed.
+func (n *Node) believe(ctx context.Context, seen time.Time) error {
+	t := &n.trust
+	t.mu.RLock()
+	isBelieved := t.state == witnessed || t.state == trusting && t.anchor.explains(seen)
+	t.mu.RUnlock()
+	if isBelieved {
+		return nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err := n.judge(ctx, seen); err != nil {
+		return err
+	}
+	if t.state == heldAtStart || t.state == heldSinceLeap {
+		return &HoldError{Seen: seen, Trusted: t.anchor.now()}
+	}
+	return nil
+}
+
+// judge updates the state of trust for a reading of the clock. The caller holds the lock.
+func (n *Node) judge(ctx context.Context, seen time.Time) error {
+	t := &n.trust
+	switch t.state {
+	case witnessed:
+		return nil
+	case trusting, heldSinceLeap:
+		if t.state = heldSinceLeap; t.anchor.explains(seen) {
+			t.state = trusting
+			return nil
+		}
+	case unjudged:
+		if n.clock.wall != nil {
+			if isElsewhere, err := n.clock.wall.IsElsewhere(ctx); err != nil || isElsewhere {
+				if isElsewhere {
+					t.state = witnessed
+				}
+				return err
+			}
+		}
+	}
+	if t.state != unjudged && time.Since(t.checkedAt) < holdRecheck {
+		return nil
+	}
+	note, last, err := n.readTrust(ctx)
+	if err != nil {
+		return err
+	}
+	t.checkedAt = time.Now()
+	// Somebody has confirmed the clock, or another node sees the same and believes it.
+	isBelieved := note.LeaptTo.IsZero() && seen.Sub(note.At).Abs() < MaxLeap
+	if t.state != heldSinceLeap && !isBelieved {
+		if isBelieved, err = n.mayStart(ctx, seen, note, last); err != nil {
+			return err
+		}
+	}
+	switch {
+	case isBelieved:
+		t.state, t.anchor = trusting, newAnchor(seen)
+	case t.state == unjudged:
+		t.state, t.anchor = heldAtStart, newAnchor(note.At)
+	}
+	return nil
+}
+
+// readTrust returns the store's last trusted instant, which is zero for an empty store, and the
+// district that was written to last. Every entry and record was made at a trusted instant, so a
+// later one replaces the note.
+func (n *Node) readTrust(ctx context.Context) (note trustNote, last store.District, err error) {
+	value, err := n.Store.Note(ctx, trustKind, trustDistrict, "")
+	if err == nil {
+		if err := json.Unmarshal(value, &note); err != nil {
+			return note, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
+		}
+	} else if !errors.Is(err, store.ErrNotFound) {
+		return note, last, err
+	}
+	districts, err := n.Store.Districts(ctx)
+	if err != nil || len(districts) == 0 {
+		return trustNote{}, last, err
+	}
+	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(note.At) {
+		note = trustNote{At: last.Last}
+	}
+	return note, last, nil
+}
+
+// mayStart reports whether a process that has measured no time yet may believe the clock. Downtime
+// is counted in the calendar of the district last.
+func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustNote, last store.District) (bool, error) {
+	switch gap := seen.Sub(note.At); {
+	case note.At.IsZero():
+		return true, nil
+	case gap <= -MaxLeap, note.LeaptTo.After(note.At) && !seen.Before(note.LeaptTo):
+		return false, nil
+	case gap <= maxDowntime*24*time.Hour:
+		return true, nil
+	}
+	reg, err := n.Districts.Refresh(ctx, last.Name)
+	if err != nil {
+		return false, err
+	}
+	days, beyond := reg.LatestCalendar().OpenDays(note.At, seen)
+	return beyond == nil && days <= maxDowntime, nil
+}
+
+func (n *Node) writeTrust(ctx context.Context, note trustNote) error {
+	value, err := json.Marshal(note)
+	if err != nil {
+		return err
+	}
+	return n.Store.PutNotes(ctx, trustDistrict, []store.Note{{Kind: trustKind, Value: value}})
+}
+
+// Trust ends a hold, here and in every node of the store, because somebody has confirmed that
+// the clock was right when it showed seen.
+func (n *Node) Trust(ctx context.Context, seen time.Time) error {
+	if err := n.writeTrust(ctx, trustNote{At: seen}); err != nil {
+		return err
+	}
+	n.trust.mu.Lock()
+	defer n.trust.mu.Unlock()
+	n.trust.state, n.trust.anchor = trusting, newAnchor(seen)
+	return nil
+}
+
+// WatchClock records the trusted instant each minute, and logs and records a hold, until ctx ends.
+// It looks at the clock once in every poll.
+func (n *Node) WatchClock(ctx context.Context, poll time.Duration) {
+	var recordedAt, loggedAt time.Time // loggedAt is zero unless the node holds
+	for n.doubtsClock() && ctx.Err() == nil {
+		now, err := n.Now(ctx)
+		hold, isHeld := errors.AsType[*HoldError](err)
+		switch {
+		case isHeld && time.Since(loggedAt) >= logRepeatInterval:
+			n.Log.ErrorContext(ctx, "the clock is not believed, so no timer fires and no command is accepted; put it right, or confirm it if it is right",
+				"clock", hold.Seen, "trusted", hold.Trusted)
+			if loggedAt.IsZero() {
+				n.recordLeap(ctx, hold)
+			}
+			loggedAt, recordedAt = time.Now(), time.Time{}
+		case err == nil && time.Since(recordedAt) >= trustInterval:
+			if !loggedAt.IsZero() {
+				n.Log.InfoContext(ctx, "the clock is believed again", "clock", now)
+			}
+			loggedAt, recordedAt = time.Time{}, time.Now()
+			n.renewTrust(ctx, now)
+		}
+		sleep(ctx, poll)
+	}
+}
+
+// renewTrust moves the anchor to a believed reading, so that a clock may be corrected in small
+// steps, and records the reading.
+func (n *Node) renewTrust(ctx context.Context, now time.Time) {
+	n.trust.mu.Lock()
+	n.trust.anchor = newAnchor(now)
+	n.trust.mu.Unlock()
+	if err := n.writeTrust(ctx, trustNote{At: now}); err != nil {
+		n.logError(ctx, "cannot record the last trusted instant", "", err)
+	}
+}
+
+// recordLeap records a hold that began while the node ran.
+func (n *Node) recordLeap(ctx context.Context, hold *HoldError) {
+	n.trust.mu.RLock()
+	hasLeapt := n.trust.state == heldSinceLeap
+	n.trust.mu.RUnlock()
+	if !hasLeapt {
+		return
+	}
+	if err := n.writeTrust(ctx, trustNote{At: hold.Trusted, LeaptTo: hold.Seen}); err != nil {
+		n.logError(ctx, "cannot record that the clock has leapt", "", err)
+	}
+}
+
+// doubtsClock reports whether the node can hold at all. A virtual clock is not doubted, nor one
+// that the configuration says to follow blindly.
+func (n *Node) doubtsClock() bool { return !n.Virtual && n.Skew >= 0 }
+
+// Trusted is [Node.Now] for reading. During a hold it returns the trusted instant.
+func (n *Node) Trusted(ctx context.Context) (time.Time, error) {
+	now, err := n.Now(ctx)
+	if hold, ok := errors.AsType[*HoldError](err); ok {
+		return hold.Trusted, nil
+	}
+	return now, err
+}

@@ -1,0 +1,325 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// licence has what corrections can reach: limits that a value chooses, a wait that lapses, a
+// suspension and a child.
+const licence = `
+language: 1
+procedure: licence
+version: 1
+title: Giấy phép | Licence
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | Police}
+documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
+data:
+  name: {type: string, personal: true, title: Tên | Name}
+  size: {type: integer, title: Cỡ | Size}
+clocks:
+  legal:
+    title: Thời hạn | Limit
+    basis: [Luật]
+    within: [{when: data.size > 5, within: 8 working days}, 4 working days]
+    paused_in: [lacking]
+    stops: [collect]
+open: {title: Nộp | Submit, by: [desk], needs: [form, name, size], issues: receipt, to: check}
+everywhere:
+  withdraw: {title: Rút | Withdraw, by: [applicant, desk], except: [collect], to: withdrawn}
+states:
+  check:
+    owner: boss
+    duty: Kiểm tra | Check
+    within: 2 working days
+    moves:
+      request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 2, issues: supplement_request, to: lacking}
+      consult: {title: Hỏi | Consult, at_most: 1, to: ask}
+      halt: {title: Tạm dừng | Halt, needs: [reason], at_most: 1, suspends: 2 working days}
+      sign: {title: Ký | Sign, to: collect}
+  lacking:
+    owner: desk
+    duty: Chờ bổ sung | Await the papers
+    waits_for: applicant
+    within: 2 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["plan?"], to: check}
+      lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
+  ask:
+    owner: boss
+    duty: Chờ ý kiến | Await the opinion
+    waits_for: child
+    within: 3 working days
+    opens:
+      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}
+    moves:
+      answered: {title: Đã có ý kiến | Answered, after: all children, to: check}
+  collect:
+    owner: desk
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: 5 days
+    moves:
+      give: {title: Trả | Give, issues: result, to: done}
+      never: {title: Không nhận | Never collected, after: expiry, to: lapsed}
+  done: {title: Xong | Done, outcome: done}
+  lapsed: {title: Lưu | Lapsed, outcome: lapsed}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
+// licenceWard is a ward in which Tâm is above the heads An and Chi. The office, its officers
+// besides Chi and the days of closure may change.
+func licenceWard(office, officers string, closures []string) string {
+	succeeds := ""
+	if office != "office" {
+		succeeds = "office"
+	}
+	return fmt.Sprintf(`
+language: 1
+district: ward
+calendar: vietnam
+closures: [%s]
+units:
+  board: {title: Ủy ban | Board, head: tam, officers: {tam: [boss]}}
+  desk: {title: Một cửa | Desk, parent: board, head: an, officers: {an: [desk], binh: [desk]}}
+  %[2]s: {title: Văn phòng | Office, parent: board, succeeds: [%[3]s], head: chi, officers: {chi: [boss]%[4]s}}
+roles: {desk: [desk], boss: [%[2]s], police: ["police:hq"]}
+procedures: {licence: {version: 1}}
+`, strings.Join(closures, ", "), office, succeeds, officers)
+}
+
+// licenceCity is a city with that ward and the police.
+func licenceCity(t testing.TB) *city {
+	c := openCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
+		Procedures: func(name string) ([]byte, error) {
+			if name == "licence" {
+				return []byte(licence), nil
+			}
+			return file(name)
+		},
+	})
+	c.load(police)
+	c.load(licenceWard("office", ", em: [boss]", nil))
+	return c
+}
+
+// openLicence returns the opening of a licence by Bình.
+func openLicence(size int, at time.Time) engine.Opening {
+	o := opening("")
+	o.Procedure, o.Actor, o.At, o.Applicant, o.Values["size"] = "licence", "binh", at, "", strconv.Itoa(size)
+	return o
+}
+
+// march returns an hour of a day of March 2026 in Viet Nam. The 2nd is a Monday.
+func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour-7, 0, 0, 0, time.UTC) }
+
+// because returns a command with a reason, and further values as pairs of name and value.
+func because(event, actor string, at time.Time, pairs ...string) engine.Command {
+	cmd := engine.Command{Event: event, Actor: actor, At: at, Values: map[string]string{engine.Reason: "nhầm"}}
+	for pair := range slices.Chunk(pairs, 2) {
+		cmd.Values[pair[0]] = pair[1]
+	}
+	return cmd
+}
+
+// expect sends a command, which must be refused with a code or, for "", accepted.
+func (c *city) expect(code, id string, cmd engine.Command) {
+	c.t.Helper()
+	if _, err := c.Do(c.t.Context(), id, cmd); code == "" && err != nil || code != "" && refusal(err) != code {
+		c.t.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, code)
+	}
+}
+
+// licence opens a licence on monday. It is due on Friday 6 March, and its first step on the 4th.
+func (c *city) licence() string {
+	c.t.Helper()
+	opened, err := c.OpenCase(c.t.Context(), openLicence(3, monday))
+	must(c.t, err)
+	return opened.Case
+}
+
+// wantBlame compares the findings of a case, each with the unit that answers for it.
+func (c *city) wantBlame(id string, want ...string) {
+	c.t.Helper()
+	var got []string
+	for _, f := range c.caseOf("ward", id).Findings {
+		got = append(got, f.Indicator+" "+string(f.Parties[0].Part)+" "+f.Parties[0].Unit)
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		c.t.Errorf("findings: %q, want %q", got, want)
+	}
+}
+
+func TestACaseEndedByMistakeIsReopened(t *testing.T) {
+	c := licenceCity(t)
+	id := c.licence()
+	before := c.caseOf("ward", id)
+	c.expect("final", id, because(engine.Reopen, "binh", march(2, 10)))
+	c.do(id, "withdraw", "binh", march(2, 10))
+	c.expect("", id, because(engine.Correct, "binh", march(2, 11), "name", "Trần Thị C"))
+	c.do(id, engine.Confirm, "chi", march(2, 11))
+	c.expect("not_yours", id, because(engine.Reopen, engine.Applicant, march(3, 9)))
+	c.expect("", id, because(engine.Reopen, "binh", march(3, 9)))
+	if v := c.caseOf("ward", id); v.Outcome == nil {
+		t.Fatal("the request alone reopened it")
+	}
+	c.do(id, engine.Confirm, "chi", march(9, 9))
+
+	v := c.caseOf("ward", id)
+	if v.Outcome != nil || v.State != "check" || v.Number != before.Number || !v.Clocks[0].Due.Equal(*before.Clocks[0].Due) || !v.Overdue {
+		t.Errorf("reopened: %+v", v.Case)
+	}
+	if v.Values["name"] != "Trần Thị C" {
+		t.Errorf("the correction is lost: %v", v.Values)
+	}
+	c.wantBlame(id, "overdue held desk", "overdue-step held desk", "reopened held desk")
+	c.do(id, "sign", "chi", march(9, 10))
+	must(t, c.Advance(t.Context(), march(10, 9)))
+	report, err := c.Report(t.Context(), view.ReportQuery{})
+	must(t, err)
+	if got := report.Districts[0].Cases; got.Received != 1 || got.Due.Late != 1 || got.Due.Stopped != 0 {
+		t.Errorf("counted as %+v", got)
+	}
+	c.checkAudit()
+}
+
+func TestWhatCannotBeReopened(t *testing.T) {
+	c := licenceCity(t)
+	late, followed, consulted, voided := c.licence(), c.licence(), c.licence(), c.licence()
+	c.do(consulted, "consult", "chi", march(2, 10))
+	c.expect("", voided, because(engine.Void, "chi", march(2, 10)))
+	c.do(voided, engine.Confirm, "tam", march(2, 10))
+	for _, id := range []string{late, followed, consulted} {
+		c.do(id, "withdraw", "binh", march(2, 11))
+	}
+	c.expect("", followed, because(engine.Reopen, "binh", march(2, 12)))
+	follower := openLicence(3, march(2, 13))
+	follower.Follows = followed
+	_, err := c.OpenCase(t.Context(), follower)
+	must(t, err)
+	c.expect("final", followed, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(2, 14)})
+	c.expect("final", consulted, because(engine.Reopen, "binh", march(2, 14)))
+	c.expect("final", voided, because(engine.Reopen, "binh", march(2, 14)))
+	c.expect("", late, because(engine.Reopen, "binh", march(16, 16)))
+	c.expect("final", late, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(17, 8)})
+}
+
+func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
+	c := licenceCity(t)
+	id := c.licence()
+	request := because("request", "chi", march(2, 10))
+	request.Lacks = []string{"plan"}
+	c.expect("", id, request)
+	reopen := func(stated string) engine.Command {
+		cmd := because(engine.Reopen, "binh", march(6, 9), engine.Stated, stated)
+		cmd.Documents = map[string]string{"plan": scan}
+		return cmd
+	}
+	c.expect("needs", id, because(engine.Reopen, "binh", march(6, 9)))
+	c.expect("needs", id, because(engine.Reopen, "binh", march(6, 9), engine.Stated, "2026-03-03T10:00"))
+	c.expect("needs", id, reopen("2026-03-02T09:30"))
+	c.expect("needs", id, reopen("2026-03-05T10:00"))
+	c.expect("", id, reopen("2026-03-03T10:00"))
+	c.do(id, engine.Confirm, "an", march(6, 10))
+	if got := kinds(c.journal("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
+		t.Fatalf("journal: %s", got)
+	}
+	c.do(id, "supplied", "binh", march(6, 11))
+	if legal := c.row("ward", id).Clock("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
+		t.Errorf("the clock does not run from the stated time: %+v", legal)
+	}
+	c.checkAudit()
+}
+
+func TestAReopenedCaseMeetsTheRegisterOfToday(t *testing.T) {
+	c := licenceCity(t)
+	id := c.licence()
+	due := c.row("ward", id).Clock("legal").Due
+	c.do(id, "withdraw", "binh", march(2, 10))
+	c.load(licenceWard("bureau", "", []string{`{date: "2026-03-05", title: Bão | Storm}`}))
+	c.expect("", id, because(engine.Reopen, "binh", march(3, 9)))
+	c.do(id, engine.Confirm, "chi", march(3, 9))
+	if got := c.row("ward", id); got.Holder.Unit != "bureau" || !got.Clock("legal").Due.Equal(due.AddDate(0, 0, 3)) {
+		t.Errorf("held by %s, due %v", got.Holder.Unit, got.Clock("legal").Due)
+	}
+	c.checkAudit()
+}
+
+func TestADossierTakenOnPaperCountsFromThen(t *testing.T) {
+	c := licenceCity(t)
+	o := openLicence(3, march(11, 9))
+	o.ID, o.Received = "outage", "2026-03-04T09:00"
+	if _, err := c.OpenCase(t.Context(), o); refusal(err) != "needs" {
+		t.Fatalf("without a reason: %v", err)
+	}
+	o.Values[engine.Reason] = "mất điện"
+	for _, o.Received = range []string{"2026-03-12T09:00", "0206-03-04T09:00", "yesterday"} {
+		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.rows("ward")) > 0 {
+			t.Fatalf("received %s: %v", o.Received, err)
+		}
+	}
+	o.Received = "2026-03-04T09:00"
+	must(t, c.Advance(t.Context(), o.At))
+	options, err := c.Options(t.Context(), "", o)
+	if must(t, err); options.Options[0].Preview == nil || len(options.Options[0].Preview.Dues) != 1 {
+		t.Fatalf("beforehand: %+v, %+v", options.Options[0].Preview, options.Options[0].Refusal)
+	}
+	opened, err := c.OpenCase(t.Context(), o)
+	must(t, err)
+	id := opened.Case
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed || kinds(c.journal("ward", id)) != "opened correction_requested" {
+		t.Fatalf("sent again: %v, %s", err, kinds(c.journal("ward", id)))
+	}
+	step := c.row("ward", id).Visit.Due
+	c.do(id, engine.Confirm, "chi", march(11, 10))
+
+	got := c.row("ward", id)
+	if legal := got.Clock("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.Visit.Due.Equal(step) {
+		t.Errorf("recounted: %+v, step %v", legal, got.Visit.Due)
+	}
+	c.wantBlame(id, "backdated-receipt held desk", "overdue held desk")
+	slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
+	if must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
+		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)
+	}
+	c.expect("needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-05T09:00"))
+	c.expect("not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.Stated, "2026-03-03T09:00"))
+	c.checkAudit()
+}
+
+// A holder who overruns a step by days cannot blame a gap of a minute, but a limit that runs out
+// in the gap counts against whoever ended the case.
+func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
+	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
+		c := licenceCity(t)
+		id := c.licence()
+		c.do(id, "withdraw", "binh", march(2, 10))
+		c.expect("", id, because(engine.Reopen, "binh", reopenedAt))
+		c.do(id, engine.Confirm, "chi", reopenedAt)
+		c.do(id, "sign", "chi", march(5, 10))
+		report, err := c.Report(t.Context(), view.ReportQuery{})
+		must(t, err)
+		for _, f := range report.Districts[0].Findings {
+			if f.Indicator == "overdue-step" && f.Parties[0].Unit != unit {
+				t.Errorf("the step is put on %s, not on %s", f.Parties[0].Unit, unit)
+			}
+		}
+		for _, u := range report.Districts[0].Units {
+			if (u.Late == 1) != (u.Unit == unit) {
+				t.Errorf("%s has %d late steps, and %s was late", u.Unit, u.Late, unit)
+			}
+		}
+	}
+}

@@ -1,0 +1,49 @@
+package engine
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// currency matches the unit after an amount of money.
+var currency = regexp.MustCompile(`(?i) ?(đồng|dong|vn[dđ]|đ|₫)$`)
+
+// shortYearReach is how many years from now a date may lie whose year has two digits. Beyond
+// that the century is in doubt: someone born on 5/3/45 was not born in 2045.
+const shortYearReach = 5
+
+// readTyped rewrites a value that a person typed in the form that programs use. The result
+// is false if it cannot be read for certain.
+func (r *request) readTyped(t procedure.Type, typed string, local calendar.Offset) (string, bool) {
+	plain := strings.TrimSpace(i18n.Plain(typed))
+	isCertain := func(year int) bool {
+		return strings.Contains(plain, strconv.Itoa(year)) || max(year-r.now.Year(), r.now.Year()-year) <= shortYearReach
+	}
+	switch t {
+	case procedure.Money:
+		plain = currency.ReplaceAllString(plain, "")
+		fallthrough
+	case procedure.Integer:
+		// Spreadsheets add ",00". Three zeros are more likely the other language's thousands.
+		n, ok := i18n.ParseNumber(plain, r.lang)
+		whole, fraction, _ := strings.Cut(n, ".")
+		return whole, ok && strings.HasPrefix("00", fraction)
+	case procedure.Decimal:
+		return i18n.ParseNumber(plain, r.lang)
+	case procedure.PersonalNumber:
+		return strings.NewReplacer(" ", "", ".", "", "-", "").Replace(plain), true
+	case procedure.Date:
+		d, ok := calendar.ParseTypedDate(plain)
+		return d.String(), ok && isCertain(d.Year())
+	case procedure.Instant:
+		at, ok := calendar.ParseTypedInstant(plain, local)
+		return at.Format(time.RFC3339Nano), ok && isCertain(local.Local(at).Year())
+	}
+	return typed, true
+}

@@ -1,0 +1,90 @@
+package view
+
+import (
+	"cmp"
+	"strings"
+	"time"
+)
+
+// Correction describes a correction, in each of its entries and while it waits for a head.
+type Correction struct {
+	Event   string `json:"event"`             // the event that asked for it, such as "correction.void"
+	Title   string `json:"title"`             // what that is called, in the reader's language
+	Request int64  `json:"request,omitempty"` // the sequence number of the request; omitted if none was needed
+	AskedBy Person `json:"asked_by"`          // who asked for it
+	Alone   bool   `json:"alone,omitempty"`   // whether the top head made it with nobody to confirm
+	// Stated is the instant in the past that they vouch for; omitted if there is none.
+	Stated  *time.Time    `json:"stated,omitempty"`
+	Twin    string        `json:"twin,omitempty"`    // the number of the earlier case that a voided case duplicates
+	Changes []ValueChange `json:"changes,omitempty"` // the values and papers that it replaces
+}
+
+// Person is an officer.
+type Person struct {
+	ID   string `json:"id"`   // the id of the officer
+	Name string `json:"name"` // their name, or the id if it is unknown
+}
+
+// ValueChange is a value or a paper that a correction replaces.
+type ValueChange struct {
+	Name    string `json:"name"`               // the name of the field or document
+	Title   string `json:"title"`              // its label, in the reader's language
+	IsPaper bool   `json:"is_paper,omitempty"` // whether it is a document
+	// Old is the value before, as people read it. It is omitted for a paper, and for a personal
+	// value that was erased or that the caller may not read.
+	Old string `json:"old,omitempty"`
+	New string `json:"new,omitempty"` // the value after, likewise
+}
+
+// String returns the title with the old and the new value, as far as they are known.
+func (v ValueChange) String() string {
+	if v.Old == "" && v.New == "" {
+		return v.Title
+	}
+	return v.Title + ": " + cmp.Or(v.Old, "…") + " → " + cmp.Or(v.New, "…")
+}
+
+// PendingCorrection is a correction that waits for a head. It has changed nothing yet.
+type PendingCorrection struct {
+	Correction
+	At         time.Time `json:"at"`               // when it was asked for
+	Reason     string    `json:"reason,omitempty"` // why, if the caller may read it
+	Confirmers []Person  `json:"confirmers"`       // the heads of whom one may confirm it now, the nearest first
+	Message    string    `json:"message"`          // the request in a sentence, in the reader's language
+}
+
+// Preview says what a correction would do if it took effect now.
+type Preview struct {
+	// Dues are the time limits whose due it would move. It is empty if all stay, or the case ends.
+	Dues []MovedDue `json:"dues"`
+	Ends bool       `json:"ends"` // whether it would end the case
+	// Reprint reports whether the receipt that the applicant holds would no longer be right.
+	Reprint bool `json:"reprint"`
+	// Confirmers are the heads of whom one must confirm it first. It is empty if nobody must.
+	Confirmers []Person `json:"confirmers"`
+	Alone      bool     `json:"alone"` // whether the caller, as the top head, would act alone and be marked so
+	// Effects says all of this in the reader's language, one line for each matter.
+	Effects []Effect `json:"effects"`
+}
+
+// MovedDue is a due that a correction would move.
+type MovedDue struct {
+	Clock string     `json:"clock"` // the name of the clock, or "visit" for the limit of the step
+	Old   *time.Time `json:"old"`   // the due in force; null if there is none
+	New   *time.Time `json:"new"`   // the due after the correction; null if there would be none
+}
+
+// Effect is one line of the preview of a correction.
+type Effect struct {
+	Title string `json:"title"` // what it is about, such as a time limit
+	Text  string `json:"text"`  // what happens to that
+}
+
+// String returns the effects, one in each line.
+func (v *Preview) String() string {
+	var b strings.Builder
+	for _, e := range v.Effects {
+		b.WriteString(e.Title + ": " + e.Text + "\n")
+	}
+	return b.String()
+}

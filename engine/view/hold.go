@@ -1,0 +1,43 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// ClockHold says that the engine does not believe the machine's clock, and so changes nothing.
+type ClockHold struct {
+	Seen    time.Time `json:"seen"`    // what the clock shows
+	Trusted time.Time `json:"trusted"` // the latest instant that is known to have come; answers are as of it
+}
+
+// Doubt names both times and the consequence, as a clause.
+func (h ClockHold) Doubt() i18n.Text {
+	return i18n.Textf(
+		"đồng hồ của máy chỉ %s, trong khi giờ tin được gần nhất là %s, nên hệ thống tạm không ghi gì",
+		"the machine's clock shows %s, but the last time that could be trusted is %s, so nothing is recorded for now",
+		FormatTime(h.Seen, calendar.Vietnam), FormatTime(h.Trusted, calendar.Vietnam))
+}
+
+// Text returns one line that also says what the answers are as of.
+func (h ClockHold) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line(p.Say("Chú ý: %s. Mọi thông tin tính đến giờ tin được ấy.", "Note: %s. Everything is shown as of that trusted time."), h.Doubt().In(lang))
+	return p.String()
+}
+
+// ClockConfirmed is a gap in time that somebody has confirmed to be real.
+type ClockConfirmed struct {
+	From time.Time `json:"from"` // the last trusted instant before it
+	To   time.Time `json:"to"`   // what the clock showed when it was confirmed
+}
+
+// Text returns one line.
+func (c ClockConfirmed) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line(p.Say("Đã xác nhận đồng hồ: từ %s đến %s. Thời hạn trong khoảng ấy vẫn tính đủ.", "The clock is confirmed: from %s to %s. Time limits have run meanwhile."),
+		FormatTime(c.From, calendar.Vietnam), FormatTime(c.To, calendar.Vietnam))
+	return p.String()
+}
