@@ -9,6 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// MixesDistricts implements [store.Committer]. All districts share one lock, so none is slower than
+// another.
+func (s *Store) MixesDistricts() bool { return true }
+
 // Commit implements [store.Committer].
 func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []store.Outcome, err error) {
 	err = s.write(ctx, func() error {

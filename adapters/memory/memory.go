@@ -159,15 +159,34 @@ func unknownDistrict(name string) error {
 	return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
 }
 
+// Directory implements [store.Store].
+func (s *Store) Directory(ctx context.Context) ([]store.Listing, error) {
+	return read(ctx, s, func() (all []store.Listing, _ error) {
+		for _, name := range s.existing(nil) {
+			all = append(all, store.Listing{Name: name})
+		}
+		return all, nil
+	})
+}
+
 // Districts implements [store.Store].
-func (s *Store) Districts(ctx context.Context) ([]store.District, error) {
+func (s *Store) Districts(ctx context.Context, names ...string) ([]store.District, error) {
 	return read(ctx, s, func() (all []store.District, _ error) {
-		for _, name := range slices.Sorted(maps.Keys(s.districts)) {
+		for _, name := range s.existing(names) {
 			d := s.districts[name]
 			all = append(all, store.District{Name: name, Log: int64(len(d.log)), Register: int64(len(d.register)), Last: d.last})
 		}
 		return all, nil
 	})
+}
+
+// existing returns those of the named districts that exist, or all if none is named, sorted.
+func (s *Store) existing(names []string) []string {
+	if len(names) == 0 {
+		return slices.Sorted(maps.Keys(s.districts))
+	}
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	return slices.DeleteFunc(names, func(name string) bool { return s.districts[name] == nil })
 }
 
 // Now implements [store.Clock].

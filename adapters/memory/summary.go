@@ -18,11 +18,11 @@ func (s *Store) Cursor(ctx context.Context, name, reader string) (int64, error) 
 }
 
 // Cursors implements [store.Cursors].
-func (s *Store) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
+func (s *Store) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
 	return read(ctx, s, func() (map[string]map[string]int64, error) {
 		all := map[string]map[string]int64{}
-		for name, d := range s.districts {
-			if len(d.cursors) > 0 {
+		for _, name := range s.existing(districts) {
+			if d := s.districts[name]; len(d.cursors) > 0 {
 				all[name] = maps.Clone(d.cursors)
 			}
 		}

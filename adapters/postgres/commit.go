@@ -12,6 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// MixesDistricts implements [store.Committer].
+func (s *Store) MixesDistricts() bool { return true }
+
 // Commit implements [store.Committer].
 //
 // If the server rejects a change that [store.Change.Check] allows, the batch is repeated in one

@@ -47,6 +47,11 @@ const (
 
 	sqlAppend = `select o_kind, o_size, o_at from motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`
 
+	sqlSomeDistricts = `select name, log_size, register_size, last_at from motcua.district
+		where district_id = any (translate($1, '[]', '{}')::bigint[])`
+	sqlSomeCursors = `select name, reader, position from motcua.reader join motcua.district using (district_id)
+		where district_id = any (translate($1, '[]', '{}')::bigint[])`
+
 	sqlCase = `select ` + sqlstore.CaseColumns + `
 		from motcua.cases where district_id = $1 and case_id = $2`
 	sqlRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.unit, c.officer, c.follows, c.wake_at, c.doc, c.series, c.number

@@ -55,7 +55,7 @@ func migrated(t *testing.T) string {
 // global are the statements without a district: they query the server, list districts, or control a
 // transaction.
 var global = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
-	"sqlWall": true, "sqlIsElsewhere": true, "sqlHealth": true, "SQLDistricts": true, "sqlCursors": true,
+	"sqlWall": true, "sqlIsElsewhere": true, "sqlHealth": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true,
 	"sqlSavepoint": true, "sqlRollbackSavepoint": true, "sqlReleaseSavepoint": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
 	"sqlStray":          true,
 	"sqlCheckDistricts": true, "sqlAllNotes": true}

@@ -116,6 +116,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
 		Get: s.get, Select: s.all, Instant: sortableInstant, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
+		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
 	})
 	if c.Mode != ReadOnly {
 		makePrivate(c.Path)

@@ -6,6 +6,11 @@ import "github.com/motcua/motcua/adapters/internal/sqlstore"
 // district wherever there is one. Tests check that every statement filters by district first,
 // unless its table has none, and uses an index.
 const (
+	sqlSomeDistricts = `select name, log_size, register_size, last_at from district
+		where district_id in (select value from json_each(?1))`
+	sqlSomeCursors = `select name, reader, position from reader join district using (district_id)
+		where district_id in (select value from json_each(?1))`
+
 	sqlTables  = `select name from sqlite_schema where type = 'table' order by name`
 	sqlVersion = `select coalesce(max(version_id), 0) from goose_db_version where is_applied`
 

@@ -28,24 +28,32 @@ type Store interface {
 	Leases
 	Clock
 
-	// Districts lists the districts that have a register or a case, sorted by
-	// name.
-	Districts(ctx context.Context) ([]District, error)
+	// Directory lists all districts, sorted by name. It answers even while some of their hosts do
+	// not. It may list a district whose first record was never stored.
+	Directory(ctx context.Context) ([]Listing, error)
+	// Districts returns those of the named districts that exist, sorted by name, and asks only
+	// their hosts. Without names it returns all.
+	Districts(ctx context.Context, names ...string) ([]District, error)
 	// Close releases the store's resources. Later calls fail with ErrUnavailable.
 	Close() error
 }
 
 // Committer is the write port of cases.
 type Committer interface {
-	// Commit writes the changes in one durable transaction and returns outcome i for change i. If
-	// two changes in a batch are for the same case or have the same command id, either may win, but
-	// never both.
+	// Commit writes the changes of each district in one durable transaction and returns outcome i
+	// for change i. If two changes in a batch are for the same case or have the same command id,
+	// either may win, but never both.
 	//
-	// An error means that the outcome is unknown: the whole batch is durable, or none of it is.
-	// Send the same changes again. A change that had won then comes back as a replay, or as a
+	// An error means that the outcome is unknown: of each district, all changes are durable or none
+	// is. Send the same changes again. A change that had won then comes back as a replay, or as a
 	// conflict if it has no command id. Cancelling ctx stops the wait, but not necessarily the
 	// commit.
 	Commit(ctx context.Context, changes []Change) ([]Outcome, error)
+	// MixesDistricts reports whether Commit and [Cases.Rows] serve several districts in one call
+	// more cheaply than in a call each. Such a call must not wait for one of them while the others
+	// could be served: within about 200 ms it fails with ErrUnavailable, and the engine sends each
+	// district alone. If MixesDistricts is false, the engine always does.
+	MixesDistricts() bool
 }
 
 // Cases reads what Commit wrote.
@@ -160,8 +168,9 @@ type Notes interface {
 type Cursors interface {
 	// Cursor returns the last position that a reader has processed, or 0.
 	Cursor(ctx context.Context, district, reader string) (int64, error)
-	// Cursors returns every cursor that has been moved, by district and reader.
-	Cursors(ctx context.Context) (map[string]map[string]int64, error)
+	// Cursors returns the cursors that have been moved, by district and reader: those of the named
+	// districts, or of all if none is named.
+	Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error)
 	// SetCursor moves a cursor forward. It returns ErrConflict if the cursor is not at from, and
 	// ErrNotFound for an unknown district.
 	SetCursor(ctx context.Context, district, reader string, from, to int64) error

@@ -16,6 +16,13 @@ type District struct {
 	Last time.Time
 }
 
+// Listing says where a district is kept.
+type Listing struct {
+	Name string
+	// Host names the machine, if the store has several. Districts of one host fail together.
+	Host string
+}
+
 // Query selects cases of one district. An empty filter matches all.
 type Query struct {
 	District string

@@ -7,9 +7,12 @@ package sqlstore
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -32,8 +35,10 @@ type Dialect struct {
 	MoveSweeps func(ctx context.Context, district string, cases []SweptRow) error
 	// Summaries returns [SQLSummaries] in the form that the database plans best for q.
 	Summaries func(q *store.SummaryQuery) string
-	// These statements differ between the databases. Count takes the district ids as a JSON array.
-	CasesByNumberEnd, SearchSummaries, AwaitingAnswer, Count string
+	// These statements differ between the databases.
+	CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
+	// So do these, which take district ids as a JSON array.
+	Count, SomeDistricts, SomeCursors string
 }
 
 // Reader implements the reading methods of [store.Store].
@@ -59,15 +64,40 @@ func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err er
 	return at.Time, true, err
 }
 
+// selectDistricts runs the statement for all districts, for one or for some, by the number of names.
+func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, all, one, some string) error {
+	switch len(names) {
+	case 0:
+		return r.db.Select(ctx, dest, all)
+	case 1:
+		return r.db.Select(ctx, dest, one, DistrictID(names[0]))
+	}
+	ids := make([]int64, len(names))
+	for i, name := range names {
+		ids[i] = DistrictID(name)
+	}
+	list, err := json.Marshal(ids)
+	if err != nil {
+		return err
+	}
+	return r.db.Select(ctx, dest, some, string(list))
+}
+
+// Directory implements [store.Store] for a database on one machine.
+func (r *Reader) Directory(ctx context.Context) (all []store.Listing, err error) {
+	err = r.db.Select(ctx, &all, sqlDirectory)
+	return all, err
+}
+
 // Districts implements [store.Store].
-func (r *Reader) Districts(ctx context.Context) ([]store.District, error) {
+func (r *Reader) Districts(ctx context.Context, names ...string) ([]store.District, error) {
 	var rows []struct {
 		Name         string  `db:"name"`
 		LogSize      int64   `db:"log_size"`
 		RegisterSize int64   `db:"register_size"`
 		LastAt       Instant `db:"last_at"`
 	}
-	if err := r.db.Select(ctx, &rows, SQLDistricts); err != nil {
+	if err := r.selectDistricts(ctx, &rows, names, SQLDistricts, sqlOneDistrict, r.db.SomeDistricts); err != nil {
 		return nil, err
 	}
 	var all []store.District
@@ -77,6 +107,7 @@ func (r *Reader) Districts(ctx context.Context) ([]store.District, error) {
 		}
 		all = append(all, store.District{Name: d.Name, Log: d.LogSize, Register: d.RegisterSize, Last: d.LastAt.Time})
 	}
+	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }
 
@@ -246,13 +277,13 @@ func (r *Reader) Cursor(ctx context.Context, district, reader string) (position 
 }
 
 // Cursors implements [store.Cursors].
-func (r *Reader) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
+func (r *Reader) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
 	var rows []struct {
 		District string `db:"name"`
 		Reader   string `db:"reader"`
 		Position int64  `db:"position"`
 	}
-	err := r.db.Select(ctx, &rows, sqlCursors)
+	err := r.selectDistricts(ctx, &rows, districts, sqlCursors, sqlCursorsOfOne, r.db.SomeCursors)
 	all := map[string]map[string]int64{}
 	for _, x := range rows {
 		if all[x.District] == nil {

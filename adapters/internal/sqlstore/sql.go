@@ -16,6 +16,9 @@ const (
 	SQLDistricts = `select name, log_size, register_size, last_at from motcua.district order by name`
 	sqlSecret    = `select secret from motcua.district where district_id = $1`
 
+	sqlDirectory   = `select name from motcua.district order by name`
+	sqlOneDistrict = `select name, log_size, register_size, last_at from motcua.district where district_id = $1`
+
 	sqlRegisterPage = `select position, at, kind, hash, bytes from motcua.register
 		where district_id = $1 and position > $2 order by position limit $3`
 
@@ -45,6 +48,8 @@ const (
 
 	sqlCursor  = `select position from motcua.reader where district_id = $1 and reader = $2`
 	sqlCursors = `select name, reader, position from motcua.reader join motcua.district using (district_id)`
+
+	sqlCursorsOfOne = sqlCursors + ` where district_id = $1`
 
 	sqlDefinitions = `select procedure, version, identity, wording, source from motcua.definition where number > $1 order by number`
 

@@ -65,8 +65,10 @@ func (s *Overlay) Close() error { return nil }
 func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, true, nil }
 
 // Districts returns the districts as they were when the overlay was made.
-func (s *Overlay) Districts(context.Context) ([]store.District, error) {
-	return slices.Clone(s.districts), nil
+func (s *Overlay) Districts(_ context.Context, names ...string) ([]store.District, error) {
+	return slices.DeleteFunc(slices.Clone(s.districts), func(d store.District) bool {
+		return len(names) > 0 && !slices.Contains(names, d.Name)
+	}), nil
 }
 
 // logEnd returns where the log of a district ended in the store below.
@@ -427,11 +429,11 @@ func (s *Overlay) Cursor(ctx context.Context, district, reader string) (int64, e
 }
 
 // Cursors implements [store.Cursors], as Cursor does.
-func (s *Overlay) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
+func (s *Overlay) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
 	if s.past {
 		return nil, nil
 	}
-	return s.Store.Cursors(ctx)
+	return s.Store.Cursors(ctx, districts...)
 }
 
 // Summaries implements [store.Summaries]. A past instant has no summaries.

@@ -153,6 +153,8 @@ func (s proxy) Commit(ctx context.Context, changes []store.Change) ([]store.Outc
 	return get(ctx, s.faulty, "Commit", func() ([]store.Outcome, error) { return s.inner.Commit(ctx, changes) })
 }
 
+func (s proxy) MixesDistricts() bool { return s.inner.MixesDistricts() }
+
 func (s proxy) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	return get(ctx, s.faulty, "Rows", func() ([]store.Row, error) { return s.inner.Rows(ctx, keys) })
 }
@@ -258,8 +260,8 @@ func (s proxy) Cursor(ctx context.Context, district, reader string) (int64, erro
 	return get(ctx, s.faulty, "Cursor", func() (int64, error) { return s.inner.Cursor(ctx, district, reader) })
 }
 
-func (s proxy) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
-	return get(ctx, s.faulty, "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx) })
+func (s proxy) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
+	return get(ctx, s.faulty, "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx, districts...) })
 }
 
 func (s proxy) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
@@ -282,8 +284,12 @@ func (s proxy) Advance(ctx context.Context, to time.Time) error {
 	return do(ctx, s.faulty, "Advance", func() error { return s.inner.Advance(ctx, to) })
 }
 
-func (s proxy) Districts(ctx context.Context) ([]store.District, error) {
-	return get(ctx, s.faulty, "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx) })
+func (s proxy) Directory(ctx context.Context) ([]store.Listing, error) {
+	return get(ctx, s.faulty, "Directory", func() ([]store.Listing, error) { return s.inner.Directory(ctx) })
+}
+
+func (s proxy) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	return get(ctx, s.faulty, "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx, names...) })
 }
 
 func (s proxy) Close() error { return s.inner.Close() }

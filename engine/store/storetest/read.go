@@ -115,6 +115,30 @@ var readChecks = []Check{
 			{Name: "quận-hai", Log: 3, Register: 1, Last: hour(3)},
 		})
 	}},
+	{Name: "districts are read by name, and listed in the directory", Run: func(t testing.TB, s store.Store) {
+		enrol(t, s, "d3", "d1", "d2")
+		win(t, s, change("d2", id(1), 0, 3, uuid.Nil))
+		d1, d2 := store.District{Name: "d1", Register: 1, Last: start}, store.District{Name: "d2", Log: 3, Register: 1, Last: hour(3)}
+		for _, c := range []struct {
+			names []string
+			want  []store.District
+		}{
+			{[]string{"d2"}, []store.District{d2}},
+			{[]string{"nowhere"}, nil},
+			{[]string{"d2", "nowhere", "d1", "d2"}, []store.District{d1, d2}},
+		} {
+			got, err := s.Districts(ctx, c.names...)
+			ok(t, err)
+			same(t, "districts", got, c.want)
+		}
+		listings, err := s.Directory(ctx)
+		ok(t, err)
+		var names []string
+		for _, l := range listings {
+			names = append(names, l.Name)
+		}
+		same(t, "directory", names, []string{"d1", "d2", "d3"})
+	}},
 }
 
 var listChecks = []Check{

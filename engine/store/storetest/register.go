@@ -117,6 +117,11 @@ var cursorChecks = []Check{
 		all, err := s.Cursors(ctx)
 		ok(t, err)
 		same(t, "cursors", all, map[string]map[string]int64{"d1": {"deliverer": 6, "feed": 2}, "d2": {"feed": 3}})
+		for _, names := range [][]string{{"d2"}, {"nowhere", "d2"}} {
+			named, err := s.Cursors(ctx, names...)
+			ok(t, err)
+			same(t, "cursors of d2", named, map[string]map[string]int64{"d2": {"feed": 3}})
+		}
 	}},
 }
 
