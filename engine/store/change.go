@@ -16,6 +16,9 @@ type Change struct {
 	// Register is the last register position that the decision knew, or 0. The change conflicts if
 	// a later record is older than the change's last entry.
 	Register int64
+	// Epoch is the instant of the last register record of [EpochKind] that the decision knew, or
+	// zero. The change conflicts unless that is the district's last one.
+	Epoch time.Time
 	// Row is the case after the change. Row.Seq is Expect + len(Entries).
 	Row Row
 	// Entries have seq Expect+1, Expect+2, and so on. There is at least one, and at most one has a
@@ -104,8 +107,9 @@ const (
 	// Replayed means that a change with the same command id won earlier. The caller must compare
 	// the content: the same id with different content is an error.
 	Replayed
-	// Conflict means that the case is not at Expect and Since, or that a register record unknown to
-	// the decision is older than the last entry. Load the case and decide again.
+	// Conflict means that the case is not at Expect and Since, that the district is in another epoch,
+	// or that a register record unknown to the decision is older than the last entry. Load the case
+	// and decide again.
 	Conflict
 	// Failed means that the change can never win. Err is ErrInvalid, ErrFenced, ErrNotFound
 	// (unknown district) or ErrFull. The rest of the batch is unaffected.

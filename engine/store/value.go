@@ -74,6 +74,10 @@ type RegisterRecord struct {
 	Hash     [32]byte
 }
 
+// EpochKind is the kind of a register record that marks a break in the district's history, such as
+// a restore. Whatever was decided before it can no longer be committed; see Change.Epoch.
+const EpochKind = "epoch"
+
 // Note is a value in [Notes]. District, Kind and Name identify it.
 type Note struct {
 	District string

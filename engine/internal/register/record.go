@@ -9,7 +9,7 @@ import (
 )
 
 // The kinds of records that put a calendar or an indicator framework in force. Every
-// other kind but GapKind is an organisation.Kind.
+// other kind but GapKind and EpochKind is an organisation.Kind.
 const (
 	CalendarKind  = "calendar"   // the calendar in force
 	FrameworkKind = "indicators" // the set of indicators in force
@@ -36,11 +36,11 @@ type Record struct {
 	At       time.Time
 	// By is the officer who made the change, or CommandLine.
 	By string
-	// Kind is CalendarKind, FrameworkKind, GapKind or an organisation.Kind.
+	// Kind is CalendarKind, FrameworkKind, GapKind, EpochKind or an organisation.Kind.
 	Kind string
-	// Key is the fact's key, the version of a calendar or framework, or the end of a gap.
+	// Key is the fact's key, the version of a calendar or framework, the end of a gap, or an epoch's id.
 	Key string
-	// Body is the JSON of the fact, calendar, framework or gap. It is empty to remove a fact.
+	// Body is the JSON of the fact, calendar, framework, gap or epoch. It is empty to remove a fact.
 	Body string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte

@@ -34,6 +34,7 @@ type State struct {
 
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
+	epochs     []Epoch           // likewise
 }
 
 type calendarRecord struct {
@@ -87,6 +88,8 @@ func (s *State) fold(records []Record) error {
 				reason = s.addCalendar(r)
 			case FrameworkKind:
 				reason = s.addFramework(r)
+			case EpochKind:
+				reason = s.addEpoch(r)
 			case GapKind:
 				if err := json.Unmarshal([]byte(r.Body), new(Gap)); err != nil {
 					reason = journal.Unreadable(err)
@@ -221,13 +224,15 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 }
 
 // Series returns the prefix of the number of a case opened at an instant: the office's
-// code, or else the district's name, and the local date, as in "H29.12-261201-".
+// code, or else the district's name, and the local date, as in "H29.12-261201-". For the
+// rest of the day on which an epoch begins, its mark follows: "H29.12-261201-R482913-".
 func (s *State) Series(opened time.Time) string {
 	code := cmp.Or(s.Timeline.At(opened).Code(), s.District)
+	local := time.Time.UTC
 	if cal := s.CalendarAt(opened); cal != nil {
-		opened = cal.Local(opened)
+		local = cal.Local
 	}
-	return code + opened.Format("-060102-")
+	return code + local(opened).Format("-060102-") + s.epochMark(opened, local)
 }
 
 // LatestCalendar returns the calendar recorded last, or nil.
@@ -277,7 +282,7 @@ var ErrInvalidFile = errors.New("not a valid file for this district")
 // file, or none if nothing changed. cal is the file's base calendar with its overlay
 // applied. A nil framework keeps the one in force. by is an officer or CommandLine, and
 // at is truncated to microseconds. The caller appends the records; s is not modified.
-// The error wraps ErrInvalidFile or ErrBackdated.
+// The error wraps ErrInvalidFile, ErrBackdated or ErrLeft.
 func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, at time.Time) ([]Record, error) {
 	if f.District != s.District {
 		return nil, fmt.Errorf("%w: district %q, not %q", ErrInvalidFile, f.District, s.District)
@@ -325,6 +330,9 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 	at = calendar.Truncate(at)
 	if len(changes) > 0 && at.Before(s.At) {
 		return nil, fmt.Errorf("%w: %s", ErrBackdated, s.At.Format(time.RFC3339Nano))
+	}
+	if len(changes) > 0 && s.HasLeft() && changes[0].Kind != EpochKind {
+		return nil, fmt.Errorf("%q: %w", s.District, ErrLeft)
 	}
 	prev := s.Head
 	for i := range changes {

@@ -1,0 +1,114 @@
+package register
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+)
+
+// EpochKind is the kind of a record that begins an [Epoch].
+const EpochKind = "epoch"
+
+// Epoch is a break in a district's history. The world outside may remember entries, numbers and
+// revocations that the database no longer has, so nothing from before is taken on trust.
+type Epoch struct {
+	// ID is random, so that it differs even if one backup is restored twice.
+	ID    string `json:"id"`
+	Cause Cause  `json:"cause"`
+	// Position is the last position of the district's log that survived.
+	Position int64 `json:"position"`
+	// Since is the last instant of which everything is known to have survived.
+	Since time.Time `json:"since"`
+	// Occasion identifies what caused the epoch, so that several nodes that notice it begin only one.
+	Occasion string `json:"occasion,omitempty"`
+
+	// By, At and Record are the author, the instant and the position of the epoch's record.
+	By     string    `json:"-"`
+	At     time.Time `json:"-"`
+	Record int64     `json:"-"`
+}
+
+// Cause says why an epoch began.
+type Cause string
+
+// The causes of an epoch. Only Left and Joined lose nothing.
+const (
+	Restored   Cause = "restore"  // the database is a copy of another
+	FailedOver Cause = "failover" // a standby took over that may have lagged
+	Shrunk     Cause = "shrunk"   // a node found a log or a register shorter than it had seen it
+	Declared   Cause = "declared" // by the operator
+	Left       Cause = "left"     // the district was handed to another database, and is closed here
+	Joined     Cause = "joined"   // the district has arrived from the database that it left
+)
+
+// IsLoss reports whether what was done between Since and At may be lost.
+func (e Epoch) IsLoss() bool { return e.ID != "" && e.Cause != Left && e.Cause != Joined }
+
+// mark returns what the epoch adds to a case number. It has digits only, so that it can be read
+// out over the telephone.
+func (e Epoch) mark() string {
+	return fmt.Sprintf("R%06d-", crc32.ChecksumIEEE([]byte(e.ID))%1_000_000)
+}
+
+// ErrLeft means that a district cannot change, because it has left for another database.
+var ErrLeft = errors.New("the district has left this database")
+
+// Epochs returns the epochs in the order of their records. The caller must not modify them.
+func (s *State) Epochs() []Epoch { return s.epochs }
+
+// Epoch returns the latest epoch, or the zero Epoch if the history is unbroken.
+func (s *State) Epoch() Epoch {
+	if len(s.epochs) == 0 {
+		return Epoch{}
+	}
+	return s.epochs[len(s.epochs)-1]
+}
+
+// HasLeft reports whether the district is closed, because it is kept in another database now.
+func (s *State) HasLeft() bool { return s.Epoch().Cause == Left }
+
+// RecordsForEpoch is like RecordsForFile for the beginning of an epoch. It is dated after the
+// previous one, because a commit names its epoch by that instant.
+func (s *State) RecordsForEpoch(e Epoch, by string, at time.Time) ([]Record, error) {
+	body, err := json.Marshal(e)
+	if err != nil {
+		return nil, err
+	}
+	at = calendar.Later(at, s.Epoch().At.Add(calendar.Tick))
+	return s.chain([]Record{{Kind: EpochKind, Key: e.ID, Body: string(body)}}, by, at)
+}
+
+// addEpoch begins a recorded epoch, or returns why it is invalid.
+func (s *State) addEpoch(r *Record) (reason i18n.Text) {
+	e := Epoch{By: r.By, At: r.At, Record: r.Position}
+	if err := json.Unmarshal([]byte(r.Body), &e); err != nil {
+		return journal.Unreadable(err)
+	}
+	if e.ID == "" || e.ID != r.Key {
+		return journal.Differs("key", r.Key, e.ID)
+	}
+	s.epochs = append(slices.Clip(s.epochs), e)
+	return reason
+}
+
+// epochMark returns the mark in the number of a case opened at an instant, or "". Numbers count
+// by the day, so only those of the day on which an epoch began may have been issued already.
+func (s *State) epochMark(opened time.Time, local func(time.Time) time.Time) string {
+	for _, e := range slices.Backward(s.epochs) {
+		if !e.At.Before(opened) {
+			continue
+		}
+		if local(e.At).Format(time.DateOnly) == local(opened).Format(time.DateOnly) {
+			return e.mark()
+		}
+		break
+	}
+	return ""
+}
