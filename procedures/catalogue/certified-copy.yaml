@@ -32,7 +32,6 @@ open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, req
   choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: compare}]}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
-  void: {title: Hủy vì nhập nhầm | Void as entered by mistake, by: one_stop, needs: [reason], except: [stamp, collect], to: voided}
 states:
   compare:
     national_status: 4
@@ -71,4 +70,3 @@ states:
   refused: {title: Từ chối chứng thực | Refused, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}
   lapsed: {title: Lưu kết quả không nhận | Result not collected, outcome: lapsed, national_status: 8}
-  voided: {title: Đã hủy vì nhập nhầm | Voided as entered by mistake, outcome: cancelled, national_status: 8}
