@@ -1,15 +1,13 @@
 package engine
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -23,44 +21,38 @@ const (
 	maxApplicantCases = 20
 )
 
-// recognise stores a handle of the applicant with the opening of f. Unless the caller named a
-// case to follow, it makes f follow the applicant's latest case of this procedure that was
+// recognise stores a handle of Opening.Applicant with the opening. Unless the caller named a case
+// to follow, it makes the new case follow the applicant's latest case of this procedure that was
 // recently withdrawn or refused, or their case of any procedure that was recently voided.
 // It may be a new matter all the same, which only people can tell.
-func (c *call) recognise(ctx context.Context, r *request, f *casefile.Case) error {
-	handle, err := c.handle(ctx, r, f.District)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil // no such district, which the opening will report
-	}
-	if err != nil {
-		return err
-	}
-	r.private = append(r.private, store.PrivateValue{Name: store.HandleName, Value: handle})
-	if f.Follows != "" {
-		return nil
-	}
-	logs, err := c.logs(ctx, f.District)
-	if err != nil {
-		return err
-	}
-	var keys []store.Key
-	for _, name := range logs {
-		if handle, err = c.handle(ctx, r, name); err != nil { // each district has its own secret
-			return err
+func (c *call) recognise(ctx context.Context, r *request) error {
+	f := r.newCase
+	if r.opening.Applicant != "" {
+		handle, err := c.handle(ctx, r, f.District)
+		if errors.Is(err, store.ErrNotFound) {
+			return nil // no such district, which the opening will report
 		}
-		ids, err := c.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
 		if err != nil {
 			return err
 		}
-		for _, id := range ids {
-			keys = append(keys, store.Key{District: name, Case: id})
-		}
+		r.private = append(r.private, store.PrivateValue{Name: store.HandleName, Value: handle})
 	}
-	others, err := c.voidedElsewhere(ctx, r, keys)
+	if f.Follows != "" {
+		return nil
+	}
+	keys, err := c.casesByHandle(ctx, r)
 	if err != nil {
 		return err
 	}
-	keys = append(keys, others...)
+	voided, err := c.voidedCases(ctx, r)
+	if err != nil {
+		return err
+	}
+	for _, k := range voided {
+		if !slices.Contains(keys, k) {
+			keys = append(keys, k)
+		}
+	}
 	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil || len(keys) == 0 {
 		return err
 	}
@@ -71,44 +63,151 @@ func (c *call) recognise(ctx context.Context, r *request, f *casefile.Case) erro
 	return c.inferPredecessor(ctx, r, f, rows)
 }
 
-// voidedElsewhere returns the applicant's cases of other procedures that may have been voided,
-// and those that may follow them. Handles differ by procedure, so it searches by the applicant.
-func (e *Engine) voidedElsewhere(ctx context.Context, r *request, known []store.Key) (found []store.Key, err error) {
-	district, applicant := r.key.District, r.opening.Applicant
-	values := record.SearchValues("", applicant)
-	if len(values) == 0 {
+// casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening.
+func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key, err error) {
+	if r.opening.Applicant == "" {
 		return nil, nil
 	}
-	ids, err := e.store.Search(ctx, district, string(values[0].Value), maxApplicantCases)
-	var keys []store.Key
-	for _, id := range ids {
-		if k := (store.Key{District: district, Case: id}); !slices.Contains(known, k) {
-			keys = append(keys, k)
-		}
-	}
-	if err != nil || len(keys) == 0 {
-		return nil, err
-	}
-	rows, err := e.store.Rows(ctx, keys)
+	logs, err := c.logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
-	isSame := func(p store.PrivateValue) bool {
-		return p.Name == record.ApplicantName && bytes.Equal(record.Handle(nil, "", string(p.Value)), record.Handle(nil, "", applicant))
-	}
-	for _, row := range rows {
-		if procedure.Outcome(row.Outcome) != procedure.Cancelled && row.Follows == uuid.Nil {
-			continue
-		}
-		private, err := e.store.Private(ctx, district, row.Case)
+	for _, name := range logs {
+		handle, err := c.handle(ctx, r, name) // each district has its own secret
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(private, isSame) {
-			found = append(found, store.Key{District: district, Case: row.Case})
+		ids, err := c.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range ids {
+			keys = append(keys, store.Key{District: name, Case: id})
+		}
+	}
+	return keys, nil
+}
+
+// voidedCases returns the cases of an opening's applicant, under any procedure, that were recently
+// voided and that no case follows.
+func (c *call) voidedCases(ctx context.Context, r *request) (found []store.Key, err error) {
+	who := c.applicantOfOpening(ctx, r)
+	var keys []store.Key
+	for _, text := range slices.Concat(who.ids, who.names) {
+		ids, err := c.store.Search(ctx, r.key.District, text, maxNamesakes)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range ids {
+			if k := (store.Key{District: r.key.District, Case: id}); !slices.Contains(keys, k) {
+				keys = append(keys, k)
+			}
+		}
+	}
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	rows, err := c.store.Rows(ctx, keys)
+	if err != nil {
+		return nil, err
+	}
+	for i := range rows {
+		row := &rows[i]
+		if procedure.Outcome(row.Outcome) != procedure.Cancelled || r.now.Sub(row.At) > resubmissionWindow {
+			continue
+		}
+		voided, err := c.decodeRow(ctx, row)
+		if err != nil {
+			return nil, err
+		}
+		theirs, err := c.applicantOf(ctx, voided, voided.Seq)
+		if err != nil {
+			return nil, err
+		}
+		k := store.Key{District: row.District, Case: row.Case}
+		isFollowed, err := c.isFollowed(ctx, k)
+		if err != nil {
+			return nil, err
+		}
+		if voided.Voided && !isFollowed && who.is(theirs) {
+			found = append(found, k)
 		}
 	}
 	return found, nil
+}
+
+// applicant is what a case says about who its applicant is. Each list holds what was entered and
+// its corrections, without case, spacing and diacritics.
+type applicant struct {
+	ids     []string // Opening.Applicant
+	numbers []string // the first personal number that reception asks for
+	names   []string
+}
+
+// add takes in a personal value of a case, if it is about the applicant.
+func (a *applicant) add(d *describe.Case, name, value string) {
+	values := record.SearchValues("", value)
+	if len(values) == 0 {
+		return
+	}
+	switch text := string(values[0].Value); name {
+	case record.ApplicantName:
+		a.ids = append(a.ids, text)
+	case d.ApplicantField():
+		a.names = append(a.names, text)
+	case d.ApplicantNumberField():
+		a.numbers = append(a.numbers, text)
+	}
+}
+
+func (a applicant) isUnknown() bool { return len(a.ids)+len(a.numbers)+len(a.names) == 0 }
+
+// is reports whether two applicants are the same, by the surest thing that is known of both.
+func (a applicant) is(b applicant) bool {
+	for _, both := range [][2][]string{{a.ids, b.ids}, {a.numbers, b.numbers}, {a.names, b.names}} {
+		if len(both[0]) > 0 && len(both[1]) > 0 {
+			return slices.ContainsFunc(both[0], func(text string) bool { return slices.Contains(both[1], text) })
+		}
+	}
+	return false
+}
+
+// applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
+func (c *call) applicantOf(ctx context.Context, l loadedCase, seq int64) (a applicant, err error) {
+	d := &describe.Case{File: l.Case, Machine: l.machine}
+	if err := c.addProcedure(ctx, d); err != nil {
+		return a, err
+	}
+	k := keyOf(l.District, l.ID)
+	private, err := c.store.Private(ctx, k.District, k.Case)
+	for _, p := range private {
+		if p.Seq <= seq {
+			a.add(d, p.Name, string(p.Value))
+		}
+	}
+	return a, wrap(err)
+}
+
+// applicantOfOpening returns the applicant of a case to open. If its procedure cannot be found they
+// are unknown, and the opening will say why.
+func (c *call) applicantOfOpening(ctx context.Context, r *request) (a applicant) {
+	if r.opening.Applicant == "" && len(r.cmd.Values) == 0 {
+		return a
+	}
+	tx, err := c.node.Load(ctx, r.target())
+	if err != nil {
+		return a
+	}
+	d := &describe.Case{File: r.newCase, Machine: tx.Loaded.Machine}
+	tx.Close()
+	if c.addProcedure(ctx, d) != nil {
+		return a
+	}
+	a.add(d, record.ApplicantName, r.opening.Applicant)
+	for name, value := range r.cmd.Values {
+		a.add(d, name, value)
+	}
+	return a
 }
 
 // handle returns the value by which the cases of this applicant and procedure are found in

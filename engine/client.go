@@ -119,6 +119,8 @@ type call struct {
 	now time.Time
 	// namesAreOptional makes documents show ids if the display names cannot be read.
 	namesAreOptional bool
+	// actor is the officer for whom the operator acts, or "". Confidential cases are hidden as from them.
+	actor string
 
 	posts     map[string]post
 	described map[string]*describe.District

@@ -10,6 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// actAs makes the operator meet confidential cases as the officer whom they name would.
+func (c *call) actAs(actor string) {
+	if c.client.isOperator && actor != Applicant {
+		c.actor = actor
+	}
+}
+
 // isHidden reports whether a case is confidential and closed to the caller, for whom it then does
 // not exist. An auditor sees its entries, but not its personal values.
 func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
@@ -19,6 +26,10 @@ func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.C
 	if seesAll, err := c.seesAll(ctx, f.District); err != nil || seesAll {
 		return false, err
 	}
+	if c.actor != "" {
+		access, err := c.accessOf(ctx, m, f, c.actor)
+		return access == casefile.NoAccess, err
+	}
 	may, err := c.mayRead(ctx, m, f)
 	return !may, err
 }
@@ -26,7 +37,7 @@ func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.C
 // seesAll reports whether no case of a district is hidden from the caller.
 func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 	reach, err := c.reach(ctx, OpAuditExport, district)
-	return reach > ReachNothing, err
+	return reach > ReachNothing && c.actor == "", err
 }
 
 // hides is isHidden for a case that is not read yet. One that does not exist is not hidden.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // confidentialFile is file with every procedure confidential.
@@ -99,8 +100,14 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 			t.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, want)
 		}
 	}
-	try(casefile.CodeNotYours, engine.Command{Event: engine.Claim, Actor: "binh"})
-	try(casefile.CodeNotYours, engine.Command{Event: engine.Assign, Actor: "son", Officer: "an"})
+	hidden := func(cmd engine.Command) {
+		t.Helper()
+		if _, err := p.Do(t.Context(), p.id, cmd); !errors.Is(err, engine.ErrNotFound) {
+			t.Fatalf("%s by %s: %v", cmd.Event, cmd.Actor, err)
+		}
+	}
+	hidden(engine.Command{Event: engine.Claim, Actor: "binh"})
+	hidden(engine.Command{Event: engine.Assign, Actor: "son", Officer: "an"})
 	try(casefile.CodeNeeds, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
 	try(casefile.CodeNameTheUnit, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "an", Values: anyReason}) // nobody would be left
 	try("", engine.Command{Event: "pass", Actor: "an"})
@@ -111,9 +118,9 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	}
 	// A second reader confirms, and no head who is not one.
 	try("", engine.Command{Event: casefile.EventVoid, Actor: "dung", Values: anyReason})
-	for _, actor := range []string{"son", "chi", "dung"} {
-		try(casefile.CodeNotYours, engine.Command{Event: casefile.EventConfirm, Actor: actor})
-	}
+	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "son"})
+	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "chi"})
+	try(casefile.CodeNotYours, engine.Command{Event: casefile.EventConfirm, Actor: "dung"})
 	try("", engine.Command{Event: casefile.EventConfirm, Actor: "an"})
 	p.checkAudit()
 }
@@ -127,5 +134,24 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	must(t, err)
 	if holder := p.row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
 		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)
+	}
+}
+
+// The command line is the operator, and names the officer.
+func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T) {
+	t.Parallel()
+	p := newConfidential(t, true)
+	for officer, want := range map[string]error{"an": nil, "binh": engine.ErrNotFound} {
+		note := engine.Command{Event: engine.Note, Actor: officer, Values: anyReason}
+		if _, err := p.Options(t.Context(), p.id, engine.Opening{Command: note}); !errors.Is(err, want) {
+			t.Errorf("the options of %s: %v", officer, err)
+		}
+		if _, err := p.Within("ward").Do(t.Context(), p.id, note); !errors.Is(err, want) {
+			t.Errorf("a note by %s: %v", officer, err)
+		}
+	}
+	work, err := p.Within("ward").Cases(t.Context(), engine.Query{Mine: "binh"})
+	if must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.Watched == nil }) {
+		t.Errorf("the work of binh: %+v", work.Cases)
 	}
 }

@@ -29,6 +29,15 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
+	// The own applicant counts as first entered, so that no correction can make a twin.
+	later, err := c.applicantOf(ctx, own, 1)
+	if err != nil {
+		return err
+	}
+	earlier, err := c.applicantOf(ctx, twin, twin.Seq)
+	if err != nil {
+		return err
+	}
 	var why i18n.Text
 	switch number := twin.number; {
 	case k == r.key || twin.Opened.After(own.Opened):
@@ -37,6 +46,9 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	case twin.Procedure != own.Procedure || twin.Voided || twin.Ended() && twin.Visit.Stopped.Before(own.Opened):
 		why = i18n.Textf("hồ sơ %s thuộc thủ tục khác, đã bị hủy, hoặc kết thúc trước khi có hồ sơ này nên không phải hồ sơ trùng",
 			"case %s is no duplicate: it has another procedure, was voided, or ended before this one was opened", number)
+	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):
+		why = i18n.Textf("hồ sơ %s ghi người nộp khác nên không phải hồ sơ trùng; nếu hồ sơ này nhập nhầm, hãy hủy mà không nêu hồ sơ trùng",
+			"case %s is no duplicate, because it names another applicant; if this one is a mistake, void it without naming a duplicate", number)
 	default:
 		r.twin = number
 		return nil
@@ -44,4 +56,24 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	return c.refusalError(ctx, r, own.machine, &casefile.Refusal{
 		Code: casefile.CodeNeeds, Event: Void, State: own.State, Names: []string{Twin}, Reason: why,
 	})
+}
+
+// lookAround finds out what other cases mean for reopening a case, or for confirming its request.
+func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (err error) {
+	if f.Ended() {
+		r.isFollowed, err = c.isFollowed(ctx, r.key)
+		return err
+	}
+	if f.Pending == nil || f.Pending.Twin == "" {
+		return nil
+	}
+	anybody := *c // the request names the twin to every reader already
+	anybody.client, anybody.actor = c.client.engine.Operator().Within(r.key.District), ""
+	k, err := anybody.findOwnCase(ctx, f.Pending.Twin, OpCaseShow)
+	if err != nil {
+		return err
+	}
+	twin, err := c.loadCase(ctx, k)
+	r.isTwinVoided = err == nil && twin.Voided
+	return err
 }

@@ -49,7 +49,10 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err
 	case cmd.Event == Extend && cmd.Field != "":
 		r.cmd.Event, err = q.extensionEvent(ctx, r)
 	case cmd.Event == Reopen || cmd.Event == Confirm:
-		r.isFollowed, err = q.isFollowed(ctx, r.key)
+		var current loadedCase
+		if current, err = q.loadCase(ctx, r.key); err == nil {
+			err = q.lookAround(ctx, r, current.Case)
+		}
 	case cmd.Event == Void:
 		err = q.findTwin(ctx, r)
 	case cmd.Event == AnswerFinding:
@@ -123,8 +126,8 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
 // of the command. If o.Follows is set, that case must exist. Otherwise the new case follows the
-// applicant's case of the same procedure that was withdrawn or refused in the last 30 days, if
-// there is one. Errors are as for [Client.Do].
+// applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
+// their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
 func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
@@ -152,9 +155,9 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 			return Result{}, err
 		}
 		r.private = append(r.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
-		if err := q.recognise(ctx, r, r.newCase); err != nil {
-			return Result{}, wrap(err)
-		}
+	}
+	if err := q.recognise(ctx, r); err != nil {
+		return Result{}, wrap(err)
 	}
 	if o.Received != "" {
 		return q.openReceivedEarlier(ctx, r)

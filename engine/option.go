@@ -107,10 +107,8 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 			return nil, err
 		}
 	}
-	if d.File.Ended() {
-		if r.isFollowed, err = c.isFollowed(ctx, r.key); err != nil {
-			return nil, err
-		}
+	if err := c.lookAround(ctx, r, d.File); err != nil {
+		return nil, err
 	}
 	event := r.cmd.Event
 	options, err := r.forms(d)

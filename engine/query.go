@@ -113,6 +113,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
 	if district = c.client.district; q.Mine != "" {
 		district, q.Mine, err = c.officerFor(ctx, OpWorkList, q.Mine)
+		c.actAs(q.Mine)
 	} else if q.isBetween() {
 		district, err = c.districtFor(ctx, OpCaseList)
 	} else if _, err = c.wardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {

@@ -323,3 +323,37 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		}
 	}
 }
+
+// A request that still waits when the case ends must not be lost, or a late case could be made
+// punctual by finishing it before the head looks.
+func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
+	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
+		c := licenceCity(t)
+		o := openLicence(3, march(11, 9))
+		o.Received, o.Values[engine.Reason] = "2026-03-04T09:00", "mất điện"
+		opened, err := c.OpenCase(t.Context(), o)
+		must(t, err)
+		id := opened.Case
+		for _, event := range ending {
+			c.do(id, event, map[bool]string{true: "chi", false: "binh"}[event == "sign"], march(11, 10))
+		}
+		head, at := "chi", march(12, 9)
+		if len(ending) == 2 { // long after the case could be reopened
+			head, at = "an", march(31, 9)
+		}
+		c.do(id, engine.Confirm, head, at)
+		report, err := c.Report(t.Context(), view.ReportQuery{})
+		if must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
+			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
+		}
+		c.expect("final", id, because(engine.ReceivedEarlier, "binh", at, engine.Stated, "2026-03-03T09:00"))
+		if len(ending) == 1 {
+			c.expect("", id, because(engine.Reopen, "binh", at))
+			c.do(id, engine.Confirm, "chi", at)
+			if legal := c.row("ward", id).Clock("legal"); legal.Due.Day() != 10 || !legal.Expired {
+				t.Errorf("reopened: %+v", legal)
+			}
+		}
+		c.checkAudit()
+	}
+}

@@ -44,7 +44,8 @@ type request struct {
 	questions []casefile.Question // the findings to answer; only for AnswerFinding
 	twin      string              // the number of the case that the value Twin names; only for Void
 
-	isFollowed bool // another case follows this one; only looked up if it may be reopened
+	// These are only looked up if they may matter; see [call.lookAround].
+	isFollowed, isTwinVoided bool
 }
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
@@ -92,6 +93,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 		return nil, newError(ErrInvalid, "không có lối vào ấy", "unknown channel").withHint("để trống Channel", "leave Channel empty")
 	}
 	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.Officer), normalise(cmd.Values)
+	c.actAs(cmd.Actor)
 	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
 		cmd.Field = cmd.Lacks[0]
 	}
@@ -188,7 +190,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		ID: r.id.String(), Event: r.cmd.Event,
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel, Expect: r.cmd.Expect,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
-		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed,
+		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
 	}
 	for _, child := range sortedKeys(r.cmd.ChildUnits) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})

@@ -247,8 +247,6 @@ func (c *call) mayRead(ctx context.Context, m *procedure.Machine, f *casefile.Ca
 
 // access returns why the caller may read the personal values of a case. Those who may read all of
 // a district count as members, unless it is confidential.
-// A query about the past is judged by the case as it is today, so
-// that a move which was taken back opens nothing.
 func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
 	switch reach, err := c.reach(ctx, OpCasePersonal, f.District); {
 	case err != nil || reach == ReachNothing:
@@ -259,6 +257,12 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	if p, err := c.post(ctx, f.District); err != nil || p.org == nil { // in another ward their id may be somebody else's
 		return casefile.NoAccess, err
 	}
+	return c.accessOf(ctx, m, f, c.client.who.Officer)
+}
+
+// accessOf returns why an officer of a case's ward may read it. A query about the past is judged by
+// the case as it is today, so that a move which was taken back opens nothing.
+func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.Case, officer string) (casefile.Access, error) {
 	today := c.client.engine
 	if c.present != nil {
 		current, err := today.loadCase(ctx, keyOf(f.District, f.ID))
@@ -278,7 +282,7 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	if err != nil {
 		return casefile.NoAccess, err
 	}
-	return casefile.AccessOf(m, reg.Timeline, f, c.client.who.Officer, calendar.Later(now, f.At)), nil
+	return casefile.AccessOf(m, reg.Timeline, f, officer, calendar.Later(now, f.At)), nil
 }
 
 // mayReadDossier is mayRead for a watched dossier. Lists name the units that held it and the

@@ -89,8 +89,9 @@ func Apply(c *Case, e *Entry) error {
 		c.applyHolder(e)
 	case Corrected:
 		c.correctBeforeEnding(e)
+		c.recordPassedOn(e)
 	case ReceivedEarlier:
-		c.Arrived = e.Gap.From
+		c.applyReceipt(e)
 	case Voided:
 		c.applyVoid(e)
 	}
@@ -112,7 +113,7 @@ func checkOrder(c *Case, e *Entry) string {
 		return "opens another case"
 	case !e.Kind.isKnown():
 		return fmt.Sprintf("unknown kind %q", e.Kind)
-	case c.Ended() && e.Kind != ChildEnded && e.Kind != Notified && !e.Kind.IsAnnotation() && e.Kind != Observed && e.Kind != Corrected && e.Kind != Reopened:
+	case c.Ended() && !e.Kind.IsAnnotation() && !slices.Contains([]Kind{ChildEnded, Notified, Observed, Corrected, ReceivedEarlier, Reopened}, e.Kind):
 		return "the case has ended"
 	case e.Kind.ChangesState() && e.To == "":
 		return "has no destination state"
@@ -146,8 +147,8 @@ func checkReferences(c *Case, e *Entry) string {
 		if ch := c.Child(e.Child.ID); ch == nil || !ch.Open() {
 			return "ends a child case that is not open"
 		}
-	case Notified:
-		if e.Child.ID != c.Parent.Case && c.Child(e.Child.ID) == nil {
+	case Notified, Corrected:
+		if e.Child.ID != c.Parent.Case && c.Child(e.Child.ID) == nil && (e.Kind == Notified || e.Child.ID != "") {
 			return "names a case that is neither the parent nor a child"
 		}
 	case Expired, Warned, TargetMissed:
@@ -224,13 +225,13 @@ func (c *Case) enterState(e *Entry) {
 	for i := range e.ChildRequests {
 		req := &e.ChildRequests[i]
 		c.Children = append(c.Children, Child{
-			ID: req.ID, Name: req.Name, Procedure: req.Procedure, District: req.District, Unit: req.Unit, State: e.To,
+			ID: req.ID, Name: req.Name, Procedure: req.Procedure, District: req.District, Unit: req.Unit, State: e.To, requested: e.Seq,
 		})
 	}
 	f.finalUnit, f.ending = "", ending{}
 	if c.Ended() {
 		f.finalUnit = c.Holder.Unit
-		if c.Pending != nil && c.Pending.Event != EventCorrect { // only an open case admits the others
+		if c.Pending != nil && c.Pending.Event == EventVoid { // an earlier receipt stays, or haste would hide lateness
 			c.Pending = nil
 		}
 		if e.Kind == Moved {

@@ -85,6 +85,8 @@ type foldState struct {
 	excluded     []string         // the officers to whom a confidential case is closed
 	answers      []openAnswer     // the answers that await a leader's review
 	lastMove     lastMove         // the move that may be taken back
+
+	parentCorrected int64 // the last entry of the parent whose correction has arrived
 }
 
 // usedMove is an automatic move that must not fire again for the same trigger.

@@ -30,6 +30,9 @@ type Child struct {
 	EndedAt  time.Time
 	// Replied is set once the child's reaction to the parent's end is recorded.
 	Replied bool
+
+	requested int64 // the entry that requested the child
+	corrected int64 // the last entry of the child whose correction has arrived
 }
 
 // Open reports whether the child's end has not been recorded.
@@ -159,6 +162,10 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 	switch d.cmd.Event {
 	case EventErase:
 		return true, d.propagateErase(now)
+	case EventCorrect:
+		if d.cmd.Passed != nil {
+			return true, d.takePassed(now)
+		}
 	case EventChildEnded:
 		return true, d.childEnded(now)
 	case EventParentEnded:
@@ -182,31 +189,40 @@ func (d *decider) childEnded(now time.Time) error {
 	e := d.draft(now, ChildEnded)
 	e.Event = EventChildEnded
 	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At}
-	for _, p := range returnedFields(d.m, ch) {
-		if datum := findDatum(end.Data, p.From); datum != nil {
-			datum := *datum
-			datum.Name = p.To
-			e.Data = upsert(e.Data, datum.Name, datum, nameOfDatum)
-		}
-	}
+	e.Data = appendRenamed(e.Data, end.Data, returnedFields(d.m, ch))
 	if err := d.moveUntilDates(e); err != nil {
 		return err
 	}
 	return d.emit(e)
 }
 
-// returnedFields returns the fields that the procedure copies back from a child.
-func returnedFields(m *procedure.Machine, ch *Child) []procedure.Pair {
-	state := m.State(ch.State)
-	if state == nil {
-		return nil
-	}
-	for i := range state.Opens {
-		if state.Opens[i].Name == ch.Name {
-			return state.Opens[i].Returns
+// appendRenamed adds to a sorted list the values that pairs name, under their new names.
+func appendRenamed(list, values []Datum, pairs []procedure.Pair) []Datum {
+	for _, p := range pairs {
+		if datum := findDatum(values, p.From); datum != nil {
+			datum := *datum
+			datum.Name = p.To
+			list = upsert(list, datum.Name, datum, nameOfDatum)
 		}
 	}
-	return nil
+	return list
+}
+
+// returnedFields returns the fields that the procedure copies back from a child.
+func returnedFields(m *procedure.Machine, ch *Child) []procedure.Pair {
+	return declaration(m, ch).Returns
+}
+
+// declaration returns what the procedure says about a child. It is empty for an unknown one.
+func declaration(m *procedure.Machine, ch *Child) *procedure.Child {
+	if state := m.State(ch.State); state != nil {
+		for i := range state.Opens {
+			if state.Opens[i].Name == ch.Name {
+				return &state.Opens[i]
+			}
+		}
+	}
+	return &procedure.Child{}
 }
 
 // parentEnded records in a child that its parent has ended, and which move the child

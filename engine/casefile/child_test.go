@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -299,5 +300,37 @@ func TestADeliveryAboutAStrangerIsAFault(t *testing.T) {
 		if err := w.send(t, cmd, at("2026-03-03 10:00")); err == nil {
 			t.Errorf("%s is taken", cmd.Event)
 		}
+	}
+}
+
+// Each correction reaches a relative once, however often and in whichever order it is sent again.
+func TestCorrectionsPassBetweenRelativesOnce(t *testing.T) {
+	w, fire, _ := consulting(t)
+	fire.do(t, "2026-03-03 10:00", "phuc agree finding=safe")
+	w.ended(t, "2026-03-03 10:00", fire)
+	var sent []PassedCorrection
+	for _, finding := range []string{"unsafe", "doubtful"} {
+		fire.do(t, "2026-03-03 11:00", "phuc "+EventCorrect+" reason=slip finding="+finding)
+		e := fire.do(t, "2026-03-03 11:00", "head "+EventConfirm)
+		sent = append(sent, PassOn(fire.m, fire.c, e)...)
+	}
+	due := w.c.Visit.Due
+	for _, i := range []int{0, 0, 1, 0, 1} {
+		if err := w.send(t, &Command{Event: EventCorrect, Passed: &sent[i]}, at("2026-03-03 12:00")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if w.kinds(3) != "not_taken corrected corrected" || w.c.Value("finding").Text != "doubtful" || !w.c.Visit.Due.Equal(due) {
+		t.Errorf("%s %v", w.kinds(3), w.c.Data)
+	}
+	if back := PassOn(w.m, w.c, &w.journal[len(w.journal)-1]); len(back) > 0 {
+		t.Errorf("it is sent on: %+v", back)
+	}
+	if err := w.send(t, w.cmd("han "+EventCorrect+" reason=slip finding=safe"), at("2026-03-03 13:00")); err == nil {
+		t.Error("the parent corrects what its child returned")
+	}
+	stranger := &Command{Event: EventCorrect, Passed: &PassedCorrection{From: "case-2", Seq: 9, Data: sent[0].Data}}
+	if err := w.send(t, stranger, at("2026-03-03 14:00")); !errors.Is(err, ErrNotRelated) {
+		t.Errorf("from a stranger: %v", err)
 	}
 }

@@ -84,10 +84,14 @@ type Command struct {
 	Twin   string
 	// IsFollowed tells that another case follows this one, which then cannot be reopened.
 	IsFollowed bool
+	// IsTwinVoided tells that the twin which the pending request names has been voided since.
+	IsTwinVoided bool
 
-	// End is set for EventChildEnded, and Reply for EventChildNotified.
-	End   *ChildEnd
-	Reply *NoticeReply
+	// End is set for EventChildEnded, Reply for EventChildNotified, and Passed for EventCorrect
+	// from a relative.
+	End    *ChildEnd
+	Reply  *NoticeReply
+	Passed *PassedCorrection
 }
 
 // Channel tells how a command arrived and how its sender was authenticated. It is empty
@@ -153,6 +157,10 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		return notifiedCommand(e)
 	case Recomputed, Observed:
 		return nil
+	case Corrected:
+		if e.Child.ID != "" {
+			return passedCommand(m, c, e)
+		}
 	case Erased:
 		if e.Actor == Engine {
 			return &Command{Event: EventErase, Documents: e.Documents}
@@ -189,20 +197,33 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	return cmd
 }
 
-// childEndedCommand rebuilds the delivery behind a ChildEnded entry, with the returned
-// values under the child's field names.
+// childEndedCommand rebuilds the delivery behind a ChildEnded entry.
 func childEndedCommand(m *procedure.Machine, c *Case, e *Entry) *Command {
-	end := &ChildEnd{Case: e.Child.ID, State: e.Child.State, Outcome: e.Child.Outcome, At: e.Child.EndedAt}
+	end := &ChildEnd{Case: e.Child.ID, State: e.Child.State, Outcome: e.Child.Outcome, At: e.Child.EndedAt, Data: asInChild(m, c, e)}
+	return &Command{Event: EventChildEnded, End: end}
+}
+
+// passedCommand rebuilds the delivery behind a correction that a relative passed on.
+func passedCommand(m *procedure.Machine, c *Case, e *Entry) *Command {
+	p := &PassedCorrection{From: e.Child.ID, Seq: e.Child.Seq, Data: e.Data, Documents: e.Documents}
+	if e.Actor != Parent {
+		p.Data = asInChild(m, c, e)
+	}
+	return &Command{Event: EventCorrect, Passed: p}
+}
+
+// asInChild returns the values that a child returned with an entry, under the child's field names.
+func asInChild(m *procedure.Machine, c *Case, e *Entry) (data []Datum) {
 	if ch := c.Child(e.Child.ID); ch != nil {
 		for _, p := range returnedFields(m, ch) {
 			if datum := findDatum(e.Data, p.To); datum != nil {
 				datum := *datum
 				datum.Name = p.From
-				end.Data = append(end.Data, datum)
+				data = append(data, datum)
 			}
 		}
 	}
-	return &Command{Event: EventChildEnded, End: end}
+	return data
 }
 
 // notifiedCommand rebuilds the delivery behind a Notified entry, in a child or in its

@@ -104,7 +104,9 @@ var (
 		"the procedure is not confidential, so nobody can be excluded")
 	textMayNotExclude = text("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
 		"only the receiving unit or the holder may exclude an officer")
-	textBadExcluded = text("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
-	textNobodyLeft  = text("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; giao vai trò cho người khác, hoặc chuyển hồ sơ đến nơi khác",
+	textBadExcluded    = text("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
+	textNoSecondReader = text("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; giao vai trò cho thêm một người",
+		"a second reader must confirm the correction of a confidential case, but nobody else may read it; give one of its roles to another officer")
+	textNobodyLeft = text("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; giao vai trò cho người khác, hoặc chuyển hồ sơ đến nơi khác",
 		"everybody who could work on that step would be excluded; give the role to somebody else, or send the case elsewhere")
 )

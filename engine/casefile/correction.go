@@ -40,7 +40,8 @@ type Correction struct {
 	Event string
 	// Request is the sequence number of the request, or 0 if none was needed.
 	Request int64
-	// By and For are who asked, as in Entry.Actor and Entry.For.
+	// By and For are who asked, as in Entry.Actor and Entry.For. For a correction that a relative
+	// passed on, Entry.Child names that case and its entry.
 	By, For string
 	// Alone means that a head had to confirm, but the one who asked has no head above them.
 	Alone bool
@@ -185,7 +186,21 @@ func (d *decider) authoriseCorrection(now time.Time) (string, error) {
 	} else if whom, ok := d.findPrincipal(now, func(p string) bool { return slices.Contains(heads, p) }); ok {
 		return whom, nil
 	}
+	if len(heads) == 0 && !isTop {
+		return "", d.refuseWithoutConfirmer()
+	}
+	if isTop {
+		heads = []string{asked.By}
+	}
 	return "", d.refuseWithNames(CodeNotYours, textNotConfirmer(heads))
+}
+
+// refuseWithoutConfirmer refuses a correction that nobody could confirm.
+func (d *decider) refuseWithoutConfirmer() error {
+	if d.m.Confidential {
+		return d.refuse(CodeNotYours, textNoSecondReader)
+	}
+	return d.refuse(CodeNotYours, textNoHead)
 }
 
 // isBy reports whether an officer asked for the correction, or it was asked for in their name.
@@ -333,6 +348,8 @@ func (d *decider) checkOwnFields(rule *correctionRule, now time.Time) error {
 type Preview struct {
 	// Event is the correction, also in the preview of its confirmation.
 	Event string
+	// Twin is as in [Correction].
+	Twin string
 	// Confirmers are the heads of whom one must confirm it, the nearest first. There are none if
 	// it needs no confirmation, or if Alone is set as in [Correction].
 	Confirmers []string
@@ -348,7 +365,7 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 		return nil, err
 	}
 	rule := ruleOf(e.Correction.Event)
-	p := &Preview{Event: e.Correction.Event}
+	p := &Preview{Event: e.Correction.Event, Twin: e.Correction.Twin}
 	if rule.isMinor == nil || d.cmd.Event == EventConfirm || !rule.isMinor(d, e) {
 		p.Confirmers, p.Alone = d.confirmers(e.Correction, e.At)
 		switch {
@@ -356,7 +373,7 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 		case d.c.Pending != nil:
 			return nil, d.refuse(CodePending, textPending)
 		case len(p.Confirmers) == 0 && !p.Alone:
-			return nil, d.refuse(CodeNotYours, textNoHead)
+			return nil, d.refuseWithoutConfirmer()
 		default:
 			e.Correction.Alone = p.Alone
 		}

@@ -108,6 +108,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		str(c, 3, &a.Outcome)
 		c.instant(4, &a.EndedAt)
 		str(c, 5, &a.Event)
+		num(c, 6, &a.Seq)
 		c.endOptional()
 	}
 	c.nums(32, &e.Cites)
@@ -481,6 +482,8 @@ func (c *codec) child(x *Child) {
 	str(c, 9, &x.Outcome)
 	c.instant(10, &x.EndedAt)
 	c.boolean(11, &x.Replied)
+	num(c, 12, &x.requested)
+	num(c, 13, &x.corrected)
 }
 
 func (c *codec) foldState(m *foldState) {
@@ -555,6 +558,7 @@ func (c *codec) foldState(m *foldState) {
 		c.end()
 	}
 	strs(c, 20, &m.excluded)
+	num(c, 21, &m.parentCorrected)
 }
 
 func (c *codec) stringPair(a, b *string) {

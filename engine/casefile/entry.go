@@ -194,13 +194,15 @@ const (
 
 // FamilyEvent is what a parent learns about a child, or a child about its parent.
 type FamilyEvent struct {
-	ID      string // the child; in a child's own Notified entry, the parent
+	ID      string // the child; in a child's own Notified or Corrected entry, the parent
 	State   string
 	Outcome procedure.Outcome
 	EndedAt time.Time
 	// Event is set for Notified. It is the move that the child takes, at once or when it
 	// resumes, or "" if the child continues on its own.
 	Event string
+	// Seq is set for Corrected. It is the relative's entry that made the correction.
+	Seq int64
 }
 
 // Kind tells what an entry records. Only [Opened], [Moved] and [Observed] enter a state.

@@ -12,7 +12,7 @@ import (
 
 func checkReceiveEarlier(c *Case) i18n.Text {
 	switch {
-	case c.Ended():
+	case c.Ended() && (c.Pending == nil || c.Pending.Event != EventReceivedEarlier):
 		return textReceiptTooLate
 	case c.Parent.Case != "":
 		return textReceiptOfChild
@@ -52,6 +52,16 @@ func (d *decider) receiveEarlier(e *Entry) error {
 		}
 	}
 	return d.emit(e)
+}
+
+// applyReceipt dates the receipt back. If the case has ended since it was requested, that also
+// holds after a reopening.
+func (c *Case) applyReceipt(e *Entry) {
+	c.Arrived = e.Gap.From
+	if before := c.beforeEnding(); before != nil {
+		before.Arrived = c.Arrived
+		before.applyTimerChanges(e) // cannot fail, because an ending starts no clock
+	}
 }
 
 // backdateTimer adds the change of a clock whose first run starts with the draft's gap. A date

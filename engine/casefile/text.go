@@ -60,6 +60,8 @@ var (
 		"another correction is waiting to be confirmed; have it confirmed or withdraw it first")
 	textNoHead = text("việc sửa này cần người đứng đầu xác nhận, nhưng đơn vị giữ hồ sơ và cấp trên đều chưa có; bổ sung vào tệp địa phương",
 		"a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
+	textTwinVoided = text("hồ sơ được nêu là trùng nay cũng đã bị hủy; hãy từ chối đề nghị này để người nộp còn một hồ sơ",
+		"the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
 	textStatedAhead    = text("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
 	textVoided         = text("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
 	textNothingEntered = text("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or paper to correct")
@@ -71,9 +73,6 @@ var (
 
 func textNotConfirmer(heads []string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		if len(heads) == 0 {
-			return textNoHead
-		}
 		var names []string
 		for _, head := range heads {
 			names = append(names, nameOf(head))

@@ -28,6 +28,9 @@ func (d *decider) voidFields(time.Time) []Field {
 
 // void completes and emits the draft that ends the case in the state that it is in.
 func (d *decider) void(e *Entry) error {
+	if d.cmd.IsTwinVoided {
+		return d.refuse(CodeFinal, textTwinVoided)
+	}
 	e.Outcome, e.Holder = procedure.Cancelled, Holder{}
 	for _, name := range d.activeTimers() {
 		e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: name, Kind: TimerStop})

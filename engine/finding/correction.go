@@ -32,9 +32,10 @@ func (s *Sum) countCorrections(h *history.History) {
 	}
 }
 
-// countCorrection counts an entry for a unit, if it carries out its correction in the period.
+// countCorrection counts an entry for a unit, if it carries out its correction in the period. One
+// that a relative passed on is counted there.
 func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
-	if e.Kind.IsAnnotation() || e.At.Before(s.From) {
+	if e.Kind.IsAnnotation() || e.Child.ID != "" || e.At.Before(s.From) {
 		return
 	}
 	key := Corrections{District: unit.district, Unit: unit.unit}

@@ -132,7 +132,7 @@ const logSkew = 24 * time.Hour
 func (s *Survey) finishEnded(at time.Time) error {
 	for ; len(s.ended) > 0 && s.ended[0].until.Add(logSkew).Before(at); s.ended = s.ended[1:] {
 		x := s.ended[0]
-		if h := s.open[x.id]; h != nil && h.Case.Ended() && h.Entries[x.seq-1].Outcome != "" { // otherwise it was reopened
+		if h := s.open[x.id]; h != nil && h.Case.Ended() && h.Case.Pending == nil && h.Entries[x.seq-1].Outcome != "" { // otherwise it may change yet
 			delete(s.open, x.id)
 			if err := s.finishCase(h); err != nil {
 				return err

@@ -78,7 +78,7 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.Text{VI: "đơn vị", EN: "units"}
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
-		heading = i18n.Text{VI: "tên trong lệnh", EN: "names in the command"}
+		heading = i18n.Text{VI: "điền vào", EN: "fill in"}
 	case len(r.Allowed) > 0:
 		heading, names = i18n.Text{VI: "hiện có thể", EN: "possible now"}, r.Allowed
 	default:

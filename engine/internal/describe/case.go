@@ -286,9 +286,14 @@ func (c *Case) fields(values map[string]string) (list []view.Value) {
 
 // ApplicantField returns the field that holds the applicant's name: the first personal text
 // field that the opening asks for, in the order of the procedure's file. It may be "".
-func (c *Case) ApplicantField() string {
+func (c *Case) ApplicantField() string { return c.firstPersonal(procedure.String) }
+
+// ApplicantNumberField returns the first personal number that the opening needs, or "".
+func (c *Case) ApplicantNumberField() string { return c.firstPersonal(procedure.PersonalNumber) }
+
+func (c *Case) firstPersonal(t procedure.Type) string {
 	for _, n := range c.Definition.Open.Needs {
-		if f := c.Machine.Field(n.Name); f != nil && f.Personal && f.Type == procedure.String {
+		if f := c.Machine.Field(n.Name); f != nil && f.Personal && f.Type == t {
 			return f.Name
 		}
 	}
@@ -390,6 +395,11 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 			heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now), c.say(" hoặc ", " or "), c.Names.Officer)
 			from := view.FormatTime(p.Stated, c.Calendar().Offset())
 			return new(c.say("Thời hạn sẽ tính từ "+from+" sau khi "+heads+" xác nhận", "The time limits will count from "+from+" once "+heads+" confirms"))
+		}
+		if p := &c.File.Predecessor; p.TakesOver(c.Calendar(), c.File.Opened) {
+			from := view.FormatTime(p.Receipt, c.Calendar().Offset())
+			return new(c.say("Hồ sơ này thay hồ sơ đã hủy của cùng người nộp, nên thời hạn tính từ "+from,
+				"This case replaces a voided one of the same applicant, so its time limits count from "+from))
 		}
 		return orNull(view.ExpiryWarning(c.Machine, c.Calendar().DateOf(c.File.Opened)).In(c.Lang))
 	}

@@ -20,6 +20,12 @@ func (c *Case) correction(e *casefile.Entry) *view.Correction {
 		Event: x.Event, Title: casefile.BuiltinTitles[x.Event].In(c.Lang), Request: x.Request, AskedBy: c.person(x.By),
 		Alone: x.Alone, Stated: timeOrNull(x.Stated), Twin: x.Twin,
 	}
+	if e.Child.ID != "" {
+		doc.AskedBy.Name = c.say("hồ sơ mẹ", "the parent case")
+		if number, _ := c.childOf(e); e.Actor != casefile.Parent {
+			doc.AskedBy.Name = c.say("hồ sơ thành phần ", "the child case ") + number
+		}
+	}
 	if x.Event != casefile.EventCorrect {
 		return doc
 	}
@@ -73,6 +79,8 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 		return c.say("Rút đề nghị: ", "Request withdrawn: ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined:
 		return c.say("Không chấp nhận đề nghị của ", "Declined the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
+	case e.Child.ID != "" && e.Actor != casefile.Parent:
+		return what + c.say(", theo ", ", as in ") + x.AskedBy.Name
 	case x.Alone:
 		return what + c.say(", tự quyết định vì không có cấp trên xác nhận", ", alone, with no head above to confirm")
 	case x.Request > 0:
@@ -107,7 +115,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	}
 	for _, is := range append(slices.Clip(p.After.Clocks), p.After.Visit) {
 		was := c.File.Timer(is.Name)
-		if !is.Active || was == nil {
+		if was == nil || !is.Active && was.Due.Equal(is.Due) {
 			continue
 		}
 		text := due(was.Due) + " → " + due(is.Due)
@@ -119,12 +127,17 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		}
 		doc.Dues = append(doc.Dues, view.MovedDue{Clock: is.Name, Old: timeOrNull(was.Due), New: timeOrNull(is.Due)})
 		doc.Reprint = doc.Reprint || is.Name != procedure.VisitClock
-		say(c.limitTitle(is.Name), text+textIf(is.Expired, c.say(", đã quá hạn", ", already overdue")))
+		isLate := is.Expired || !is.Active && !is.Due.IsZero() && is.Stopped.After(is.Due)
+		say(c.limitTitle(is.Name), text+textIf(isLate, c.say(", đã quá hạn", ", already overdue")))
 	}
+	isOverdue := slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
 	switch {
 	case p.Event == casefile.EventReopen:
 		say(c.say("Hồ sơ", "Case"), c.reopening(p.After))
-	case doc.Ends && slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired }):
+	case p.Twin != "":
+		say(c.say("Hồ sơ", "Case"), c.say("Hủy vì trùng với hồ sơ "+p.Twin+"; không tính vào báo cáo", "Voided as a duplicate of "+p.Twin+", and counted in no rate")+
+			textIf(isOverdue, c.say(", dù đã quá hạn", ", although it is overdue")))
+	case doc.Ends && isOverdue:
 		say(c.say("Hồ sơ", "Case"), c.say("Hủy; đã quá hạn nên vẫn tính là trễ, trừ khi là hồ sơ trùng hoặc có hồ sơ thay thế",
 			"Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
 	case doc.Ends:
@@ -140,7 +153,11 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		return onReceipt(d) && !slices.Contains(c.File.Data, d)
 	}))
 	if doc.Reprint {
-		say(c.say("Giấy hẹn", "Receipt"), c.say("Cần in lại", "Print it again"))
+		say(c.say("Giấy hẹn", "Receipt"), c.say("Cần in lại", "Print it again")+textIf(len(p.Confirmers) > 0 && o.Event != casefile.EventConfirm,
+			c.say(" sau khi được xác nhận", " once this is confirmed")))
+	}
+	if p.Event == casefile.EventCorrect {
+		c.previewChildren(p.After, say)
 	}
 	switch who := c.say("Người xác nhận", "Confirmed by"); {
 	case o.Event == casefile.EventConfirm:
@@ -153,6 +170,24 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 			c.say("; chưa xác nhận thì chưa có gì thay đổi", "; nothing changes until then"))
 	}
 	return doc
+}
+
+// previewChildren says which child cases a correction reaches, and which have ended with the old value.
+func (c *Case) previewChildren(after *casefile.Case, say func(title, text string)) {
+	changed := casefile.Entry{Seq: after.Seq}
+	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d casefile.Datum) bool { return slices.Contains(c.File.Data, d) })
+	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool { return slices.Contains(c.File.Documents, d) })
+	for _, p := range casefile.PassOn(c.Machine, after, &changed) {
+		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == p.To.Case })
+		if i < 0 {
+			continue
+		}
+		text := c.say("Được sửa theo; thời hạn không đổi", "Corrected too; its time limits stay")
+		if !c.File.Children[i].Open() {
+			text = c.say("Đã kết thúc với nội dung cũ; báo đơn vị ấy sửa", "Ended with the old value; ask its office to correct it")
+		}
+		say(c.say("Hồ sơ thành phần ", "Child case ")+c.Child(i).Number, text)
+	}
 }
 
 // reopening says where a reopened case would stand.

@@ -123,6 +123,31 @@ func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err er
 	return true, n.send(ctx, parent, cmd, e.At, private)
 }
 
+// passOn gives the values that m corrects to the relatives that have the wrong ones, and reports
+// whether there are any. A child that was never opened is skipped.
+func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
+	loaded, err := n.readCase(ctx, m.from)
+	if err != nil {
+		return false, err
+	}
+	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.entry) {
+		to, err := relativeKey(m.from, p.To.District, p.To.Case)
+		if err != nil {
+			return acted, err
+		}
+		private, err := n.Store.Private(ctx, m.from.District, m.from.Case)
+		if err != nil {
+			return acted, err
+		}
+		err = n.send(ctx, to, &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: &p}, m.entry.At, private)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return acted, err
+		}
+		acted = true
+	}
+	return acted, nil
+}
+
 // committedTo returns the values to which an entry commits, under the names that they
 // have in the entry. e may be nil.
 func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.PrivateValue) {

@@ -21,7 +21,7 @@ import (
 const cursorSaveInterval = time.Second
 
 // message is an entry that affects other cases: it requests children, notifies them,
-// reports to a parent, or erases values that relatives hold, too.
+// reports to a parent, or corrects or erases values that relatives hold, too.
 //
 // A message takes effect once, however often it is delivered: the ids of children are
 // derived, and a case remembers which messages have reached it.
@@ -32,7 +32,7 @@ type message struct {
 
 // isMessage reports whether an entry of a case affects other cases.
 func isMessage(e *casefile.Entry, hasParent bool) bool {
-	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased ||
+	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || e.Kind == casefile.Corrected ||
 		hasParent && (e.Outcome != "" || e.Kind == casefile.Notified)
 }
 
@@ -105,6 +105,9 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 	e := &m.entry
 	if e.Kind == casefile.Erased {
 		return true, n.Erase(ctx, m.from, e)
+	}
+	if e.Kind == casefile.Corrected {
+		return n.passOn(ctx, m)
 	}
 	for i := range e.ChildRequests {
 		if err := n.openChild(ctx, m, &e.ChildRequests[i]); err != nil {

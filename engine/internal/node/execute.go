@@ -278,7 +278,7 @@ func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
 			continue
 		}
 		switch e.Kind {
-		case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased:
+		case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased, casefile.Corrected:
 			if e.Event == cmd.Event {
 				return e
 			}

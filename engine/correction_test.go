@@ -1,0 +1,96 @@
+package engine_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// licenceOf opens a licence for an applicant whom only the form names.
+func (c *city) licenceOf(name string, at time.Time) string {
+	c.t.Helper()
+	o := openLicence(3, at)
+	o.Values["name"] = name
+	opened, err := c.OpenCase(c.t.Context(), o)
+	must(c.t, err)
+	return opened.Case
+}
+
+func TestATwinHasTheSameApplicant(t *testing.T) {
+	c := licenceCity(t)
+	first, other, again := c.licenceOf("Mai Thị Hòa", march(2, 9)), c.licenceOf("Lê Văn Tám", march(2, 10)), c.licenceOf("mai thi hoa", march(2, 11))
+	at := march(10, 9)
+	c.expect("needs", other, because(engine.Void, "binh", at, engine.Twin, first))
+	c.expect("", other, because(engine.Correct, "binh", at, "name", "Mai Thị Hòa"))
+	c.expect("needs", other, because(engine.Void, "binh", at, engine.Twin, first))
+
+	c.expect("", again, because(engine.Void, "binh", at, engine.Twin, first))
+	confirm := func() (string, bool) {
+		doc, err := c.Options(t.Context(), again, engine.Opening{Command: engine.Command{Event: engine.Confirm, Actor: "chi"}})
+		must(t, err)
+		if !doc.Options[0].Possible {
+			return "", false
+		}
+		return doc.Options[0].Preview.String(), true
+	}
+	if says, _ := confirm(); !strings.Contains(says, c.caseOf("ward", first).Number) {
+		t.Errorf("the head is not told which case it repeats: %s", says)
+	}
+	c.expect("", first, because(engine.Void, "binh", at))
+	c.do(first, engine.Confirm, "chi", at)
+	if _, isPossible := confirm(); isPossible {
+		t.Error("both twins can be voided")
+	}
+	c.expect("final", again, engine.Command{Event: engine.Confirm, Actor: "chi", At: at})
+}
+
+func TestTheNextCaseOfTheSameNameKeepsTheReceiptOfAVoidedOne(t *testing.T) {
+	c := licenceCity(t)
+	voided := c.licenceOf("Mai Thị Hòa", monday)
+	due := c.row("ward", voided).Clock("legal").Due
+	c.expect("", voided, because(engine.Void, "binh", march(5, 9)))
+	c.do(voided, engine.Confirm, "chi", march(5, 9))
+	for _, next := range []struct {
+		name    string
+		follows bool
+	}{{"Mai Thị Hòa An", false}, {"MAI THỊ HOÀ", true}, {"Mai Thị Hòa", false}} {
+		got := c.row("ward", c.licenceOf(next.name, march(5, 10)))
+		if (got.Follows == voided) != next.follows || got.Clock("legal").Due.Equal(due) != next.follows {
+			t.Errorf("%s follows %q and is due %v", next.name, got.Follows, got.Clock("legal").Due)
+		}
+	}
+	c.checkAudit()
+}
+
+func TestACorrectionReachesAnOpenChild(t *testing.T) {
+	c := licenceCity(t)
+	id := c.licenceOf("Mai Thị Hao", monday)
+	c.do(id, "consult", "chi", march(2, 10))
+	must(t, c.Settle(t.Context()))
+	child := c.row("ward", id).Children[0].ID
+	due := c.row("police", child).Visit.Due
+	correct := func(name string, hour int) {
+		c.expect("", id, because(engine.Correct, "binh", march(2, hour), "name", name))
+		must(t, c.Settle(t.Context()))
+	}
+	correct("Mai Thị Hoa", 11)
+	correct("Mai Thị Hòa", 14)
+	if got := c.caseOf("police", child); got.Values["about"] != "Mai Thị Hòa" || !c.row("police", child).Visit.Due.Equal(due) {
+		t.Errorf("the child has %v", got.Values)
+	}
+
+	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: march(2, 15)})
+	must(t, err)
+	must(t, c.Settle(t.Context()))
+	options, err := c.Options(t.Context(), id, engine.Opening{Command: because(engine.Correct, "binh", time.Time{}, "name", "Mai Hòa")})
+	if must(t, err); !strings.Contains(options.Options[0].Preview.String(), c.caseOf("police", child).Number) {
+		t.Errorf("the ended child is not named: %s", options.Options[0].Preview)
+	}
+	correct("Mai Hòa", 16)
+	if got := kinds(c.journal("police", child)); got != "opened corrected corrected moved" {
+		t.Errorf("the child's journal: %s", got)
+	}
+	c.checkAudit()
+}
