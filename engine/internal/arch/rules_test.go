@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine"},
 	{"engine/access"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/paperfolder"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/paperfolder", "adapters/paperbucket"}, // never each other
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
@@ -103,15 +103,16 @@ var impure = []string{
 
 // libraryUsers lists the only packages and files that may import each library.
 var libraryUsers = map[string][]string{
-	"github.com/looplab/fsm":      {"engine/procedure/fsm.go"},
-	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
-	"cel.dev/cel-go":              {"engine/procedure"},
-	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling, sharedCeiling},
-	"github.com/jmoiron/sqlx":     {"adapters/sqlite", "adapters/postgres"},
-	"github.com/lib/pq":           {"adapters/postgres", postgresCeiling},
-	"modernc.org/sqlite":          {"adapters/sqlite", sqliteCeiling},
-	"github.com/pressly/goose/v3": {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
-	"github.com/spf13/cobra":      {"cmd"},
+	"github.com/looplab/fsm":       {"engine/procedure/fsm.go"},
+	"github.com/goccy/go-yaml":     {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
+	"cel.dev/cel-go":               {"engine/procedure"},
+	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling, sharedCeiling},
+	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
+	"github.com/lib/pq":            {"adapters/postgres", postgresCeiling},
+	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
+	"github.com/pressly/goose/v3":  {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
+	"github.com/minio/minio-go/v7": {"adapters/paperbucket"},
+	"github.com/spf13/cobra":       {"cmd"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},

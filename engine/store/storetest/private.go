@@ -272,6 +272,20 @@ func RunPapers(t *testing.T, p store.Papers) {
 	wantUnattached(soon, a, b)
 	wantUnattached(soon.Add(-time.Hour))
 
+	long, err := p.Open(ctx, b) // a download looks at the beginning, and may then ask for any range
+	ok(t, err)
+	for _, at := range []int64{0, 1<<20 - 4, 0, 1 << 19} {
+		word := make([]byte, 4)
+		_, err = long.Seek(at, io.SeekStart)
+		ok(t, err)
+		_, err = io.ReadFull(long, word)
+		ok(t, err)
+		same(t, "a range", string(word), "long")
+	}
+	size, err := long.Seek(0, io.SeekEnd)
+	ok(t, errors.Join(err, long.Close()))
+	same(t, "the end", size, long.Size)
+
 	ok(t, p.Attach(ctx, a))
 	ok(t, p.Attach(ctx, a))
 	wantPaper(a, "scan", true)
