@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -127,7 +128,7 @@ func (req *request) render(status int, name string, model any) error {
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
 	req.w.WriteHeader(status)
-	_, _ = req.w.Write(b.Bytes()) // a failed write means that the client has gone
+	_, _ = req.w.Write(web.RequestOf(req.ctx()).Rebase(b.Bytes())) // a failed write means that the client has gone
 	return nil
 }
 

@@ -58,9 +58,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 			Message: text("thiếu engine, Config.Caller hoặc Config.Access", "the engine, Config.Caller or Config.Access is missing"),
 		}
 	}
-	if c.Log == nil {
-		c.Log = slog.New(slog.DiscardHandler)
-	}
+	c.Log = web.Logger(c.Log)
 	s, mux := &server{Config: c, engine: eng}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
 	mux.HandleFunc("GET /lookup", s.serveLookup)                               // lookup.go; needs no sign-in
@@ -149,6 +147,9 @@ func (req *request) renderError(err error) {
 		message = req.explain(err)
 	} else {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+		if id := web.RequestOf(req.ctx()).ID; id != "" {
+			message += req.say(" Mã để báo người quản trị: %s.", " Reference for the administrator: %s.", id)
+		}
 	}
 	page := errorPage{req.newLayout(req.say("Không xem được", "Cannot show this page"), ""), message}
 	if err := req.render(status, "error.html", page); err != nil {

@@ -124,7 +124,7 @@ var servedAssets = sync.OnceValues(func() (files map[string][]byte, head templat
 		files[address] = content
 		return address
 	}
-	source := func(file string) string { return add(file, readFont(file)) }
+	source := func(file string) string { return path.Base(add(file, readFont(file))) } // beside the sheet, under any base
 	css := add("console.css", []byte(fontFaces(source, "italic", 500)+styleSheet(source)))
 	files[fontSheetURL] = []byte(uprightFaces(source))
 	js, favicon := add("console.js", []byte(script)), add("icon.svg", icon)

@@ -141,7 +141,8 @@ func TestTheLogTellsWhoReadWhat(t *testing.T) {
 		{"xa-a/an", http.MethodPost, at + "/commands", `{"event": "submit"}`, named},
 	} {
 		log.Reset()
-		if w.send(t, r.who, r.method, "/api/v1"+r.path, r.body); !strings.HasSuffix(log.String(), " channel=token"+r.ends+"\n") {
+		id := w.send(t, r.who, r.method, "/api/v1"+r.path, r.body).Header().Get("X-Request-Id")
+		if !strings.HasSuffix(log.String(), " channel=token"+r.ends+" request_id="+id+"\n") {
 			t.Errorf("%s %s by %s is logged as %s", r.method, r.path, r.who, &log)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/url"
 	"runtime/debug"
@@ -21,8 +20,10 @@ import (
 // and origins, and turns a panic into a 500 response.
 func (s *server) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
-		w := &statusWriter{ResponseWriter: inner}
+		w := &statusWriter{ResponseWriter: inner, base: s.base}
+		r = s.arrive(r)
 		h := w.Header()
+		h.Set(requestIDHeader, web.RequestOf(r.Context()).ID)
 		h.Set("Cache-Control", "no-store") // time alone can change any response
 		if isAPI(r) {                      // pages set their own policy
 			h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
@@ -48,28 +49,36 @@ func (s *server) protect(next http.Handler) http.Handler {
 		switch {
 		case !s.servesHost(r.Host):
 			s.reject(w, r, web.CodeHost)
+			s.logRequest(r, stateOf(r), w, 0)
 		case s.origins.Check(r) != nil:
 			s.reject(w, r, web.CodeOrigin)
+			s.logRequest(r, stateOf(r), w, 0)
 		default:
 			next.ServeHTTP(w, r)
 		}
 	})
 }
 
-// statusWriter records the status of a response. It is 0 until the header is written.
+// statusWriter records the status of a response. It is 0 until the header is written. The
+// header's paths get the base then.
 type statusWriter struct {
 	http.ResponseWriter
+	base   string
 	status int
 }
 
 func (w *statusWriter) WriteHeader(status int) {
 	w.status = status
+	rebaseHeader(w.Header(), w.base)
 	w.ResponseWriter.WriteHeader(status)
 }
 
 func (w *statusWriter) Write(b []byte) (int, error) {
 	if w.status == 0 {
-		w.status = http.StatusOK
+		w.WriteHeader(http.StatusOK)
+	}
+	if w.status == http.StatusSeeOther && w.base != "" { // http.Redirect adds a link without the base
+		return len(b), nil
 	}
 	return w.ResponseWriter.Write(b)
 }
@@ -96,7 +105,6 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		state, began := new(requestState), time.Now()
 		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
-		r.RemoteAddr = clientAddress(r)
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 		var err error
 		if state.caller, err = s.identify(r); err != nil {
@@ -105,22 +113,6 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// clientAddress returns the client's IP address: the last X-Forwarded-For entry if the
-// connection comes from a proxy on this machine, otherwise the peer's address.
-func clientAddress(r *http.Request) string {
-	host, _, err := net.SplitHostPort(r.RemoteAddr)
-	if err != nil {
-		return r.RemoteAddr
-	}
-	if ip := net.ParseIP(host); ip != nil && ip.IsLoopback() {
-		if forwarded := r.Header.Values("X-Forwarded-For"); len(forwarded) > 0 {
-			last := forwarded[len(forwarded)-1]
-			return strings.TrimSpace(last[strings.LastIndexByte(last, ',')+1:])
-		}
-	}
-	return host
 }
 
 // requestState holds the caller of a request and the facts to log about it. It never

@@ -52,7 +52,7 @@ func (s *server) humaConfig() huma.Config {
 				Version:     "1",
 				Description: "Administrative procedures: who holds a case, what they must do, by when, and how it got there. Responses are the same JSON documents that the command line prints with --json.",
 			},
-			Servers:  []*huma.Server{{URL: apiPrefix}},
+			Servers:  []*huma.Server{{URL: s.base + apiPrefix}},
 			Security: []map[string][]string{{"token": {}}, {"session": {}}},
 			Components: &huma.Components{
 				Schemas: schemas,
@@ -60,7 +60,7 @@ func (s *server) humaConfig() huma.Config {
 					"token": {Type: "http", Scheme: "bearer", Description: "A token from `motcua token new`"},
 					"session": {
 						Type: "apiKey", In: "cookie", Name: "__Host-motcua",
-						Description: "The session cookie of a signed-in browser; without HTTPS it is named motcua",
+						Description: "The session cookie of a signed-in browser; under a path it is named __Secure-motcua, and without HTTPS motcua",
 					},
 				},
 			},
@@ -203,7 +203,7 @@ func (s *server) serveDocs(examples map[string]example) error {
 		Operations []operationDoc
 		Problems   []string
 		Schemas    map[string]*huma.Schema
-	}{Prefix: apiPrefix, Style: template.CSS(docsStyle), Problems: web.Codes(), Schemas: api.Components.Schemas.Map()}
+	}{Prefix: s.base + apiPrefix, Style: template.CSS(docsStyle), Problems: web.Codes(), Schemas: api.Components.Schemas.Map()}
 	for i := range operations {
 		o := &operations[i]
 		doc := operationDoc{

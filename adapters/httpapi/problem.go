@@ -26,6 +26,8 @@ type Problem struct {
 	Detail string `json:"detail" doc:"What happened, in the requested language"`
 	Place  string `json:"place,omitempty" doc:"The location in the input: body.values.copies, query.limit, or body:2:34 for a line and column of a file"`
 
+	RequestID string `json:"request_id" doc:"The id of the request in the server's log; every response has it in the header X-Request-Id"`
+
 	Names   []string       `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, clocks, units"`
 	Allowed []string       `json:"allowed,omitempty" doc:"The events that are possible now"`
 	Since   []view.Entry   `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
@@ -52,6 +54,13 @@ func (p *Problem) ContentType(string) string { return "application/problem+json"
 func newProblem(code string, lang i18n.Lang) *Problem {
 	title := web.Title(code).In(lang)
 	return &Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: web.Status(code), Code: code, Detail: title}
+}
+
+// sentTo completes a problem as the response to a request.
+func (p *Problem) sentTo(r *http.Request) *Problem {
+	request := web.RequestOf(r.Context())
+	p.Type, p.RequestID = request.Base+p.Type, request.ID
+	return p
 }
 
 // invalid returns the problem for a bad value at the given place in the input.
@@ -120,10 +129,17 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 		ctx.SetHeader("Content-Type", "text/plain; charset=utf-8")
 		return doc.Text(c.lang), nil
 	}
-	invalid, isValidation := v.(*huma.ErrorModel)
-	if !isValidation || !inCall {
-		return v, nil
+	if invalid, ok := v.(*huma.ErrorModel); ok && inCall {
+		v = c.validationProblem(invalid)
 	}
+	if p, ok := v.(*Problem); ok && inCall {
+		return p.sentTo(c.r), nil
+	}
+	return v, nil
+}
+
+// validationProblem converts the faults that huma found in the input.
+func (c *call) validationProblem(invalid *huma.ErrorModel) *Problem {
 	code := web.CodeInvalid
 	switch invalid.Status {
 	case http.StatusBadRequest:
@@ -136,7 +152,7 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 		p.Detail = text(
 			"gửi với Content-Type: application/json; với curl: --json",
 			"send it with Content-Type: application/json; with curl: --json").In(c.lang)
-		return p, nil
+		return p
 	}
 	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
 		f := c.translateValidation(detail)
@@ -145,7 +161,7 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 		}
 		p.Faults = append(p.Faults, f)
 	}
-	return p, nil
+	return p
 }
 
 // problemFor converts an error that occurred outside any operation.
@@ -161,7 +177,7 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
 
 // writeError responds with the problem for an error, without going through huma.
 func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
-	p := s.problemFor(r, err)
+	p := s.problemFor(r, err).sentTo(r)
 	h := w.Header()
 	h.Set("Content-Type", p.ContentType(""))
 	if r.ContentLength != 0 {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
-	"net/url"
+	"net/netip"
 	"path"
 	"strings"
 	"time"
@@ -25,10 +25,14 @@ const apiPrefix = "/api/v1"
 type Config struct {
 	// Access authenticates callers, and keeps their tokens. Required.
 	Access *access.Access
-	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn".
+	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn" or
+	// "https://example.vn/motcua". Links, redirects and cookies then lie under its path.
 	// Requests for another host, and unsafe cross-origin requests, are rejected. Loopback is
 	// always served; if PublicURL is empty, nothing else is.
 	PublicURL string
+	// TrustedProxies are the machines whose X-Forwarded-For and X-Request-Id are believed. If
+	// there are none, that is this machine. Failed sign-ins are counted by the client's address.
+	TrustedProxies []netip.Prefix
 	// Log receives a record for each request and each failure, without personal data. If it
 	// is nil, nothing is logged.
 	Log *slog.Logger
@@ -61,10 +65,10 @@ type server struct {
 	mux    *http.ServeMux
 	api    huma.API
 	openID *openIDClient // nil without OpenID
-	// host is the host name in PublicURL; origins detects cross-origin requests.
-	host    string
-	origins *http.CrossOriginProtection
-	tails   tails
+	// host and base are the host name and the path in PublicURL; origins detects cross-origin requests.
+	host, base string
+	origins    *http.CrossOriginProtection
+	tails      tails
 }
 
 // New returns a handler for /api/, the sign-in pages and Config.Pages. It is safe for
@@ -73,20 +77,18 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
 	}
-	if c.Log == nil {
-		c.Log = slog.New(slog.DiscardHandler)
-	}
+	c.Log = web.Logger(c.Log)
 	s := &server{Config: c, engine: e, mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
 	s.tails.all = map[tailKey]*tail{}
 	if c.PublicURL != "" {
-		u, err := url.Parse(c.PublicURL)
-		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "" {
+		u, ok := ParsePublicURL(c.PublicURL)
+		if !ok {
 			return nil, &engine.Error{
 				Kind:    engine.ErrInvalid,
-				Message: text("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host"),
+				Message: text("PublicURL phải có dạng https://tên-máy hoặc https://tên-máy/đường-dẫn", "PublicURL must look like https://host or https://host/path"),
 			}
 		}
-		s.host = u.Hostname()
+		s.host, s.base = u.Hostname(), u.Path
 		if err := s.origins.AddTrustedOrigin(u.Scheme + "://" + u.Host); err != nil {
 			return nil, err
 		}

@@ -43,18 +43,22 @@ func (s *server) baseURL(r *http.Request) string {
 		return strings.TrimSuffix(s.PublicURL, "/")
 	}
 	if s.isSecure(r) {
-		return "https://" + r.Host
+		return "https://" + r.Host + s.base
 	}
-	return "http://" + r.Host
+	return "http://" + r.Host + s.base
 }
 
 // cookieName returns the name of the session cookie. Over HTTPS the __Host- prefix makes
-// browsers accept the cookie from this host only.
+// browsers accept the cookie from this host only. They allow that prefix only for a cookie
+// of the whole host, which the other programs there would be sent too.
 func (s *server) cookieName(r *http.Request) string {
-	if s.isSecure(r) {
-		return "__Host-motcua"
+	switch {
+	case !s.isSecure(r):
+		return "motcua"
+	case s.base != "":
+		return "__Secure-motcua"
 	}
-	return "motcua"
+	return "__Host-motcua"
 }
 
 // newCookie returns a cookie that scripts cannot read and that accompanies cross-site

@@ -161,7 +161,7 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 	w.Header().Set("Content-Language", string(lang))
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
-	_, _ = body.WriteTo(w) // a failed write means that the client has gone
+	_, _ = w.Write(web.RequestOf(r.Context()).Rebase(body.Bytes())) // a failed write means that the client has gone
 }
 
 // fillSignIn adds the officer who is already signed in or, otherwise, the choices for

@@ -1,5 +1,5 @@
 // Package web has what the API and the console share: the one table from an error to its
-// code, HTTP status and title.
+// code, HTTP status and title, and the id and the base path of a request.
 package web
 
 import (

@@ -63,6 +63,9 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
 		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
 	}
+	if api.TrustedProxies, err = settings.proxies(); err != nil {
+		return nil, err
+	}
 	if settings.OpenID.Issuer != "" {
 		settings.OpenID.Title = i18n.Verbatim(settings.OpenIDTitle)
 		api.OpenID = &settings.OpenID

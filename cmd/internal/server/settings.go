@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"maps"
 	"net"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -15,8 +16,9 @@ import (
 // Settings are what an operator chooses for a server. The help of `motcua serve` describes each.
 type Settings struct {
 	Listen, PublicURL string
-	Certificate, Key  string // PEM files; without them the server uses HTTP
-	Backups           string // the folder of nightly backups; "" means none
+	Certificate, Key  string   // PEM files; without them the server uses HTTP
+	TrustedProxies    []string // each a list of IP addresses or ranges, with commas between
+	Backups           string   // the folder of nightly backups; "" means none
 	OpenID            httpapi.OpenID
 	OpenIDTitle       string
 	Systems           map[string]string // addresses of official systems, by name
@@ -36,8 +38,12 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
 		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is required with the other --openid flags")
 	}
-	if u := parseWebURL(s.PublicURL); s.PublicURL != "" && (u == nil || strings.Trim(u.Path, "/") != "") {
-		fault("--public-url phải như https://motcua.phuong.example", "--public-url must be a URL like https://motcua.ward.example")
+	if _, ok := httpapi.ParsePublicURL(s.PublicURL); s.PublicURL != "" && !ok {
+		fault("--public-url phải như https://motcua.phuong.example hoặc https://tinh.example/motcua",
+			"--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
+	}
+	if _, err := s.proxies(); err != nil {
+		fault("--trusted-proxy phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
 		if parseWebURL(s.Systems[name]) == nil {
@@ -59,6 +65,21 @@ func (s *Settings) Check() (faults []i18n.Text) {
 			"--public-url is required when other machines can reach the server; give the URL that users open")
 	}
 	return faults
+}
+
+// proxies parses TrustedProxies.
+func (s *Settings) proxies() (all []netip.Prefix, err error) {
+	for _, word := range strings.Fields(strings.ReplaceAll(strings.Join(s.TrustedProxies, ","), ",", " ")) {
+		p, err := netip.ParsePrefix(word)
+		if single, notSingle := netip.ParseAddr(word); notSingle == nil {
+			p, err = single.Unmap().Prefix(single.Unmap().BitLen())
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, p)
+	}
+	return all, nil
 }
 
 // parseWebURL returns nil unless address is an absolute HTTP or HTTPS URL.

@@ -1,0 +1,93 @@
+package httpapi
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+)
+
+// basePath matches the paths that a public URL may have. They need no escaping anywhere.
+var basePath = regexp.MustCompile(`^(/[A-Za-z0-9._~-]+)*$`)
+
+// ParsePublicURL parses Config.PublicURL, and returns it without a final slash. It reports false
+// unless the address has the scheme http or https, a host, and at most a plain path.
+func ParsePublicURL(address string) (*url.URL, bool) {
+	u, err := url.Parse(strings.TrimSuffix(address, "/"))
+	ok := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http") && u.User == nil && !strings.ContainsAny(address, "?#") &&
+		basePath.MatchString(u.EscapedPath()) && (u.Path == "" || path.Clean(u.Path) == u.Path)
+	return u, ok
+}
+
+// arrive returns a request as the handlers see it: with an id, with the client's IP address as
+// RemoteAddr, and without the base in its path. A proxy may have removed the base already.
+func (s *server) arrive(r *http.Request) *http.Request {
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	id := r.Header.Get(requestIDHeader)
+	if !s.isProxy(peer.Addr()) || !plainID.MatchString(id) {
+		id = fmt.Sprintf("%016x", rand.Uint64())
+	}
+	r = r.WithContext(web.WithRequest(r.Context(), web.Request{ID: id, Base: s.base}))
+	if err == nil {
+		r.RemoteAddr = s.clientAddress(peer.Addr(), r.Header).String()
+	}
+	if rest, ok := strings.CutPrefix(r.URL.Path, s.base); ok && s.base != "" && (rest == "" || rest[0] == '/') {
+		inner := *r.URL
+		inner.Path, inner.RawPath = "/"+strings.TrimPrefix(rest, "/"), strings.TrimPrefix(inner.RawPath, s.base)
+		r.URL = &inner
+	}
+	return r
+}
+
+const requestIDHeader = "X-Request-Id"
+
+// plainID matches the ids of a proxy that are safe to repeat in the log and in a response.
+var plainID = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
+
+// isProxy reports whether the server believes what a machine says about a request.
+func (s *server) isProxy(a netip.Addr) bool {
+	if a = a.Unmap().WithZone(""); len(s.TrustedProxies) == 0 {
+		return a.IsLoopback()
+	}
+	return slices.ContainsFunc(s.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(a) })
+}
+
+// clientAddress follows X-Forwarded-For back from the peer, to the first address that is not a
+// trusted proxy. Whatever stands before that, the client may have made up.
+func (s *server) clientAddress(peer netip.Addr, h http.Header) netip.Addr {
+	for _, hop := range slices.Backward(strings.Split(strings.Join(h.Values("X-Forwarded-For"), ","), ",")) {
+		hop = strings.TrimSpace(hop)
+		sender, err := netip.ParseAddr(hop)
+		if withPort, noPort := netip.ParseAddrPort(hop); noPort == nil {
+			sender, err = withPort.Addr(), nil
+		}
+		if err != nil || !s.isProxy(peer) {
+			break
+		}
+		peer = sender
+	}
+	return peer.Unmap()
+}
+
+// rebaseHeader puts the base before the path of a redirect and of each cookie.
+func rebaseHeader(h http.Header, base string) {
+	if base == "" {
+		return
+	}
+	if to := h.Get("Location"); strings.HasPrefix(to, "/") {
+		h.Set("Location", base+to)
+	}
+	for i, line := range h["Set-Cookie"] {
+		if c, err := http.ParseSetCookie(line); err == nil {
+			c.Path = strings.TrimSuffix(base+c.Path, "/")
+			h["Set-Cookie"][i] = c.String()
+		}
+	}
+}
