@@ -6,6 +6,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME)
+#   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
@@ -178,6 +179,18 @@ nodes() {
   go test -count=1 -timeout 100m -v -run Nodes "${packages[@]}"
 }
 
+bucket() {
+  local installed=$PWD/.cache/seaweedfs
+  PATH=$PATH:$installed/bin
+  if ! has weed && ! { has micromamba && micromamba create --quiet --yes --prefix "$installed" --channel conda-forge seaweedfs; }; then
+    skip "papers in a bucket: the program weed of SeaweedFS is not on the PATH, and micromamba cannot install it"
+    return
+  fi
+  postgres
+  say "papers in a bucket"
+  MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/paperbucket ./cmd/motcua
+}
+
 go_install() {
   say "go install"
   go mod download
@@ -203,7 +216,7 @@ case "${1:-}" in
   "") everything ;;
   race) race_all ;;
   install) go_install ;;
-  crash | cities | nodes | fuzz | bench) "$1" ;;
-  *) sed -n '2,14p' "$0"; exit 2 ;;
+  bucket | crash | cities | nodes | fuzz | bench) "$1" ;;
+  *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -55,6 +55,9 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
+	if config.Papers != nil {
+		config.Papers = &markedPapers{Papers: config.Papers, notes: config.Store}
+	}
 	n := node.New(node.Config{
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,

@@ -156,7 +156,7 @@ func paperStoreError(err error) error {
 		return err
 	}
 	return newError(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
-		withHint("kiểm tra thư mục giấy tờ và ổ đĩa", "check the folder of papers and the disk").about(NounDocument).withCause(err)
+		withHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").about(NounDocument).withCause(err)
 }
 
 // errorReader remembers the error of a reader, to tell it from an error of the paper store.

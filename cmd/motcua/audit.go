@@ -22,12 +22,16 @@ func auditReplayCmd(a *app) *cobra.Command {
   motcua audit replay --db backup.db`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			papers, err := a.Papers(a.DB)
+			if err != nil {
+				return err
+			}
 			st, err := a.OpenStore(c.Context(), a.DB, cli.ReadOnly, false)
 			if err != nil {
 				return err
 			}
 			defer st.Close()
-			v, err := engine.AuditStore(c.Context(), st, a.Papers(a.DB))
+			v, err := engine.AuditStore(c.Context(), st, papers)
 			if err != nil {
 				return err
 			}

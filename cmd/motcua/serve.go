@@ -17,7 +17,8 @@ import (
 type serve struct {
 	*app
 	server.Settings
-	config string
+	config      string
+	adoptPapers bool
 }
 
 func serveCmd(a *app) *cobra.Command {
@@ -42,10 +43,14 @@ Access from other machines needs HTTPS. Use --certificate and --key, or a revers
 	}
 	f := a.Flags(c)
 	f.Add(&s.Listen, "--listen HOST:PORT", "địa chỉ và cổng", "Listen on this address")
-	f.Add(&s.PublicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example",
-		"Set the URL that users open, such as https://motcua.ward.example")
+	f.Add(&s.PublicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example hoặc https://tinh.example/motcua",
+		"Set the URL that users open, such as https://motcua.ward.example or https://province.example/motcua")
 	f.Add(&s.Certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "Serve HTTPS with this PEM certificate")
 	f.Add(&s.Key, "--key FILE", "tệp khóa PEM của chứng thư", "Read the certificate's private key from this PEM file")
+	f.Add(&s.TrustedProxies, "--trusted-proxy ADDRESS,...", "địa chỉ hoặc dải (10.0.0.0/24) của máy chủ đứng trước, được tin X-Forwarded-For; mặc định là máy này",
+		"Believe X-Forwarded-For from these addresses or ranges, such as 10.0.0.0/24 (default: this machine)")
+	f.Add(&s.adoptPapers, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
+		"Make --papers the place of the database's papers, although they were elsewhere before")
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
 		"Write a nightly backup to this folder (default for SQLite: backups next to the database)")
 	f.Add(&s.OpenID.Issuer, "--openid-issuer URL", "nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",

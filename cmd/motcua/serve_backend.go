@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"path/filepath"
 
@@ -18,7 +19,10 @@ import (
 // unless --db was given.
 func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (b server.Backend, stop func(), err error) {
 	var st store.Store
-	papers := s.Papers(s.DB)
+	papers, err := s.Papers(s.DB)
+	if err != nil {
+		return b, nil, err
+	}
 	switch {
 	case s.Demo && !hasDB:
 		st, papers = memory.New(memory.Config{Virtual: true}), &memory.Papers{}
@@ -39,14 +43,34 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 		eng, stopCity, err = server.StartDemo(ctx, st, papers, log, bar.Set)
 		bar.Done()
-	} else {
-		eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Log: log})
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Log: log}); err == nil {
+		err = s.checkPapers(ctx, eng, log)
 	}
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
 		return b, nil, err
 	}
 	return s.newBackend(eng, st), func() { stopCity(); _ = st.Close() }, nil
+}
+
+// checkPapers refuses to serve with papers that cannot be read, or that are not those of the other servers. A SQLite
+// file has no other servers, and may be copied without its papers.
+func (s *serve) checkPapers(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
+	if !cli.IsPostgres(s.DB) {
+		return eng.CheckPapers(ctx)
+	}
+	err := eng.MarkPapers(ctx, s.adoptPapers)
+	e, failed := errors.AsType[*engine.Error](err)
+	switch {
+	case failed && e.Noun != engine.NounDocument: // a part of the database is down, and the rest can be served
+		log.Warn("cannot tell whether the servers share their papers", "error", err)
+		return nil
+	case errors.Is(err, engine.ErrInvalid):
+		return cli.BadInput("giấy tờ của cơ sở dữ liệu này không nằm ở %q; mọi máy chủ phải dùng chung một thư mục hoặc bucket, nêu bằng --papers. Nếu từ nay đây là nơi đúng, chạy một lần với --adopt-papers",
+			"the papers of this database are not in %q; all servers must share one folder or bucket, named with --papers. If this is the right place from now on, start once with --adopt-papers",
+			s.PaperPlace(s.DB))
+	}
+	return err
 }
 
 // newBackend gives the server the same copies and exports as `backup` and `audit export` write.

@@ -79,11 +79,15 @@ func (a *app) newSession(ctx context.Context, st store.Store, papers store.Paper
 }
 
 func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
+	papers, err := a.Papers(db)
+	if err != nil {
+		return nil, err
+	}
 	st, err := a.OpenStore(ctx, db, mode, false)
 	if err != nil {
 		return nil, err
 	}
-	return a.newSession(ctx, st, a.Papers(db))
+	return a.newSession(ctx, st, papers)
 }
 
 // openInMemory opens an empty database that nothing outlives.

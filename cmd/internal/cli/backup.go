@@ -28,9 +28,13 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, forAud
 	}
 	source := health.Backup
 	forAudit = forAudit || source.ForAudit // a copy of an audit copy is one too
+	papers, err := a.Papers(to)
+	if err != nil {
+		return engine.BackupResult{}, err
+	}
 	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
 	defer bar.Done()
-	options := engine.BackupOptions{ForAudit: forAudit, Papers: a.Papers(to), Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
+	options := engine.BackupOptions{ForAudit: forAudit, Papers: papers, Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
 	var result engine.BackupResult
 	fill := func(s store.Store) (err error) {
 		result, err = from.Backup(ctx, s, options)

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/i18n"
@@ -58,28 +56,6 @@ func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtua
 		}
 	}
 	return st, nil
-}
-
-// Papers returns the papers of a database: the folder of --papers if db is --db, otherwise a folder next to the file.
-// For PostgreSQL that folder is in the working directory.
-func (a *App) Papers(db string) store.Papers { return paperfolder.New(a.paperDir(db)) }
-
-func (a *App) paperDir(db string) string {
-	const folder = "motcua-papers"
-	switch {
-	case db == a.DB && a.PaperDir != "":
-		return a.PaperDir
-	case IsPostgres(db):
-		return folder
-	}
-	return filepath.Join(filepath.Dir(db), folder)
-}
-
-// SharesPapers reports whether another database uses the same folder of papers as --db.
-func (a *App) SharesPapers(other string) bool {
-	ours, _ := os.Stat(a.paperDir(a.DB))
-	theirs, _ := os.Stat(a.paperDir(other))
-	return os.SameFile(ours, theirs) // false if either is missing
 }
 
 // OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that holds data.

@@ -138,7 +138,7 @@ func hintFor(err error) i18n.Text {
 		{e.Noun == engine.NounTime, "chỉnh lại đồng hồ của máy; nếu đồng hồ đúng, chạy motcua clock confirm NGÀY GIỜ",
 			"put the machine's clock right or, if it is right, run motcua clock confirm DATE TIME"},
 		{e.Noun == engine.NounCalendar, "xem motcua case show --json", "see motcua case show --json"},
-		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "kiểm tra --papers và ổ đĩa", "check --papers and the disk"},
+		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "kiểm tra --papers, và ổ đĩa hoặc bucket", "check --papers, and the disk or the bucket"},
 		{e.Noun == engine.NounDocument, "nộp bằng --doc GIẤY-TỜ=TỆP", "hand it in with --doc DOCUMENT=FILE"},
 		{e.Noun == access.NounToken, "xem motcua token list", "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "chạy motcua audit replay", "run motcua audit replay"},

@@ -474,7 +474,7 @@ func (c *copier) finish(ctx context.Context) error {
 	}
 	for _, note := range c.notes {
 		isImpersonal := note.Kind == deferredChildKind || note.Kind == NameKind && note.Name == ""
-		if c.options.ForAudit && !isImpersonal {
+		if c.options.ForAudit && !isImpersonal || note.Kind == PaperMarkKind {
 			continue
 		}
 		if err := c.to.Store.PutNotes(ctx, note.District, []store.Note{note}); err != nil {

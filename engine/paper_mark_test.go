@@ -1,0 +1,60 @@
+package engine_test
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
+)
+
+func TestEnginesFindOutThatTheirPapersDiffer(t *testing.T) {
+	ctx := t.Context()
+	want := func(what string, err, kind error) {
+		t.Helper()
+		if !errors.Is(err, kind) {
+			t.Fatalf("%s: %v, want %v", what, err, kind)
+		}
+	}
+	open := func(st store.Store, papers store.Papers) *engine.Engine {
+		eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: papers})
+		want("open", err, nil)
+		return eng
+	}
+	upload := func(eng *engine.Engine) error {
+		_, err := eng.Operator().Receive(ctx, strings.NewReader("scan"))
+		return err
+	}
+	st, shared, own := memory.New(memory.Config{}), &memory.Papers{}, &memory.Papers{}
+	first, stranger := open(st, shared), open(st, own)
+	want("the first", first.MarkPapers(ctx, false), nil)
+	want("one that shares", open(st, shared).MarkPapers(ctx, false), nil)
+	want("its upload", upload(first), nil)
+	want("one that does not", stranger.MarkPapers(ctx, false), engine.ErrInvalid)
+	want("its check", stranger.CheckPapers(ctx), engine.ErrInvalid)
+	want("its upload", upload(stranger), engine.ErrUnavailable)
+
+	want("replacing", stranger.MarkPapers(ctx, true), nil)
+	want("its upload", upload(stranger), nil)
+	want("the old place", open(st, shared).MarkPapers(ctx, false), engine.ErrInvalid)
+
+	backup := memory.New(memory.Config{})
+	_, err := first.Backup(ctx, backup, engine.BackupOptions{})
+	want("backup", err, nil)
+	want("a backup", open(backup, &memory.Papers{}).MarkPapers(ctx, false), nil)
+
+	for range 200 {
+		st := memory.New(memory.Config{})
+		var started sync.WaitGroup
+		var errs [2]error
+		for i := range errs {
+			eng := open(st, &memory.Papers{})
+			started.Go(func() { errs[i] = eng.MarkPapers(ctx, false) })
+		}
+		started.Wait()
+		want("two at once", errors.Join(errs[:]...), engine.ErrInvalid)
+	}
+}
