@@ -109,10 +109,10 @@ concurrent() {
   git grep --untracked -lE '\bgo func|\bsync\.|\batomic\.' -- 'engine/*.go' 'adapters/*.go' ':!*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|'
 }
 
-everything() {
-  export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
+# lint checks the source without running it.
+lint() {
+  local unformatted
   say "gofmt"
-  local unformatted flags packages
   unformatted=$(git ls-files '*.go' | xargs gofmt -l)
   if [ -n "$unformatted" ]; then
     printf 'not gofmt-clean:\n%s\n' "$unformatted"
@@ -126,15 +126,33 @@ everything() {
   go vet ./...
   say "staticcheck"
   go run "$staticcheck" ./...
+}
+
+everything() {
+  export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
+  local flags packages log status=0
   postgres
   server
   linter
   flags=$(race)
   memory
-  # One package at a time: these tests depend on timing, and an overloaded machine distorts it.
+  say "go build"
+  go build ./...
+  # The first tests depend on timing, so they run one package at a time. They often wait, and
+  # work of the lowest priority uses that time.
+  log=$(mktemp)
+  (
+    renice -n 19 -p "$BASHPID" >/dev/null || true
+    lint
+    [ -z "$flags" ] || CGO_ENABLED=1 go build -race "${racing[@]}"
+  ) >"$log" 2>&1 &
   say "go test: crash rounds, many nodes"
   mapfile -t packages < <(holding "$alone")
-  go test -count=1 -timeout 18m -p 1 -run "$alone" "${packages[@]}"
+  go test -count=1 -timeout 18m -p 1 -run "$alone" "${packages[@]}" || status=1
+  wait $! || status=1
+  cat "$log"
+  rm "$log"
+  [ "$status" = 0 ] || return 1
   say "go test"
   # The longest packages first, so that none is left alone at the end.
   go test -count=1 -timeout 18m -skip "$alone" ./adapters/postgres ./cmd/motcua ./engine ./...
@@ -143,9 +161,10 @@ everything() {
     return
   fi
   say "go test -race"
-  CGO_ENABLED=1 go test -race -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" ./engine ./engine/procedure ./adapters/memory
+  CGO_ENABLED=1 go test -race -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" "${racing[@]}"
 }
 alone='Crash|Kill|Nodes'
+racing=(./engine ./engine/procedure ./adapters/memory)
 
 race_all() {
   local packages
