@@ -358,6 +358,9 @@ func (p *probed) questions() []question {
 		{"Do, a claim for An", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, For: "an"})},
 		{"Do, an assignment to Hoa", ofCase | changing | refused, do(engine.Command{Event: engine.Assign, Officer: "hoa"})},
 		{"Do, a forwarding to the archive", ofCase | changing | refused, do(engine.Command{Event: engine.Forward, Unit: "archive", Values: why})},
+		{"Reassign", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Reassign(ctx, engine.Reassignment{From: "an", To: "hoa"})
+		}},
 		{"OpenCase", changing, func(ctx ctx, c client, _ string) (any, error) { return open(ctx, c, "") }},
 		{"OpenCase, a follower", ofCase | changing, open},
 		{"Receive", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Receive(ctx, strings.NewReader("form")) }},

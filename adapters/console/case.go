@@ -48,6 +48,7 @@ type casePage struct {
 	Pending                  *pendingNote
 	Prompts                  []promptNote
 	Reviews                  []reviewNote
+	Reminders                []reminderRow
 	System, SystemURL        string // set for a watched dossier
 	Snapshots                []snapshotRow
 }
@@ -231,6 +232,9 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 	if i := slices.IndexFunc(p.Moves, func(m moveButton) bool { return m.Event == engine.Remind }); i >= 0 && !p.Moves[0].Primary && !p.hasDecision() {
 		p.Moves[0], p.Moves[i] = p.Moves[i], p.Moves[0]
 		p.Moves[0].Primary = true // a leader who has no move of their own
+	}
+	if holder := deref(c.Holder); holder.Officer != nil && !p.Trial && deref(findOption(options, engine.Assign)).Possible {
+		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Giao lại mọi hồ sơ của %s", "Reassign all cases of %s", p.Officer), FormURL: reassignURL(*holder.Officer)})
 	}
 	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return deref(findOption(options, k.event)).Possible }) {
 		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Sửa sai sót", "Correct a mistake"), FormURL: correctURL(c.Number, "")})

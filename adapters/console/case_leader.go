@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,12 +24,35 @@ type reviewNote struct {
 	Moves           []moveButton
 }
 
+// reminderRow is a reminder that is no longer open.
+type reminderRow struct {
+	When, By, Words string
+	Response        string // what the holder did next, or ""
+}
+
+// pastReminders returns the reminders that have no note of their own, the newest first.
+func (req *request) pastReminders(c *view.CaseDetail) (rows []reminderRow) {
+	for i, e := range slices.Backward(c.Journal) {
+		if e.Kind != casefile.Reminded || slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Seq == e.Seq }) {
+			continue
+		}
+		row, later := reminderRow{When: req.formatMoment(c, e.Seq), By: e.By, Words: e.ReasonText}, c.Journal[i+1:]
+		if at := slices.IndexFunc(later, func(x view.Entry) bool { return e.Officer != "" && (x.Actor == e.Officer || x.For == e.Officer) }); at >= 0 {
+			next := &later[at]
+			row.Response = req.formatMoment(c, next.Seq) + ", " + next.By + ": " + uncapitalise(shortTitle(next.Brief.Action))
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
 // addSupervision adds what leaders have asked, and the answers that the user can review.
 func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
+	p.Reminders = req.pastReminders(c)
 	explain := findOption(c.Next, engine.Explain)
 	for _, x := range c.Prompts {
 		note := promptNote{Title: view.Capitalise(x.Message), When: req.formatMoment(c, x.Seq), Words: c.Journal[x.Seq-1].ReasonText}
-		if x.Kind == casefile.Asked && explain != nil && explain.Possible {
+		if x.Kind == casefile.Asked && explain != nil && explain.Possible && x.Officer == cmp.Or(deref(explain.For), req.user.Officer) {
 			note.Answer, explain = new(newMoveButton(&c.Case, explain)), nil // one explanation answers all who ask
 		}
 		p.Prompts = append(p.Prompts, note)

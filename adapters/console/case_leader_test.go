@@ -34,4 +34,33 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 	if page = p.press("chi", page, number, engine.AcceptAnswer, nil); page.Code != http.StatusOK || strings.Contains(page.text, "Bình đã giải trình,") {
 		t.Errorf("the accepted answer still awaits a review: %d", page.Code)
 	}
+	p.move(number, "binh", "submit")
+	p.expect(p.get("chi", address), http.StatusOK, "<h2>Đã đôn đốc</h2>", "<q>Trình trong hôm nay</q></small><small>09:00 16/11, Lê Thị Bình: giải trình")
+}
+
+// A late case asks its holder for an answer, but its button is the work. Once it has gone to a
+// colleague, only the answer is left.
+func TestLeaderReassignsALateCase(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	const explain, link = `#signs">Giải trình</a>`, `href="/reassign?from=binh"`
+	desk := p.get("binh", "/")
+	if p.expect(desk, http.StatusOK, "Có dấu hiệu cần giải trình"); strings.Contains(desk.text, explain) {
+		t.Error("the button is not the work")
+	}
+	if strings.Contains(p.get("binh", "/cases?officer=binh").text+p.get("chi", "/cases?officer=binh").text, link) {
+		t.Error("somebody who does not lead Binh is offered the reassignment")
+	}
+	p.expect(p.get("an", "/cases?officer=binh"), http.StatusOK, link)
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, link)
+	p.expect(p.get("an", "/reassign?from=binh"), http.StatusOK, `name="to" value="an"`)
+
+	const address = "/reassign?from=binh&to=an"
+	p.expect(p.post("chi", address, nil), http.StatusOK, "Vẫn do Lê Thị Bình giữ", "Chỉ người đứng đầu")
+	p.expect(p.get("an", address), http.StatusOK, "Sẽ giao 1 hồ sơ của Lê Thị Bình cho Nguyễn Văn An.", "Trần Thị Nở", `action="`+address+`"`)
+	p.expect(p.post("an", address, nil), http.StatusOK, "Đã giao 1 hồ sơ")
+	p.expect(p.post("an", address, nil), http.StatusOK, "không giữ hồ sơ nào")
+	p.expect(p.get("binh", "/"), http.StatusOK, explain)
 }

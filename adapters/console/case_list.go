@@ -15,6 +15,8 @@ type listPage struct {
 	Heading string // "" for search results
 	Rows    []caseRow
 	NextURL string // "" on the last page
+	// ReassignURL is set on the list of an officer whom the user leads.
+	ReassignURL string
 }
 
 // listPageSize is the most rows on a page.
@@ -69,6 +71,9 @@ func (req *request) showCaseList() error {
 	}
 	page := req.newListPage(district, &found)
 	page.layout, page.Heading = req.newLayout(heading, "/city"), heading
+	if q.Officer != "" && len(page.Rows) > 0 && req.leads(q.Officer) {
+		page.ReassignURL = reassignURL(q.Officer)
+	}
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 

@@ -406,8 +406,13 @@ func (b *deskBuilder) nextMove(c *view.ListedCase) *moveButton {
 		return &moveButton{Title: b.say("Xem đề nghị", "See the request"), FormURL: caseURL(c.Number) + "#pending"}
 	}
 	i := slices.IndexFunc(c.Next, func(n view.Option) bool { return n.Possible && belongsOnDesk(c, &n) && len(n.Ends) == 0 })
-	if c.Asked && (i < 0 || c.Holder.Officer != nil) {
+	// A leader's question comes before the work. A finding does not, so it has the button only if there is no work.
+	isQuestioned := slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked && x.Officer == b.user.Officer })
+	if isQuestioned || c.Asked && (*c.Why == view.WhyAsked || *c.Why == view.WhyWaiting) {
 		return &moveButton{Title: b.say("Giải trình", "Explain"), FormURL: caseURL(c.Number) + "#signs"}
+	}
+	if i < 0 && c.Asked { // the case page has the moves that end it, and the finding
+		return &moveButton{Title: b.say("Xem hồ sơ", "See the case"), FormURL: caseURL(c.Number)}
 	}
 	if i < 0 {
 		return nil

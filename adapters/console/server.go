@@ -64,6 +64,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.HandleFunc("GET /lookup", s.serveLookup)                               // lookup.go; needs no sign-in
 	mux.Handle("GET /{$}", s.handle((*request).showDesk))                      // desk.go
 	mux.Handle("POST /many", s.handle((*request).postBulk))                    // desk_bulk.go
+	mux.Handle("GET /reassign", s.handle((*request).reassign))                 // reassign.go
+	mux.Handle("POST /reassign", s.handle((*request).reassign))                // reassign.go
 	mux.Handle("GET /reception", s.handle((*request).showReception))           // reception.go
 	mux.Handle("POST /reception", s.handle((*request).postReception))          // reception.go
 	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))         // resume.go

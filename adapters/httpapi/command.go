@@ -48,6 +48,14 @@ type Draft struct {
 	Form
 }
 
+// Takeover is the request body that reassigns all of an officer's open cases.
+type Takeover struct {
+	From     string `json:"from" minLength:"1" maxLength:"64" doc:"The officer who holds the cases"`
+	To       string `json:"to" minLength:"1" maxLength:"64" doc:"The officer who gets them"`
+	District string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
+	DryRun   bool   `json:"dry_run,omitempty" doc:"Only say what would move"`
+}
+
 // IdempotencyParam is embedded in the input of operations that are safe to retry.
 type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
@@ -125,4 +133,8 @@ func (c *call) doCommand(in *struct {
 		stateOf(c.r).caseID = refused.Case
 	}
 	return c.answer(result, err)
+}
+
+func (c *call) reassign(in *struct{ Body Takeover }) (doc view.Reassignment, err error) {
+	return c.within(in.Body.District).Reassign(c.ctx(), engine.Reassignment{From: in.Body.From, To: in.Body.To, DryRun: in.Body.DryRun})
 }

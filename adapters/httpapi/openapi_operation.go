@@ -27,6 +27,8 @@ var operationDescriptions = map[string]string{
 		"unless the case changes first.",
 	"case-do": "The entry is stored durably before the response is sent. Use `If-Match` so as not to act on a case that has changed, " +
 		"and `Idempotency-Key` so that the request can be sent again. A refusal is a problem that lists the events that are allowed.",
+	"case-reassign": "The caller must head the unit that holds each case, or a unit above it. Each case is decided by itself, and a refusal also gets status 200: " +
+		"read `refused`. The request can be sent again. Cases that are confidential to the caller are neither moved nor listed.",
 	"case-due":    "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
 	"case-values": "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
 	"case-watch":  "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",

@@ -41,6 +41,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"mine", "an", http.MethodGet, "/mine", ""},
 	{"find", "an", http.MethodGet, "/find?text=do+minh", ""},
 	{"case-options", "an", http.MethodPost, "/cases/xa-a-261116-0001/options", `{"event": "refuse"}`},
+	{"case-reassign", "an", http.MethodPost, "/cases/reassign", `{"from": "an", "to": "binh", "dry_run": true}`},
 	{"case-do", "an", http.MethodPost, "/cases/xa-a-261116-0001/commands", `{"event": "submit"}`},
 	{"case-show", "an", http.MethodGet, "/cases/xa-a-261116-0001", ""},
 	{"case-due", "an", http.MethodGet, "/cases/xa-a-261116-0001/due", ""},

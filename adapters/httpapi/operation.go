@@ -61,6 +61,8 @@ var operations = []operation{
 		text("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "List the moves possible now, their inputs, and why others are not possible")},
 	{"case-do", http.MethodPost, "/cases/{case}/commands", engine.OpCaseDo, handle((*call).doCommand),
 		text("Thực hiện một bước", "Make a move")},
+	{"case-reassign", http.MethodPost, "/cases/reassign", engine.OpCaseDo, handle((*call).reassign),
+		text("Giao lại mọi hồ sơ của một công chức cho người khác", "Give all of an officer's open cases to another")},
 	{"case-due", http.MethodGet, "/cases/{case}/due", engine.OpCaseShow, handle((*call).showDues),
 		text("Vì sao đến hạn ngày này", "Explain how the due dates were calculated")},
 	{"case-values", http.MethodGet, "/cases/{case}/values", engine.OpCasePersonal, handle((*call).showValues),

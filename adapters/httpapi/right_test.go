@@ -44,6 +44,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"case-show":         {http.MethodGet, "/cases/{case}", ""},
 	"case-options":      {http.MethodPost, "/cases/{case}/options", `{}`},
 	"case-do":           {http.MethodPost, "/cases/{case}/commands", `{"event": "sign"}`},
+	"case-reassign":     {http.MethodPost, "/cases/reassign", `{"district": "{district}", "from": "{officer}", "to": "{officer}"}`},
 	"case-due":          {http.MethodGet, "/cases/{case}/due", ""},
 	"case-values":       {http.MethodGet, "/cases/{case}/values", ""},
 	"document-send":     {http.MethodPost, "/documents", "%PDF-1.7 a scan"},

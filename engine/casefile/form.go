@@ -233,6 +233,9 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 			f.Choices = append(f.Choices, Choice{Value: officer})
 		}
 		o.Fields = append(o.Fields, f)
+		if err == nil && f.Filled {
+			err = d.checkReceiver(now)
+		}
 	case EventForward:
 		f := d.unitField(unitName, labelUnit, UnitField, forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c), d.cmd.Unit)
 		o.Fields = append(o.Fields, f)

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+)
+
+func caseReassignCmd(a *app) *cobra.Command {
+	var r engine.Reassignment
+	var district, at string
+	c := &cobra.Command{
+		Use:   "reassign --from OFFICER --to OFFICER",
+		Short: a.Say("Giao lại mọi hồ sơ của một công chức cho người khác", "Give all of an officer's open cases to another"),
+		Long: a.Say(`Người đứng đầu đơn vị, hoặc đơn vị cấp trên, giao lại mọi hồ sơ mà một công chức đang xử lý. Hồ sơ nào không giao được thì nêu lý do,
+và lệnh kết thúc với mã 1. Chạy lại lệnh không gây hại gì.`,
+			`Assign every open case that one officer has claimed to another, as the head of their unit or of a unit
+above. Cases that cannot move are listed with the reason, and the exit status is then 1. It is safe
+to run the command again.`),
+		Example: "  motcua case reassign --as minh --from nga --to dung --dry-run",
+		Args:    cobra.NoArgs,
+		RunE: a.update(func(ctx context.Context, s *session, _ []string) error {
+			instant, err := s.commandTime(ctx, at)
+			if err == nil && !instant.IsZero() {
+				err = s.engine.Advance(ctx, instant)
+			}
+			if err == nil {
+				err = s.within(ctx, &district)
+			}
+			if err != nil {
+				return err
+			}
+			doc, err := s.Reassign(ctx, r)
+			if err := a.PrintResult(doc, err); err != nil || r.DryRun || len(doc.Refused) == 0 {
+				return err
+			}
+			return cli.ErrRejected
+		}),
+	}
+	f := a.Flags(c)
+	f.Require(&r.Actor, "--as OFFICER", "lãnh đạo nào giao", "Act as this leader")
+	f.Require(&r.From, "--from OFFICER", "ai đang giữ hồ sơ", "Take the cases of this officer")
+	f.Require(&r.To, "--to OFFICER", "ai nhận", "Give them to this officer")
+	f.Add(&r.DryRun, "--dry-run", "chỉ cho biết hồ sơ nào sẽ được giao", "Only say which cases would move")
+	f.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	f.Add(&at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
+	c.MarkFlagsMutuallyExclusive("at", "dry-run")
+	return c
+}

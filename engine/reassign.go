@@ -1,0 +1,107 @@
+package engine
+
+import (
+	"context"
+	"errors"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Reassignment asks to give all open cases that one officer has claimed to another.
+type Reassignment struct {
+	// From and To are officers of the client's district, by id or name.
+	From, To string
+	// Actor is the leader who acts. [Engine.Operator] must set it, and no other client may name
+	// anybody but its own officer.
+	Actor string
+	// DryRun only tells what would move.
+	DryRun bool
+}
+
+// Reassign sends [Assign] to each open case of r.From, the most urgent first. Each is decided and
+// committed by itself, so a refusal is listed and undoes nothing. No due moves, and the time so far
+// stays charged to r.From. Cases that are confidential to the actor are neither moved nor mentioned.
+//
+// It is safe to repeat, because a case that has moved is no longer r.From's. After an error some cases
+// may have moved, and a repeat moves the rest. An unknown officer is ErrNotFound.
+func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassignment, err error) {
+	leader, doc, err := c.beginReassignment(ctx, &r)
+	if err != nil {
+		return view.Reassignment{}, err
+	}
+	ctx = WithRegisterCache(ctx)
+	held, err := leader.Cases(ctx, Query{Officer: doc.From.ID, Open: true, Own: true, Order: ByDue, Applicants: true})
+	if err != nil {
+		return view.Reassignment{}, err
+	}
+	for _, one := range held.Cases {
+		refusal, err := leader.assign(ctx, &one.Case, doc.To.ID, r.DryRun)
+		switch {
+		case err != nil:
+			return view.Reassignment{}, err
+		case refusal != nil:
+			doc.Refused = append(doc.Refused, view.RefusedCase{ListedCase: one, Refusal: *refusal})
+		default:
+			doc.Moved = append(doc.Moved, one)
+		}
+	}
+	return doc, nil
+}
+
+// beginReassignment checks the right and the names. It returns the actor's own client, so that the
+// operator moves only what the actor may see, and the document without its cases.
+func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader *Client, doc view.Reassignment, err error) {
+	begin := c.beginChange
+	if r.DryRun {
+		begin = c.beginRegisterQuery
+	}
+	ctx, q, err := begin(ctx)
+	if err != nil {
+		return nil, doc, err
+	}
+	district, err := q.districtFor(ctx, OpCaseDo)
+	if err != nil {
+		return nil, doc, err
+	}
+	names, err := q.displayNames(ctx, district)
+	person := func(typed string) (p view.Person) {
+		if err == nil && typed == "" {
+			err = newError(ErrInvalid, "chưa nêu đủ người giao lại, người đang giữ và người nhận hồ sơ",
+				"name who reassigns the cases, who holds them and who gets them")
+		}
+		if err == nil {
+			p.ID, err = q.resolve(ctx, NounOfficer, district, "", typed)
+			p.Name = names.Officer(p.ID)
+		}
+		return p
+	}
+	leader = c.Within(district)
+	if c.isOperator {
+		leader.isOperator, leader.who = false, Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
+	} else if r.Actor != "" && r.Actor != c.who.Officer {
+		return nil, doc, errImpersonation()
+	}
+	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
+	if err == nil && doc.From == doc.To {
+		err = newError(ErrInvalid, "người nhận phải khác người đang giữ hồ sơ", "the cases must go to somebody other than their holder")
+	}
+	return leader, doc, err
+}
+
+// assign gives a case, as it was listed, to an officer, or only tries that. It returns the refusal,
+// if there is one.
+func (c *Client) assign(ctx context.Context, listed *view.Case, officer string, isDryRun bool) (refusal *view.RefusalDetail, err error) {
+	cmd := Command{Event: Assign, Officer: officer, Expect: listed.Seq}
+	if isDryRun {
+		var doc view.Options
+		if doc, err = c.Options(ctx, listed.ID, Opening{Command: cmd}); err == nil {
+			return doc.Options[0].Refusal, nil
+		}
+	} else {
+		_, err = c.Do(ctx, listed.ID, cmd)
+	}
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
+		return &refused.Detail, nil
+	}
+	return nil, err
+}

@@ -1,0 +1,89 @@
+package engine_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func (l *led) reassign(leader string, r engine.Reassignment, moved, refused int) view.Reassignment {
+	l.t.Helper()
+	doc, err := l.as("ward", leader).Reassign(l.t.Context(), r)
+	must(l.t, err)
+	if len(doc.Moved) != moved || len(doc.Refused) != refused {
+		l.t.Fatalf("%s, %+v: %d moved and %d refused, want %d and %d", leader, r, len(doc.Moved), len(doc.Refused), moved, refused)
+	}
+	return doc
+}
+
+// An also signs in the office, where Binh has no role. The chair moves what Binh can take.
+func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
+	l := newLed(t)
+	l.load(replaced(ledWard, "{chi: [boss]}", "{chi: [boss], an: [boss]}"))
+	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 15)))
+	o := opening("")
+	o.At = time.Time{}
+	signing, err := l.OpenCase(t.Context(), o)
+	must(t, err)
+	l.do(signing.Case, "pass", "binh", time.Time{})
+	l.do(signing.Case, engine.Claim, "an", time.Time{})
+
+	for _, isDryRun := range []bool{true, false} {
+		r := engine.Reassignment{From: "an", To: "binh", DryRun: isDryRun}
+		if doc := l.reassign("binh", r, 0, 2); doc.Refused[0].Refusal.Code != casefile.CodeNotYours {
+			t.Errorf("a colleague is told %+v", doc.Refused[0].Refusal)
+		}
+		doc := l.reassign("son", r, 1, 1)
+		if stays := doc.Refused[0]; doc.Moved[0].ID != l.id || stays.ID != signing.Case || stays.Refusal.Code != casefile.CodeNeeds {
+			t.Errorf("%s stays: %+v", stays.Number, stays.Refusal)
+		}
+		if holder := *l.seenBy("son").Holder.Officer; (holder == "an") != isDryRun {
+			t.Errorf("dry run %v: %s holds the case", isDryRun, holder)
+		}
+	}
+	seq := l.seenBy("son").Seq
+	if l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 0, 1); l.seenBy("son").Seq != seq {
+		t.Error("a repeat wrote an entry")
+	}
+	if _, err := l.as("ward", "son").Reassign(t.Context(), engine.Reassignment{From: "an", To: "an"}); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("to the holder: %v", err)
+	}
+	l.checkAudit()
+}
+
+func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
+	l := newLed(t)
+	before := l.seenBy("son")
+	l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 1, 0)
+	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(time.Hour)))
+	after := l.seenBy("son")
+	if !after.Overdue || !after.Due.Equal(*before.Due) || after.IsHolderLate() || deref(deref(after.Inherited).Officer) != "an" {
+		t.Errorf("overdue %v, due %v, inherited %+v", after.Overdue, after.Due, after.Inherited)
+	}
+	worked := map[string]int64{}
+	for _, h := range after.Holders {
+		worked[deref(h.Officer)] += h.Worked
+	}
+	if worked["an"] != before.Time || worked["binh"] != time.Hour.Microseconds() {
+		t.Errorf("of %d microseconds, they are charged %v", after.Time, worked)
+	}
+	if l.work("binh")[0].Asked || !l.work("an")[0].Asked {
+		t.Error("the question about the delay went with the case")
+	}
+}
+
+// The operator moves only what the leader whom it names may see.
+func TestAReassignmentLeavesConfidentialCasesOut(t *testing.T) {
+	p := newConfidential(t, true)
+	p.do(p.id, engine.Claim, "an", time.Time{})
+	for leader, want := range map[string]int{"son": 0, "an": 1} { // An may see it, but Binh is excluded
+		doc, err := p.Within("ward").Reassign(t.Context(), engine.Reassignment{Actor: leader, From: "an", To: "binh"})
+		if must(t, err); len(doc.Moved) > 0 || len(doc.Refused) != want {
+			t.Errorf("%s gets %+v", leader, doc)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package view
+
+import "github.com/motcua/motcua/engine/i18n"
+
+// Reassignment is the result of giving one officer's open cases to another. It shows each case as it
+// was before, and none that is confidential to the leader who asked.
+type Reassignment struct {
+	From    Person        `json:"from"`    // who held the cases
+	To      Person        `json:"to"`      // who gets them
+	DryRun  bool          `json:"dry_run"` // whether nothing was recorded, so that the lists say what would happen
+	Moved   []ListedCase  `json:"moved"`   // the cases that were assigned, the most urgent first
+	Refused []RefusedCase `json:"refused"` // the cases that stay with their holder
+}
+
+// RefusedCase is a case that could not be reassigned.
+type RefusedCase struct {
+	ListedCase
+	Refusal RefusalDetail `json:"refusal"` // why not
+}
+
+// Headline says in one sentence what moves or has moved.
+func (r *Reassignment) Headline(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	from, to, moved := r.From.Name, r.To.Name, p.Cases(len(r.Moved))
+	switch {
+	case len(r.Moved)+len(r.Refused) == 0:
+		return i18n.Textf("%s không giữ hồ sơ nào để giao lại.", "%s holds no case to reassign.", from).In(lang)
+	case len(r.Moved) == 0:
+		return i18n.Textf("Không hồ sơ nào của %s giao được cho %s.", "No case of %s can go to %s.", from, to).In(lang)
+	case r.DryRun:
+		return i18n.Textf("Sẽ giao %s của %s cho %s.", "%s of %s will go to %s.", moved, from, to).In(lang)
+	}
+	return i18n.Textf("Đã giao %s của %s cho %s.", "%s of %s went to %s.", moved, from, to).In(lang)
+}
+
+// Caveat says what a reassignment leaves as it is. It does not depend on whether there are
+// confidential cases, or it would reveal them.
+func (r *Reassignment) Caveat(lang i18n.Lang) string {
+	return i18n.Text{
+		VI: "Thời hạn không đổi, và người nhận không chịu phần chậm trễ từ trước. Hồ sơ bảo mật mà người giao không được xem, nếu có, thì không được giao lại.",
+		EN: "No deadline moves, and the new holder is not charged with earlier delay. Any confidential case that the leader may not see stays where it is.",
+	}.In(lang)
+}
+
+// Text lists the cases that move, and then those that stay with the reasons.
+func (r Reassignment) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line("%s", r.Headline(lang))
+	p.Table("  ", 3, mapSlice(r.Moved, func(c ListedCase) []string { return []string{c.Number, truncate(c.Heading(), 40), p.dueCell(&c.Case)} })...)
+	if len(r.Refused) > 0 {
+		p.Line(p.Say("Không giao được %s:", "%s cannot be reassigned:"), p.Cases(len(r.Refused)))
+	}
+	p.Table("  ", 2, mapSlice(r.Refused, func(c RefusedCase) []string { return []string{c.Number, c.Refusal.Reason} })...)
+	p.Line("%s", r.Caveat(lang))
+	if r.DryRun {
+		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))
+	}
+	return p.String()
+}
