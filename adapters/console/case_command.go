@@ -32,14 +32,12 @@ func (req *request) postCommand() error {
 	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for")}
 	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 skips the concurrency check
 	readFields(&cmd, form)
-	if err := req.receivePapers(&cmd); err != nil {
-		return err
-	}
+	readPapers(&cmd, form)
 	if req.withheld != nil {
 		return req.renderRefusal(ref, req.withheld)
 	}
 	result, err := req.doOnce(ref, cmd)
-	if errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) {
+	if isRefusal(err) {
 		return req.renderRefusal(ref, err)
 	}
 	if err != nil {
@@ -195,8 +193,8 @@ func (req *request) postDraft(ref, event string) error {
 	return req.redirect(formURL(c.Number, event))
 }
 
-// saveDraft saves the posted form, without its files, and deletes the district's expired
-// drafts.
+// saveDraft saves the posted form, and deletes the district's expired drafts. Its files can be
+// handed in for a day only, like any upload.
 func (req *request) saveDraft(caseID, event string) error {
 	value, err := json.Marshal(draft{At: req.now, Form: commandFields(req.r.PostForm)})
 	if err != nil {

@@ -1,7 +1,7 @@
 package console
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -86,11 +86,10 @@ func (req *request) postCorrect() error {
 	}
 	form := req.r.PostForm
 	option, err := req.tryCorrection(&c, form.Get("do"), form)
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		_, status := web.Classify(refused)
-		return req.renderCorrect(status, &c, &banner{Text: sentence(refused.Detail.Reason), IsError: true}, form)
-	}
-	switch {
+	switch err = cmp.Or(req.withheld, err); {
+	case req.withheld != nil || isRefusal(err):
+		_, status := web.Classify(err)
+		return req.renderCorrect(status, &c, &banner{Text: req.explain(err), IsError: true}, form)
 	case err != nil:
 		return err
 	case option != nil && option.Possible && option.Preview != nil && form.Get("previewed") != oneLine(option.Preview):
@@ -105,8 +104,12 @@ func oneLine(p *view.Preview) string { return fmt.Sprint(p.Effects) }
 // a paper has changes no preview, so every paper that the form has or will have counts as
 // received on paper.
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
-	o := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for"), Documents: map[string]string{}}}
+	o := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
 	readFields(&o.Command, given)
+	readPapers(&o.Command, given)
+	for name := range o.Documents {
+		o.Documents[name] = engine.OnPaper
+	}
 	if offered := findOption(c.Next, event); offered != nil {
 		for _, f := range offered.Fields {
 			if f.Kind == casefile.DocumentField && (f.Name == given.Get("field") || f.Need == casefile.Required) {
@@ -167,7 +170,7 @@ func (req *request) newCorrectionForm(c *view.CaseDetail, kind mistakeKind, opti
 		given = nil
 	} else if tried, err := req.tryCorrection(c, kind.event, given); tried != nil {
 		option = *tried
-	} else if !errors.Is(err, engine.ErrRefused) { // the banner has the refusal
+	} else if !isRefusal(err) { // the banner has the refusal
 		return f, err
 	}
 	if f.Field != "" {

@@ -134,7 +134,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	}
 	page.count(req, &w)
 	b := &deskBuilder{request: req, open: open, lastVisit: req.noteVisit(), pageSize: listRows, hasPrimary: page.CanReceive || open != nil || q.Has("do")}
-	isBulk := page.CanSelect && (q.Has("many") || req.r.URL.Path == "/many")
+	isBulk := page.CanSelect && q.Has("many") || req.r.URL.Path == "/many"
 	if isBulk {
 		b.pageSize = bulkRows
 	}

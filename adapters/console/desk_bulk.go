@@ -1,7 +1,6 @@
 package console
 
 import (
-	"errors"
 	"net/url"
 	"slices"
 	"strconv"
@@ -18,12 +17,21 @@ import (
 type bulkForm struct {
 	Officers []view.Choice // to whom a head can assign cases
 	Units    []view.Choice // to which cases can be forwarded
+	// Officer, Unit, Reason and picked are the input of a form that is shown again.
+	Officer, Unit, Reason string
+	picked                []string
+}
+
+// IsPicked reports whether a case is selected.
+func (f *bulkForm) IsPicked(number string) bool {
+	return slices.ContainsFunc(f.picked, func(picked string) bool { return strings.HasPrefix(picked, number+" ") })
 }
 
 // newBulkForm offers the team members who are not on leave, and every unit to which at
 // least one of the cases can be forwarded.
 func (req *request) newBulkForm(team []colleague, cases []*view.ListedCase) *bulkForm {
-	form := &bulkForm{}
+	given := req.r.PostForm
+	form := &bulkForm{Officer: given.Get("officer"), Unit: given.Get("unit"), Reason: given.Get(valuePrefix + engine.Reason), picked: given["case"]}
 	for _, x := range team {
 		if x.Away == "" {
 			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, holds %d", x.Name, x.Cases)})
@@ -52,9 +60,17 @@ func (req *request) postBulk() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
+	if req.withheld != nil {
+		_, status := web.Classify(req.withheld)
+		return req.renderDesk(status, &banner{Text: req.explain(req.withheld), IsError: true}, nil)
+	}
 	form, done, status := req.r.PostForm, 0, 0
-	notice := &banner{IsError: true}
-	for _, picked := range form["case"] {
+	notice, all := &banner{IsError: true}, form["case"]
+	if len(all) == 0 {
+		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("Chưa chọn hồ sơ nào.", "No case is selected."), IsError: true}, nil)
+	}
+	form.Del("case") // only the refused ones stay selected
+	for _, picked := range all {
 		number, seq, _ := strings.Cut(picked, " ")
 		cmd := engine.Command{Event: form.Get("do")}
 		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 skips the concurrency check
@@ -68,11 +84,11 @@ func (req *request) postBulk() error {
 			}
 		}
 		_, err := req.doOnce(number, cmd)
-		var refused *engine.RefusedError
 		switch {
-		case errors.As(err, &refused):
-			_, status = web.Classify(refused)
-			notice.Lines = append(notice.Lines, watch.Number(number)+": "+uncapitalise(refused.Detail.Reason))
+		case isRefusal(err):
+			_, status = web.Classify(err)
+			notice.Lines = append(notice.Lines, watch.Number(number)+": "+uncapitalise(req.explain(err)))
+			form.Add("case", picked)
 		case err != nil:
 			return err
 		default:

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -59,9 +60,6 @@ type faultLine struct {
 	Warning    bool
 }
 
-// maxEditorBytes limits the editor's form. The linter reads at most 256 KB of it.
-const maxEditorBytes = 1 << 20
-
 // placeholderName is the initial name of a new procedure.
 const placeholderName = "thu-tuc-moi"
 
@@ -70,7 +68,6 @@ const placeholderName = "thu-tuc-moi"
 // It unpacks a form in the URL into req.r.PostForm.
 func (req *request) editedFile() (engine.File, error) {
 	if req.r.Method == http.MethodPost {
-		req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxEditorBytes)
 		err := req.parseForm()
 		return newProcedureFile([]byte(req.r.PostFormValue("text"))), err
 	}
@@ -136,7 +133,7 @@ func packForm(form url.Values) string {
 
 func unpackForm(s string) (form url.Values, err error) {
 	decompressor := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
-	if err = json.NewDecoder(io.LimitReader(decompressor, maxEditorBytes)).Decode(&form); err != nil {
+	if err = json.NewDecoder(io.LimitReader(decompressor, maxTextBytes)).Decode(&form); err != nil {
 		err = badRequest(err, "địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is incomplete; copy the whole address again")
 	}
 	return form, err
@@ -151,7 +148,7 @@ func (req *request) showEditor() error {
 }
 
 // checkFile renders the editor without redirecting. The script calls it while the user
-// types.
+// types, and a form that was withheld comes back through it.
 func (req *request) checkFile() error {
 	f, err := req.editedFile()
 	if err != nil {
@@ -193,7 +190,12 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	if p.Templates, err = req.publishedProcedures(); err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "editor.html", p)
+	status := http.StatusOK
+	if req.withheld != nil {
+		_, status = web.Classify(req.withheld)
+		p.Notice = &banner{IsError: true, Text: req.explain(req.withheld)}
+	}
+	return req.render(status, "editor.html", p)
 }
 
 // dropSelfLinks removes the language and help links from a page rendered for a POST,
@@ -265,8 +267,9 @@ func (req *request) publishFile() error {
 	switch {
 	case errors.As(err, &sourceErr):
 		return req.renderEditor(f, nil, sourceErr.Faults...)
-	case errors.Is(err, engine.ErrInvalid):
-		return req.renderEditor(f, &banner{IsError: true, Text: req.explain(err)})
+	case isRefusal(err) || errors.Is(err, engine.ErrDenied):
+		req.withheld = err
+		return req.renderEditor(f, nil)
 	case err != nil:
 		return err
 	}

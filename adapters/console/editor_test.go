@@ -111,7 +111,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	if strings.Contains(page.text, "/editor/publish") {
 		t.Error("an officer is offered to publish")
 	}
-	p.expect(p.post("an", "/editor/publish", formOf(page, url.Values{"sure": {"1"}})), http.StatusForbidden)
+	p.expect(p.post("an", "/editor/publish", formOf(page, url.Values{"sure": {"1"}})), http.StatusForbidden, "procedure: permit")
 	p.load(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile))
 	page = p.get("chi", "/editor?from=permit")
 	p.expect(page, 200, `formaction="/editor/publish"`)
@@ -128,7 +128,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	}
 	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
-	p.expect(p.post("chi", "/editor/publish", form), 200, `class="notice fault"`, "tăng version")
+	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice fault"`, "tăng version")
 }
 
 // A form packed into a URL can have a field without values, which no browser would send.

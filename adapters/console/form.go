@@ -2,9 +2,6 @@ package console
 
 import (
 	"encoding/base64"
-	"errors"
-	"fmt"
-	"mime/multipart"
 	"net/url"
 	"slices"
 	"strconv"
@@ -73,7 +70,7 @@ const (
 	amountPrefix   = "amount."
 	childPrefix    = "child."
 	documentPrefix = "document."
-	keptPrefix     = "kept."  // the id of a file that came with an earlier attempt
+	keptPrefix     = "kept."  // the id of a file that is stored, and not handed in yet
 	onPaperPrefix  = "paper." // the check box of a document that was received on paper
 )
 
@@ -208,20 +205,8 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Items = slices.Collect(strings.Lines(form.Get(itemsField)))
 }
 
-// receivePapers stores the uploaded files of a form and adds them to a command, after those kept
-// from an earlier attempt. It adds their ids to the posted form, so that they stay attached if it
-// is shown again. A file that is too large withholds the form.
-func (req *request) receivePapers(cmd *engine.Command) error {
-	form := req.r.PostForm
-	if req.r.MultipartForm != nil {
-		for name, files := range req.r.MultipartForm.File {
-			if field, ok := strings.CutPrefix(name, documentPrefix); ok {
-				if err := req.keepFiles(field, files); err != nil {
-					return err
-				}
-			}
-		}
-	}
+// readPapers copies the papers of a form into a command.
+func readPapers(cmd *engine.Command, form url.Values) {
 	cmd.Documents = map[string]string{}
 	for name, ids := range form {
 		if field, ok := strings.CutPrefix(name, keptPrefix); ok {
@@ -230,30 +215,6 @@ func (req *request) receivePapers(cmd *engine.Command) error {
 			cmd.Documents[field] = engine.OnPaper
 		}
 	}
-	return nil
-}
-
-// keepFiles stores the files of one document.
-func (req *request) keepFiles(field string, files []*multipart.FileHeader) error {
-	for _, upload := range files {
-		if upload.Size == 0 || upload.Size > maxFileBytes {
-			if upload.Filename != "" {
-				req.withheld = badRequest(nil, "chưa ghi gì: tệp «"+upload.Filename+"» trống hoặc lớn hơn 64 MB; hãy chọn tệp khác",
-					"nothing was recorded: the file «"+upload.Filename+"» is empty or larger than 64 MB; choose another")
-			}
-			continue
-		}
-		file, err := upload.Open()
-		if err != nil {
-			return fmt.Errorf("console: receive paper: %w", err)
-		}
-		paper, err := req.client.Receive(req.ctx(), file)
-		if err := errors.Join(err, file.Close()); err != nil {
-			return err
-		}
-		req.r.PostForm.Add(keptPrefix+field, paper.Named(upload.Filename).ID)
-	}
-	return nil
 }
 
 // keptFiles returns the ids of files with the names that they carry.

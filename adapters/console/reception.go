@@ -117,9 +117,7 @@ func (req *request) postReception() error {
 	form := req.r.PostForm
 	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
 	readFields(&o.Command, form)
-	if err := req.receivePapers(&o.Command); err != nil {
-		return err
-	}
+	readPapers(&o.Command, form)
 	if req.withheld != nil {
 		return req.renderRefusedOpening(o.Procedure, req.withheld)
 	}
@@ -130,7 +128,7 @@ func (req *request) postReception() error {
 		}
 	}
 	opened, err := req.client.OpenCase(req.ctx(), o)
-	if errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrRefused) || errors.Is(err, engine.ErrConflict) {
+	if isRefusal(err) {
 		return req.renderRefusedOpening(o.Procedure, err)
 	}
 	if err != nil {
@@ -175,7 +173,7 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 		"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		notice.Text = req.explainRefusal(&refused.Detail, form)
-	} else if errors.Is(cause, engine.ErrInvalid) {
+	} else if !errors.Is(cause, engine.ErrConflict) {
 		notice.Text = req.explain(cause)
 	}
 	_, status := web.Classify(cause)

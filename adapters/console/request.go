@@ -3,7 +3,6 @@ package console
 import (
 	"bytes"
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -84,33 +83,6 @@ func (req *request) canReceive() bool {
 }
 
 func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
-
-// maxFileBytes limits an uploaded file. A form may be far larger, so that it can be read to its
-// end and shown again without the file that is too large.
-const (
-	maxFileBytes = 64 << 20
-	maxFormBytes = 1 << 30
-)
-
-// removeUploads deletes the temporary files of a parsed form.
-func (req *request) removeUploads() {
-	if form := req.r.MultipartForm; form != nil {
-		_ = form.RemoveAll() // the response has been sent
-	}
-}
-
-// parseForm parses a posted form, which may be multipart.
-func (req *request) parseForm() error {
-	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxFormBytes)
-	err := req.r.ParseForm()
-	if err == nil {
-		err = req.r.ParseMultipartForm(8 << 20)
-	}
-	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return badRequest(err, "nội dung gửi lên không đọc được, hoặc quá lớn", "the submitted form is unreadable or too large")
-	}
-	return nil
-}
 
 // pageBuffers holds the buffers of render.
 var pageBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}

@@ -44,7 +44,7 @@ type Config struct {
 type server struct {
 	Config
 	engine *engine.Engine
-	held   heldForms
+	held   *heldForms
 }
 
 // New returns the console's handler, which is safe for concurrent use. It must be served
@@ -59,7 +59,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 		}
 	}
 	c.Log = web.Logger(c.Log)
-	s, mux := &server{Config: c, engine: eng}, http.NewServeMux()
+	s, mux := &server{Config: c, engine: eng, held: newHeldForms()}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
 	mux.HandleFunc("GET /lookup", s.serveLookup)                               // lookup.go; needs no sign-in
 	mux.Handle("GET /{$}", s.handle((*request).showDesk))                      // desk.go
@@ -111,10 +111,7 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(s.held.hold(w, r)), http.StatusSeeOther)
 			return
 		}
-		if c, err := r.Cookie(ownerCookie); err != nil || c.Value != ownerOf(req.user) {
-			setCookie(w, ownerCookie, ownerOf(req.user), "/", 0)
-		}
-		defer req.removeUploads()
+		s.held.markOwner(w, r, req.user)
 		err := req.load()
 		if err == nil {
 			err = handler(req)
@@ -162,6 +159,9 @@ func (req *request) renderError(err error) {
 // explain returns what went wrong as a sentence. It leaves out the engine's hint, which is
 // meant for whoever writes commands.
 func (req *request) explain(err error) string {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		return sentence(refused.Detail.Reason)
+	}
 	if e, ok := errors.AsType[*engine.Error](err); ok {
 		return sentence(e.Message.In(req.lang))
 	}

@@ -568,7 +568,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	}
 	p.move(b, "an", "submit")
 	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {a + " 1", b + " 1"}})
-	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
+	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ", `value="binh" selected`)
 	p.expect(p.get("binh", "/"), 200, "<h2>Tôi đang xử lý</h2>")
 	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
 	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.fileCase("Vũ Nam") + " 1"}})
@@ -576,9 +576,11 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	if strings.Contains(p.get("binh", "/").text, "Ai đang giữ") {
 		t.Error("who leads nobody sees who has how much")
 	}
-	p.fileCase("Đỗ Minh")
+	c := p.fileCase("Đỗ Minh")
 	p.load(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile))
 	p.expect(p.get("an", "/?many=1"), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
+	got = p.post("an", "/many", url.Values{"do": {"forward"}, "unit": {"lanh-dao"}, "value.reason": {"Sai nơi"}, "case": {c + " 9"}})
+	p.expect(got, http.StatusPreconditionFailed, `value="`+c+` 1" checked`, `value="lanh-dao" selected`, `value="Sai nơi"`)
 }
 
 // A form can be sent again, through Back or from another tab. If it is unchanged, it has
