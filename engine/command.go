@@ -189,5 +189,5 @@ type Result struct {
 
 	after   *casefile.Case // the case after the decision; nil for a replay
 	machine *procedure.Machine
-	opened  map[string]string // the values of an opening
+	opening *request // set if it opened the case
 }

@@ -159,11 +159,14 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 	if err := q.recognise(ctx, r); err != nil {
 		return Result{}, wrap(err)
 	}
+	execute := q.execute
 	if o.Received != "" {
-		return q.openReceivedEarlier(ctx, r)
+		execute = q.openReceivedEarlier
 	}
-	result, err := q.execute(ctx, r)
-	result.opened = r.cmd.Values
+	result, err := execute(ctx, r)
+	if err == nil {
+		result.opening = r
+	}
 	return result, err
 }
 
@@ -215,8 +218,8 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 		return doc, err
 	}
 	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}
-	if r.opened != nil {
-		doc.Notice = q.duplicateNotice(ctx, d, r.opened[d.ApplicantField()], doc.Notice)
+	if r.opening != nil {
+		doc.Notice = q.duplicateNotice(ctx, d, r.opening, doc.Notice)
 	}
 	if doc.Overdue {
 		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names

@@ -7,20 +7,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxNamesakes is how many cases with an applicant's name are examined for a duplicate.
+// maxNamesakes is how many cases with one name or scan are examined for a duplicate.
 const maxNamesakes = 200
 
 // Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open cases
-// of the same procedure whose applicant has the same name, whatever its case and diacritics. It
-// leaves out those whose applicant the caller may not read, and the case that o.ID has opened
-// already. It changes nothing, and only people can tell whether it is the same matter. Errors are
-// as for [Client.Options].
+// of the same procedure that have the same applicant's name or o.Applicant, whatever their case and
+// diacritics, or that were opened with a paper whose first file is the same. It leaves out those
+// whose applicant the caller may not read, and the case that o.ID has opened already. It changes
+// nothing, and only people can tell whether it is the same matter. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {
@@ -36,21 +38,22 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return q.duplicates(ctx, d, self, r.cmd.Values[d.ApplicantField()])
+	return q.duplicates(ctx, d, self, r)
 }
 
 // duplicates returns the numbers of the open cases, other than self, that have the procedure of d
-// and an applicant's name.
-func (c *call) duplicates(ctx context.Context, d *describe.Case, self, name string) (numbers []string, err error) {
-	wanted := record.SearchValues(d.ApplicantField(), name)
-	if len(wanted) == 0 {
-		return nil, nil
+// and something in common with an opening.
+func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r *request) (numbers []string, err error) {
+	wanted := r.likenesses(d.ApplicantField())
+	var ids []uuid.UUID
+	for _, w := range wanted {
+		found, err := c.store.Search(ctx, d.File.District, string(w.Value), maxNamesakes)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		ids = append(ids, found...)
 	}
-	ids, err := c.store.Search(ctx, d.File.District, string(wanted[0].Value), maxNamesakes)
-	if err != nil {
-		return nil, wrap(err)
-	}
-	for _, id := range ids {
+	for _, id := range store.Distinct(ids, len(ids)) {
 		if id.String() == self {
 			continue
 		}
@@ -73,7 +76,7 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self, name stri
 			return nil, wrap(err)
 		}
 		isWanted := func(p store.PrivateValue) bool {
-			return p.Name == wanted[0].Name && bytes.Equal(p.Value, wanted[0].Value)
+			return slices.ContainsFunc(wanted, func(w store.PrivateValue) bool { return p.Name == w.Name && bytes.Equal(p.Value, w.Value) })
 		}
 		if may && slices.ContainsFunc(private, isWanted) {
 			numbers = append(numbers, other.number)
@@ -83,14 +86,30 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self, name stri
 	return numbers, nil
 }
 
+// likenesses returns the search values that a duplicate of an opening would share with it. field
+// has the applicant's name.
+func (r *request) likenesses(field string) (wanted []store.PrivateValue) {
+	for _, name := range [][2]string{{field, r.cmd.Values[field]}, {record.ApplicantName, r.opening.Applicant}} {
+		if values := record.SearchValues(name[0], name[1]); len(values) > 0 {
+			wanted = append(wanted, values[0]) // the other has the same words backwards
+		}
+	}
+	for name, ids := range r.cmd.Documents {
+		files, _ := parsePaper(ids) // the opening itself reports a malformed one
+		wanted = append(wanted, record.ScanSearchValues(name, files)...)
+	}
+	return wanted
+}
+
 // duplicateNotice adds the likely duplicates of a new case to the notice of its answer. The case is
 // durable by now, so a failure to look for them is not reported.
-func (c *call) duplicateNotice(ctx context.Context, d *describe.Case, name string, notice *string) *string {
-	numbers, err := c.duplicates(ctx, d, d.File.ID, name)
+func (c *call) duplicateNotice(ctx context.Context, d *describe.Case, opening *request, notice *string) *string {
+	numbers, err := c.duplicates(ctx, d, d.File.ID, opening)
 	if err != nil || len(numbers) == 0 {
 		return notice
 	}
-	text := i18n.Textf("Có thể trùng: người nộp cùng tên đang có hồ sơ %s của thủ tục này", "Possibly a duplicate: an applicant of the same name has the open case %s of this procedure",
+	text := i18n.Textf("Có thể trùng: hồ sơ %s của thủ tục này đang giải quyết, có cùng người nộp hoặc cùng tệp",
+		"Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file",
 		strings.Join(numbers, ", ")).In(c.client.lang)
 	if notice != nil {
 		text = *notice + ". " + text

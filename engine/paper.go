@@ -268,6 +268,9 @@ func (r *request) paper(name string) (paper casefile.Document, err error) {
 	salt := files[0].Salt // it is secret already, and is erased with the list
 	paper.Commitment = record.Commitment(salt, value)
 	r.private = append(append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value}), record.FileSearchValues(paper)...)
+	if r.opening != nil { // for Client.Duplicates
+		r.private = append(r.private, record.ScanSearchValues(name, files)...)
+	}
 	return paper, nil
 }
 

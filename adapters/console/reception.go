@@ -157,8 +157,8 @@ func (req *request) renderDuplicate(name string, numbers []string) error {
 	last := len(numbers) - 1
 	return req.renderReception(web.Status(web.CodeConflict), &banner{
 		IsError: true, Number: numbers[last], URL: caseURL(numbers[last]), Lines: numbers[:last],
-		Text: req.say("Chưa ghi gì: người nộp cùng tên đang có hồ sơ của thủ tục này:",
-			"Nothing was recorded: an applicant of the same name has an open case of this procedure:"),
+		Text: req.say("Chưa ghi gì: thủ tục này đang có hồ sơ cùng tên người nộp hoặc cùng tệp:",
+			"Nothing was recorded: an open case of this procedure has an applicant of the same name, or the same file:"),
 	}, form)
 }
 

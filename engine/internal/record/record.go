@@ -191,6 +191,15 @@ func FileSearchValues(paper casefile.Document) (found []store.PrivateValue) {
 // no typed text matches it.
 func FileSearchText(file casefile.Commitment) string { return "\x00" + string(file[:]) }
 
+// ScanSearchValues returns the search value that finds a case by the content of a paper's first
+// file, whatever its salt, or nothing for a paper without files. No typed text matches it.
+func ScanSearchValues(paper string, files []File) []store.PrivateValue {
+	if len(files) == 0 {
+		return nil
+	}
+	return []store.PrivateValue{{Name: store.SearchPrefix + "=" + paper, Value: append([]byte{1}, files[0].Digest...)}}
+}
+
 // fileMarks tell the search values of a paper's files apart.
 const fileMarks = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx"
 

@@ -103,7 +103,8 @@ func (ca *caseAudit) auditSearchValue(search store.PrivateValue, values []store.
 		}
 		matches := func(w store.PrivateValue) bool { return w.Name == search.Name && bytes.Equal(w.Value, search.Value) }
 		paper := casefile.Document{Name: p.Name, Files: ca.papers[ca.commitments[p.Seq][p.Name]]}
-		derived := append(record.SearchValues(p.Name, string(p.Value)), record.FileSearchValues(paper)...)
+		files, _, _ := record.DecodeFiles(p.Value) // any other value has none
+		derived := slices.Concat(record.SearchValues(p.Name, string(p.Value)), record.FileSearchValues(paper), record.ScanSearchValues(p.Name, files))
 		if len(p.Value) > 0 && len(search.Value) > 0 && !slices.ContainsFunc(derived, matches) {
 			return ca.wrongSearchValue(search)
 		}
