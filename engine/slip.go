@@ -117,7 +117,7 @@ func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lan
 			continue
 		}
 		d, err := q.readCase(ctx, f.Key)
-		if err == nil && len(d.File.Lacks) > 0 { // the request's words are meant for the applicant
+		if err == nil && len(d.File.Lacks) > 0 && !d.Machine.Confidential { // the request's words are meant for the applicant
 			err = q.addPrivate(ctx, d)
 		}
 		if err != nil {

@@ -113,7 +113,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	p := casePage{
 		Name: c.Heading(), Number: watch.Number(c.Number), Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
-		Duty: uncapitalise(deref(c.Duty)), Wait: uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
+		Duty: view.Uncapitalise(deref(c.Duty)), Wait: view.Uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
 		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
 	}
 	if due := c.DueAt(now); !due.IsZero() {
@@ -306,7 +306,7 @@ type snapshotRow struct{ Day, Unit, Officer, Status string }
 // addWatched fills the case page for a dossier of an official system from its lists.
 func (req *request) addWatched(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
-	p.Duty, p.Applicant, p.Phone = uncapitalise(c.StateTitle), c.Watched.Applicant, c.Watched.Phone
+	p.Duty, p.Applicant, p.Phone = view.Uncapitalise(c.StateTitle), c.Watched.Applicant, c.Watched.Phone
 	if len(c.Watched.Doubts) > 0 {
 		p.Notice = &banner{Text: req.say("Danh sách có chỗ đáng ngờ:", "The list is in doubt:"), Lines: c.Watched.Doubts, IsError: true}
 	} else if c.Watched.Origin != "" {

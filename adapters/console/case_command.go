@@ -99,7 +99,7 @@ func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 			if strings.TrimSpace(strings.Join(f.Fields[i].Given, "")) != "" {
 				return sentence(r.Reason) // it says what is wrong with the value
 			}
-			lacks = append(lacks, uncapitalise(f.Fields[i].Title))
+			lacks = append(lacks, view.Uncapitalise(f.Fields[i].Title))
 		}
 	}
 	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {

@@ -39,7 +39,7 @@ func (req *request) pastReminders(c *view.CaseDetail) (rows []reminderRow) {
 		row, later := reminderRow{When: req.formatMoment(c, e.Seq), By: e.By, Words: e.ReasonText}, c.Journal[i+1:]
 		if at := slices.IndexFunc(later, func(x view.Entry) bool { return e.Officer != "" && (x.Actor == e.Officer || x.For == e.Officer) }); at >= 0 {
 			next := &later[at]
-			row.Response = req.formatMoment(c, next.Seq) + ", " + next.By + ": " + uncapitalise(shortTitle(next.Brief.Action))
+			row.Response = req.formatMoment(c, next.Seq) + ", " + next.By + ": " + view.Uncapitalise(shortTitle(next.Brief.Action))
 		}
 		rows = append(rows, row)
 	}

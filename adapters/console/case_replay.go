@@ -63,7 +63,7 @@ func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
 	}
 	p.layout = req.newLayout(p.Name+" "+p.Number, "")
 	p.Row = p.Rows[0]
-	p.Row.Title = uncapitalise(p.Row.Title)
+	p.Row.Title = view.Uncapitalise(p.Row.Title)
 	if q.Get("at") != "" {
 		p.At = view.Capitalise(view.LongTime(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
 	}

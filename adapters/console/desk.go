@@ -333,7 +333,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		}
 	}
 	if c.For != nil {
-		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, uncapitalise(r.Duty))
+		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
 	}
 	if c.Watched != nil {
 		return r
@@ -341,7 +341,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	r.IsNew = c.Latest.At.After(b.lastVisit) && c.Latest.Actor != b.user.Officer
 	switch {
 	case c.Confirms:
-		r.Remark = c.Latest.By + ": " + uncapitalise(c.Latest.Brief.Action)
+		r.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
 	case *c.Why == view.WhyVacant:
 		r.Remark = b.say("Khuyết người tại %s", "Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
@@ -349,7 +349,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case len(c.Prompts) > 0:
 		r.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
 	case r.IsNew:
-		r.Remark = c.Latest.By + ": " + uncapitalise(shortTitle(c.Latest.Brief.Action))
+		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
 		r.Remark = b.say("Có dấu hiệu cần giải trình", "A sign to check awaits your answer")
 	}
@@ -395,7 +395,7 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 		r.System, r.SystemURL, r.Applicant, r.Duty = w.System, req.Systems[w.System], w.Applicant, c.StateTitle
 	}
 	if r.Applicant != "" {
-		r.Title = uncapitalise(r.Title)
+		r.Title = view.Uncapitalise(r.Title)
 	}
 	return r
 }

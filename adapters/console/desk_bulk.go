@@ -87,7 +87,7 @@ func (req *request) postBulk() error {
 		switch {
 		case isRefusal(err):
 			_, status = web.Classify(err)
-			notice.Lines = append(notice.Lines, watch.Number(number)+": "+uncapitalise(req.explain(err)))
+			notice.Lines = append(notice.Lines, watch.Number(number)+": "+view.Uncapitalise(req.explain(err)))
 			form.Add("case", picked)
 		case err != nil:
 			return err

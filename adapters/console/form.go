@@ -102,7 +102,7 @@ func findOption(options []view.Option, event string) *view.Option {
 func (req *request) warning(option *view.Option) string {
 	var ends []string
 	for _, title := range option.Ends {
-		ends = append(ends, uncapitalise(title))
+		ends = append(ends, view.Uncapitalise(title))
 	}
 	switch {
 	case len(ends) > 0:

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -33,15 +31,6 @@ func say(l i18n.Lang, vi, en string, args ...any) string {
 
 // sentence capitalises a phrase and ends it with a full stop.
 func sentence(s string) string { return view.Capitalise(s) + "." }
-
-// uncapitalise lower-cases the first letter, unless the first word is an acronym.
-func uncapitalise(s string) string {
-	r, n := utf8.DecodeRuneInString(s)
-	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {
-		return s
-	}
-	return string(unicode.ToLower(r)) + s[n:]
-}
 
 // shortTitle drops the parenthesised part at the end of a title.
 func shortTitle(title string) string {

@@ -155,3 +155,33 @@ func TestTheLookupSaysWhatToDo(t *testing.T) {
 	p.move(opened.Number, "an", "bring")
 	p.expect(p.get("", at), http.StatusOK, "Ngày hẹn đã đổi", "23/11; nay là", "25/11")
 }
+
+// A receipt may be seen by others, so the look-up of a confidential case has no officer's words.
+func TestTheLookupOfAConfidentialCase(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "\nroles:", "\nconfidential: true\nroles:", 1))
+	number := p.fileCase("Đỗ Minh")
+	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{
+		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, Items: []string{"Ảnh nhà ông Kha"}, Values: map[string]string{"reason": "Chưa rõ ông Kha xây khi nào"},
+	})
+	p.check(err)
+	page := p.get("", "/lookup?"+url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode())
+	if p.expect(page, http.StatusOK, "<b>2 giấy tờ</b>", "<h2>Bản vẽ</h2>", "được giữ bí mật"); strings.Contains(page.text, "ông Kha") {
+		t.Errorf("the page names whom the case concerns:\n%s", page.text)
+	}
+	p.expect(p.get("chi", "/cases/"+number+"/receipt"), http.StatusNotFound)
+}
+
+// A request to void changes nothing for the applicant. A void is no refusal, and its reason stays inside.
+func TestTheLookupOfAVoidedCase(t *testing.T) {
+	p := newFixtureWith(t, permitWithReceipt)
+	number := p.fileCase("Đỗ Minh")
+	at := "/lookup?" + url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode()
+	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{Event: engine.Void, Actor: "binh", Values: map[string]string{"reason": "Bấm hai lần"}})
+	p.check(err)
+	p.expect(p.get("", at), http.StatusOK, "đang được giải quyết")
+	p.move(number, "an", engine.Confirm)
+	page := p.get("", at)
+	if p.expect(page, http.StatusOK, "đã hủy vì nhập nhầm", "không phải là từ chối"); strings.Contains(page.text, "Bấm hai lần") {
+		t.Error("the page has the reason")
+	}
+}

@@ -173,7 +173,7 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
 		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
-			p.Within, p.Dated = uncapitalise(date.In(req.lang)), true
+			p.Within, p.Dated = view.Uncapitalise(date.In(req.lang)), true
 		}
 	}
 	describer, narrow := moveDescriber{request: req, diagram: g, doc: doc}, g.withGeometry(phoneGeometry)
@@ -210,7 +210,7 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	p.Result, p.WideEnd, p.NarrowEnd = g.result.Title.In(req.lang), g.drawEnd(), narrow.drawEnd()
 	for _, s := range g.m.States {
 		if s.Final() && s != g.result {
-			p.OtherEnds = append(p.OtherEnds, uncapitalise(s.Title.In(req.lang)))
+			p.OtherEnds = append(p.OtherEnds, view.Uncapitalise(s.Title.In(req.lang)))
 		}
 	}
 	return p
@@ -265,7 +265,7 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		switch at := d.diagram.rowOf(b.To); {
 		case s == nil:
 		case s.Final():
-			add(&targets, d.say("kết thúc: %s", "ends: %s", uncapitalise(s.Title.In(d.lang))))
+			add(&targets, d.say("kết thúc: %s", "ends: %s", view.Uncapitalise(s.Title.In(d.lang))))
 			r.OnMainPath = r.OnMainPath || s == d.diagram.result
 		case at > row:
 			add(&targets, d.say("sang bước %s", "on to step %s", d.diagram.rows[at].number))
@@ -281,9 +281,9 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		}[n.Name]
 		list := &values
 		if f := d.diagram.m.Field(n.Name); f != nil {
-			title = uncapitalise(f.Title.In(d.lang))
+			title = view.Uncapitalise(f.Title.In(d.lang))
 		} else if i := slices.IndexFunc(d.doc.Documents, func(doc view.ProcedureDocument) bool { return doc.Name == n.Name }); i >= 0 {
-			title, list = uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &papers
+			title, list = view.Uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &papers
 		}
 		if n.Optional {
 			title += d.say(" nếu có", " if any")

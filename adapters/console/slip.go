@@ -2,9 +2,11 @@ package console
 
 import (
 	"html/template"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -54,16 +56,32 @@ func (req *request) showSlip() error {
 	if err != nil {
 		return err
 	}
-	p := slipPage{layout: req.newLayout(title.In(req.lang), ""), Slip: slip, CaseURL: caseURL(slip.Case), Letters: slip.Code}
-	if slip.Code != "" {
-		p.Site = req.siteURL()
-		code, err := view.QRCode(lookupURL(p.Site, slip.Case, slip.Code))
-		if err != nil {
-			return err
-		}
-		p.QRCode = template.HTML(code)
+	p, err := newSlipPage(&slip, req.siteURL())
+	if err != nil {
+		return err
 	}
+	p.layout, p.CaseURL = req.newLayout(title.In(req.lang), ""), caseURL(slip.Case)
 	return req.render(http.StatusOK, "slip.html", p)
+}
+
+func newSlipPage(slip *view.Slip, site string) (p slipPage, err error) {
+	p = slipPage{Slip: *slip, Letters: slip.Code, Site: strings.TrimSuffix(site, "/")}
+	if slip.Code == "" || site == "" {
+		return p, nil
+	}
+	code, err := view.QRCode(lookupURL(site, slip.Case, slip.Code))
+	p.QRCode = template.HTML(code)
+	return p, err
+}
+
+// RenderSlip writes the slip of a case as a self-contained page for printing. site is the server's
+// public address, for the look-up on a receipt. If it is empty, the receipt has no QR code.
+func RenderSlip(w io.Writer, slip *view.Slip, site string) error {
+	p, err := newSlipPage(slip, site)
+	if err != nil {
+		return err
+	}
+	return execute(w, "slipAlone", i18n.VI, p)
 }
 
 // registerPageSize is the number of cases on a page of the register.

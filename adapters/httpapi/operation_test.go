@@ -23,7 +23,7 @@ var notServed = map[string]string{
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
 	"Overview":     "it is the picture on one page; a program has /reports and /coverage",
 	"Resolve":      "it guesses what people mean, and a program says it",
-	"Slip":         "slips are printed from pages",
+	"Slip":         "slips are printed from pages and from the command line",
 	"Trial":        "whoever drafts a procedure does so on pages, which keep the draft",
 }
 

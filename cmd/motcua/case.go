@@ -19,7 +19,7 @@ func caseCmd(a *app) *cobra.Command {
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a), caseReassignCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
 		caseCorrectCmd(a), caseVoidCmd(a), caseConfirmCmd(a),
-		casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseWatchCmd(a))
+		casePaperCmd(a), caseSlipCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseWatchCmd(a))
 }
 
 func caseOpenCmd(a *app) *cobra.Command {

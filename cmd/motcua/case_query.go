@@ -38,14 +38,14 @@ func caseShowCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				doc.Next = theirs.Options
+				doc = doc.ForApplicant(theirs.Options)
 			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&person, "--as OFFICER", "chỉ hiện những gì người này được xem và được làm (bỏ trống: tất cả)",
-		"Show only what this officer may read and do (default: everything)")
+	a.Flags(c).Add(&person, "--as OFFICER", "chỉ hiện những gì người này được xem và được làm; có thể là applicant (bỏ trống: tất cả)",
+		`Show only what this officer, or "applicant", may read and do (default: everything)`)
 	return c
 }
 

@@ -236,6 +236,12 @@ type Progress struct {
 	Desk Desk `json:"desk"`
 	// Stages are the states that the case has entered, in order.
 	Stages []Stage `json:"stages"`
+	// IsVoided reports that the case was entered by mistake or twice, which decides nothing about
+	// the application.
+	IsVoided bool `json:"voided"`
+	// IsConfidential reports that the procedure is confidential. The subject and the words of
+	// officers are then left out, because they may name whom it concerns.
+	IsConfidential bool `json:"confidential"`
 
 	// IsLate reports that the promised date has passed or, if there is none, that an office is
 	// overdue. A delay within the promised time is no concern of the applicant's.

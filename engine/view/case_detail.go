@@ -99,6 +99,19 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 	return PersonalValues{Number: v.Number, ID: v.ID, Values: nonNil(values)}
 }
 
+// ForApplicant returns the case without the office's own affairs: notes, findings, reminders,
+// requests for corrections, and who had it for how long. The journal keeps what the
+// applicant did and the entries that issued them a slip. next are the applicant's options.
+func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
+	doc := *v
+	doc.Next, doc.Prompts, doc.Inherited, doc.Pending, doc.Item = next, nil, nil, nil, nil
+	doc.Findings, doc.Holders, doc.Timeline = []Finding{}, []HolderTime{}, Timeline{}
+	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
+		return e.Kind != casefile.Opened && e.Actor != casefile.Applicant && len(e.Slips)+len(e.Lacks) == 0
+	})
+	return doc
+}
+
 // Text returns one line per value.
 func (v PersonalValues) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}

@@ -58,6 +58,8 @@ type Product struct {
 	Late       bool                       `json:"late"`               // whether Done is after Due
 	LateBefore bool                       `json:"late_before"`        // whether it was already late when it reached the officer
 	Worked     float64                    `json:"worked_seconds"`     // the working time for which they owed the step, in seconds
+	// DueIsProvisional reports that Due is in a year whose days off are not announced yet.
+	DueIsProvisional bool `json:"due_is_provisional"`
 
 	Offset calendar.Offset `json:"-"` // of local time
 }
@@ -90,7 +92,7 @@ func (v Products) Text(lang i18n.Lang) string {
 	for _, x := range v.Products {
 		due, progress := "-", ""
 		if x.Due != nil {
-			due = FormatDue(*x.Due, x.Offset)
+			due = FormatDue(*x.Due, x.Offset) + ProvisionalNote(x.DueIsProvisional).In(lang)
 		}
 		switch {
 		case x.LateBefore:

@@ -6,6 +6,7 @@ import (
 
 	"rsc.io/qr"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -24,54 +25,88 @@ const (
 	SlipRegister   = SlipKind("register")
 )
 
-// SlipForm is a prescribed form. Source is the circular that prescribes it, and Title is its
-// heading. HeadSigns means that the head of the office signs, rather than the author.
+// SlipForm is a prescribed form.
 type SlipForm struct {
-	Kind          SlipKind
-	Number        string
-	Source, Title string
-	HeadSigns     bool
+	Kind      SlipKind `json:"kind"`        // which slip it is
+	Number    string   `json:"form_number"` // the number of the form in Source
+	Source    string   `json:"source"`      // the circular that prescribes it
+	Title     string   `json:"title"`       // its heading
+	HeadSigns bool     `json:"head_signs"`  // whether the head of the office signs, rather than the author
 }
 
 // Slip is a form, filled in. The form is prescribed, so its text is always Vietnamese. Unknown
 // values are "".
 type Slip struct {
 	SlipForm
-	Case         string // the case number
-	Ward, Office string // the issuer
-	Day          string // the date of issue
-	Applicant    string
-	Address      string
-	Phone        string
-	ResultBy     string // how the applicant wants to get the result
-	Procedure    string
-	Papers       []string // handed in so far, or asked for by a supplement request
-	Values       []Value  // what else was entered when the case was opened
-	Desk         Desk     // whom the applicant may call
-	Reason       string
-	Limit        string // the time that the procedure allows
-	Received     string
-	Due          string // when the result is promised, or the papers are due
-	Before       string // the date promised before an apology
-	Signer       string
-	Handovers    []SlipHandover
-	Cases        []SlipCase
+	Case      string         `json:"case"`                // the case number
+	Ward      string         `json:"ward"`                // the name of the ward that issues it
+	Office    string         `json:"office"`              // the name of the unit that issues it
+	Day       string         `json:"day"`                 // the date of issue
+	Applicant string         `json:"applicant"`           // the applicant's name
+	Address   string         `json:"address"`             // their address
+	Phone     string         `json:"phone"`               // their telephone number or e-mail address
+	ResultBy  string         `json:"result_by"`           // how they want to get the result
+	Procedure string         `json:"procedure"`           // the title of the procedure
+	Papers    []string       `json:"papers,omitempty"`    // handed in so far, or asked for by a supplement request
+	Values    []Value        `json:"values,omitempty"`    // what else was entered when the case was opened
+	Desk      Desk           `json:"desk"`                // whom the applicant may call
+	Reason    string         `json:"reason"`              // the reason that was given for the move
+	Limit     string         `json:"limit"`               // the time that the procedure allows
+	Received  string         `json:"received"`            // when the dossier was received
+	Due       string         `json:"due"`                 // when the result is promised, or the papers are due
+	Before    string         `json:"before"`              // the date promised before an apology
+	Signer    string         `json:"signer"`              // the name of who signs
+	Handovers []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet
 	// Corrected is the day of the last correction since the slip was issued, or "". The slip has
 	// the corrected values.
-	Corrected string
+	Corrected string `json:"corrected"`
 	// Code is printed on a receipt: eight letters with which anyone may look the case up.
-	Code string
-	// Next is the cursor of the register's next page, or "" on the last.
-	Next string
+	Code string `json:"code"`
+
+	// Cases are the rows of the register. Next is the cursor of its next page, or "" on the last.
+	Cases []SlipCase `json:"-"`
+	Next  string     `json:"-"`
+}
+
+// Text returns what is filled in on the slip of a case, without the form's own wording.
+func (s Slip) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line("%s", s.Title)
+	var rows Table
+	row := func(vi, en, text string) {
+		if text != "" {
+			rows.Row(p.Say(vi, en)+":", text)
+		}
+	}
+	row("Mã hồ sơ", "Case", s.Case)
+	row("Đã đính chính ngày", "Corrected on", s.Corrected)
+	row("Nơi cấp", "Issued by", strings.TrimPrefix(s.Office+", "+s.Ward, ", "))
+	row("Thủ tục", "Procedure", s.Procedure)
+	row("Người nộp", "Applicant", s.Applicant)
+	row("Địa chỉ", "Address", s.Address)
+	row("Điện thoại", "Telephone", s.Phone)
+	rows = append(rows, mapSlice(s.Values, Value.row)...)
+	row("Giấy tờ", "Papers", strings.Join(s.Papers, "; "))
+	row("Lý do", "Reason", s.Reason)
+	row("Nhận hồ sơ lúc", "Received", s.Received)
+	row("Đã hẹn trước đó", "Promised before", s.Before)
+	row("Hạn", "Due", s.Due)
+	row("Tám chữ cái để tra cứu", "Code for the look-up", s.Code)
+	row("Người ký", "Signed by", s.Signer)
+	p.Table("", 2, rows...)
+	p.Table("  ", 3, mapSlice(s.Handovers, func(h SlipHandover) []string { return []string{h.At, h.From + " → " + h.To, h.Result} })...)
+	return p.String()
 }
 
 // SlipHandover is a row of the control sheet: one unit hands the case to another.
 type SlipHandover struct {
-	From, To     string
-	Giver, Taker string // officers; "" if unknown
-	At           string
-	Result       string // whether the giver was early, on time or late
-	Note         string
+	From   string `json:"from"`   // the name of the unit that gives
+	To     string `json:"to"`     // the name of the unit that takes
+	Giver  string `json:"giver"`  // the name of the officer who gives; "" if unknown
+	Taker  string `json:"taker"`  // the name of the officer who takes; "" if unknown
+	At     string `json:"at"`     // when
+	Result string `json:"result"` // whether the giver was early, on time or late
+	Note   string `json:"note"`   // a remark on the handover
 }
 
 // SlipCase is a row of the register.

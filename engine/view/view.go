@@ -19,6 +19,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -86,9 +87,13 @@ func inParentheses(items []string, sep string) string {
 	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
 }
 
-// Uncapitalise puts the first letter in lower case, for use inside a sentence.
+// Uncapitalise puts the first letter in lower case, for use inside a sentence, unless the first
+// word is an acronym.
 func Uncapitalise(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
+	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {
+		return s
+	}
 	return strings.ToLower(s[:n]) + s[n:]
 }
 

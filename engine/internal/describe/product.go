@@ -63,7 +63,7 @@ func (c *Case) product(e *casefile.Entry, before *casefile.Case, ledger *casefil
 	p.Duty, p.Did = orNull(state.Duty.In(c.Lang)), state.Move(e.Event).Title.In(c.Lang)
 	p.Received = appointedAt(c.Register.Timeline, e.Actor, before.Holder, receivedAt, e.At)
 	if state.Works() { // otherwise the office was not the one waited for
-		p.Due = timeOrNull(before.Visit.Due)
+		p.Due, p.DueIsProvisional = timeOrNull(before.Visit.Due), view.IsProvisional(c.Calendar(), before.Visit.Due)
 	}
 	p.Late = p.Due != nil && e.At.After(*p.Due)
 	p.LateBefore = p.Late && p.Received.After(*p.Due)

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func caseSlipCmd(a *app) *cobra.Command {
+	var q caseQuery
+	var out, server string
+	c := &cobra.Command{
+		Use:   "slip CASE [KIND]",
+		Short: a.Say("In lại giấy hẹn hoặc một phiếu khác của hồ sơ", "Print a case's receipt or another slip again"),
+		Long: a.Say(`LOẠI là receipt (giấy hẹn, mặc định), supplement_request, refusal, apology, stop_notice hoặc control_sheet. Lệnh in nội dung của phiếu
+mới nhất thuộc loại ấy; với --out thì ghi ra một trang theo đúng mẫu, để mở bằng trình duyệt và in.`,
+			`Print what is filled in on the latest slip of a kind: receipt (the default), supplement_request, refusal,
+apology, stop_notice or control_sheet. With --out, write the prescribed form as a page to print from a
+browser. The forms are Vietnamese.`),
+		Example: "  motcua case slip 0001\n  motcua case slip 0001 receipt --out receipt.html --server https://motcua.phuong.example",
+		Args:    cobra.RangeArgs(1, 2),
+		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
+			kind := view.SlipReceipt
+			if len(args) > 1 {
+				kind = view.SlipKind(args[1])
+			}
+			if kind == view.SlipRegister {
+				return cli.BadInput("sổ theo dõi không phải phiếu của một hồ sơ; hãy in từ trang Tiếp nhận",
+					"the register is not the slip of one case; print it from the reception page")
+			}
+			ref, err := q.resolve(ctx, s, args[0])
+			if err != nil {
+				return err
+			}
+			slip, err := s.Slip(ctx, engine.SlipQuery{Kind: kind, Case: ref})
+			if err != nil || out == "" {
+				return a.PrintResult(slip, err)
+			}
+			return cli.WriteFile(out, func(w io.Writer) error { return console.RenderSlip(w, &slip, server) })
+		}),
+	}
+	q.add(a, c)
+	a.Flags(c).Add(&out, "--out FILE", "ghi phiếu theo mẫu ra tệp HTML này", "Write the form to FILE, in HTML")
+	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ, để in mã QR tra cứu trên giấy hẹn", "Put a QR code for the look-up at this address on a receipt")
+	return c
+}
