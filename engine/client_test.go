@@ -297,7 +297,8 @@ func (p *probed) questions() []question {
 			return c.Duplicates(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": markedName}}})
 		}},
 		{"Dues", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Dues(ctx, ref, "") }},
-		{"Feed", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Feed(ctx, -1, 100) }},
+		{"Feed", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Feed(ctx, view.FeedID{}, 100) }},
+		{"FeedStart", 0, func(ctx ctx, c client, _ string) (any, error) { return c.FeedStart(ctx, nil) }},
 		{"Journal", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			var all []casefile.Entry
 			for entry, err := range c.Journal(ctx, ref, -1) {

@@ -273,6 +273,9 @@ type Roster struct {
 	People map[string]organisation.Person
 	// Timeline has the units and posts of every instant.
 	Timeline *organisation.Timeline
+	// Epoch is the id of the district's latest epoch, or "". A credential from another one may have
+	// been revoked in the hours that were lost; see [Engine.BeginEpoch].
+	Epoch string
 }
 
 // HasServedSince reports whether an officer has had a post without a break from an instant
@@ -302,7 +305,7 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 		if err != nil {
 			return nil, err
 		}
-		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline}
+		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID}
 	}
 	return all, nil
 }

@@ -45,7 +45,8 @@ type caches struct {
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
-// only while [Engine.Run] runs or when [Engine.Settle] is called.
+// only while [Engine.Run] runs or when [Engine.Settle] is called. It writes nothing, unless the store
+// has gone back in time; see [Engine.BeginEpoch].
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
@@ -62,7 +63,11 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	return &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: new(caches)}, nil
+	e := &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: new(caches)}
+	if err := n.Guard(ctx, e.guard()); err != nil {
+		return nil, wrap(err)
+	}
+	return e, nil
 }
 
 // Now returns the instant at which a command would be decided, in UTC and truncated to
@@ -99,7 +104,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	defer background.Wait()
 	background.Go(func() { e.watchPlans(ctx) })
 	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
-	e.node.Loop(ctx, e.config.Poll)
+	e.node.Run(ctx, e.config.Poll)
 	return nil
 }
 
@@ -257,6 +262,9 @@ type Config struct {
 	// Log receives the failures that no caller sees, such as those of Run, without personal
 	// data. If it is nil, they are discarded.
 	Log *slog.Logger
+	// OnEpoch, if set, is called for each epoch that this engine begins, perhaps concurrently. It must
+	// not use the engine.
+	OnEpoch func(view.Epoch)
 	// Random supplies ids and salts; the default is crypto/rand. Any other source makes
 	// salts guessable, and is only for simulations that must be repeatable.
 	Random io.Reader

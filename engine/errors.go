@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -29,6 +30,9 @@ var (
 	ErrDenied = errors.New("denied")
 	// ErrInvalid means that the command, file or configuration itself is faulty.
 	ErrInvalid = errors.New("invalid")
+	// ErrGone means that a position in a log belongs to a history that is lost. The error wraps a
+	// *LostError.
+	ErrGone = errors.New("lost history")
 	// ErrCorrupt means that the stored data is inconsistent or unreadable.
 	ErrCorrupt = errors.New("corrupt")
 	// ErrUnavailable means that the store failed or the context ended. The outcome of a
@@ -152,6 +156,8 @@ func wrap(err error) error {
 		return err
 	case isHeld:
 		return errHeld(hold)
+	case errors.Is(err, register.ErrLeft):
+		return errLeft(err)
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
 		return newError(ErrUnavailable,

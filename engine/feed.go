@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"cmp"
 	"context"
+	"math"
 
 	"github.com/google/uuid"
 
@@ -12,13 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Feed returns at most limit entries of the log of the client's district, after a position (0
+// Feed returns at most limit entries of the log of the client's district, after a position (zero
 // for the beginning), in order. Positions count from 1 in commit order and without gaps, so a
 // caller that continues from the last one misses nothing. Events have no personal values. A limit
 // below 1 is an ErrInvalid. The entries of confidential cases that are closed to the caller are left out.
+// A position that a restore or a failover has lost is an ErrGone.
 //
 // A position belongs to one log: after a merger, follow each district that the ward continues.
-func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []view.Event, err error) {
+func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
 	ctx, q, err := c.beginRegisterQuery(ctx) // what is only projected has no position yet
 	if err != nil {
 		return nil, err
@@ -30,8 +33,15 @@ func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []vie
 	if limit < 1 {
 		return nil, newError(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
 	}
+	state, err := q.register(ctx, district) // before the log, so that no lost entry gets a later epoch
+	if err == nil {
+		err = checkFeedID(state, math.MaxInt64, after)
+	}
+	if err != nil {
+		return nil, err
+	}
 	cases := map[uuid.UUID]*describe.Case{} // nil for a hidden case
-	for rec, err := range q.store.Log(ctx, district, after) {
+	for rec, err := range q.store.Log(ctx, district, after.Position) {
 		var entry casefile.Entry
 		if err == nil {
 			entry, err = record.DecodeEntry(rec)
@@ -57,6 +67,7 @@ func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []vie
 			continue
 		}
 		events = append(events, view.Event{
+			ID:       view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String(),
 			Position: rec.Position, District: district, Case: d.File.ID, Number: d.Number, Procedure: d.Machine.Name,
 			Title: d.Machine.Title.In(c.lang), Entry: d.Entry(&entry), IsConfidential: d.Machine.Confidential,
 		})
@@ -65,4 +76,30 @@ func (c *Client) Feed(ctx context.Context, after int64, limit int) (events []vie
 		}
 	}
 	return events, nil
+}
+
+// FeedStart returns where a follower goes on who has read the log of the client's district up to a
+// position: the same position in the current epoch. For nil it returns the end of the log. A
+// position that the log has lost, or has never had, is an ErrGone.
+func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID, error) {
+	ctx, q, err := c.begin(ctx)
+	if err != nil {
+		return view.FeedID{}, err
+	}
+	district, err := q.districtFor(ctx, OpFeed)
+	if err != nil {
+		return view.FeedID{}, err
+	}
+	state, err := q.register(ctx, district)
+	if err != nil {
+		return view.FeedID{}, err
+	}
+	ends, err := q.store.Districts(ctx, district)
+	if err != nil || len(ends) == 0 {
+		return view.FeedID{}, cmp.Or[error](wrap(err), noDistrict(district))
+	}
+	if after == nil {
+		return view.FeedID{Epoch: state.Epoch().ID, Position: ends[0].Log}, nil
+	}
+	return view.FeedID{Epoch: state.Epoch().ID, Position: after.Position}, checkFeedID(state, ends[0].Log, *after)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -119,7 +120,7 @@ func (c *call) casesByID(ctx context.Context, ref string, logs func() ([]string,
 }
 
 func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
-	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), strings.ToLower(ref)}) {
+	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)}) {
 		n, ok := store.ParseNumber(text)
 		if !ok {
 			continue
@@ -134,6 +135,12 @@ func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]str
 	}
 	return nil, nil
 }
+
+// epochMark matches the mark of an epoch in a case number in lower case.
+var epochMark = regexp.MustCompile(`-r(\d{6}-\d{4})`)
+
+// lowerNumber writes a case number as a district without an office code has it.
+func lowerNumber(ref string) string { return epochMark.ReplaceAllString(strings.ToLower(ref), "-R$1") }
 
 // casesNumbered returns the cases with a number. Districts that share an office code may each
 // have one. A child case is found through its parent, and may be in another log.

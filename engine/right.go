@@ -44,6 +44,7 @@ const (
 	OpTokenNew         Operation = "token.new"
 	OpTokenList        Operation = "token.list"
 	OpTokenRevoke      Operation = "token.revoke"
+	OpTokenApprove     Operation = "token.approve"
 	OpPasswordChange   Operation = "password.change"
 	OpPasswordReset    Operation = "password.reset"
 )
@@ -107,6 +108,7 @@ var Rights = []Right{
 	{OpTokenNew, bilingual("Tạo khóa truy cập cho chương trình", "Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpTokenList, bilingual("Xem khóa truy cập", "List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
 	{OpTokenRevoke, bilingual("Thu hồi khóa truy cập", "Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpTokenApprove, bilingual("Duyệt lại khóa truy cập sau khi khôi phục dữ liệu", "Approve a token again after a restore"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpPasswordChange, bilingual("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpPasswordReset, bilingual("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }

@@ -11,6 +11,7 @@ import (
 // auditPage offers the audit of a district and its exports.
 type auditPage struct {
 	layout
+	Epochs    []string      // the breaks in the history of the audited district
 	Districts []view.Choice // those that the user may audit
 	Audited   string        // the selected district
 	Result    *auditResult
@@ -57,6 +58,11 @@ func (req *request) showAudit() error {
 	for _, d := range all.Districts {
 		if req.can(engine.OpAudit, d.District) {
 			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
+		}
+		if d.District == district {
+			for _, e := range d.Epochs {
+				p.Epochs = append(p.Epochs, e.Message().In(req.lang))
+			}
 		}
 	}
 	if req.Export != nil && req.can(engine.OpAuditExport, district) {

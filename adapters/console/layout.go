@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -26,7 +27,8 @@ type layout struct {
 	OtherLanguageURL string // this page in the other language
 	Hold             string // says that the clock is in doubt
 	MayConfirmClock  bool
-	Demo             bool // users have no passwords
+	Epoch            string // says that work was lost lately, or that the district has moved away
+	Demo             bool   // users have no passwords
 }
 
 // navTab is a link in the navigation bar.
@@ -93,6 +95,7 @@ func (req *request) newLayout(title, tab string) layout {
 	if req.hold != nil {
 		l.Hold, l.MayConfirmClock = req.hold.Text(req.lang), req.can(engine.OpClockConfirm, "")
 	}
+	l.Epoch = req.epochNotice()
 	if req.cal != nil { // else this is the error page of load
 		l.Day, l.Clock = view.LongDate(req.cal.DateOf(req.now)).In(req.lang), req.cal.Local(req.now).Format("15:04")
 	}
@@ -125,6 +128,25 @@ func (req *request) newLayout(title, tab string) layout {
 	}
 	l.OtherLanguageURL = req.otherLanguageURL(q)
 	return l
+}
+
+// epochNoticeLife is how long every page names the lost hours. The audit page always does.
+const epochNoticeLife = 7 * 24 * time.Hour
+
+// epochNotice returns what the user must know of the latest epoch of their district, or "".
+func (req *request) epochNotice() string {
+	if len(req.home.Epochs) == 0 {
+		return ""
+	}
+	switch e := req.home.Epochs[len(req.home.Epochs)-1]; {
+	case e.HasLeft():
+		return req.say("Chú ý: ", "Note: ") + e.Message().In(req.lang) + "."
+	case e.IsLoss() && req.now.Sub(e.At) < epochNoticeLife:
+		return req.say("Chú ý: ", "Note: ") + e.Message().In(req.lang) + req.say(
+			". Hãy làm lại việc của những giờ ấy; hồ sơ không tìm thấy thì tiếp nhận lại, ghi giờ đã nhận trên giấy hẹn.",
+			". Repeat the work of those hours. Receive a missing dossier again, with the time of receipt that is on its slip.")
+	}
+	return ""
 }
 
 // banner reports the outcome of an action at the top of a page.

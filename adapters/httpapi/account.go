@@ -32,6 +32,17 @@ func (c *call) revokeToken(in *struct {
 	return account.Tokens(c.ctx(), in.District)
 }
 
+func (c *call) approveToken(in *struct {
+	Token    string `path:"token" maxLength:"64" doc:"The id of a token"`
+	District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
+}) (doc view.Tokens, err error) {
+	account := c.Access.As(c.caller, c.lang)
+	if err := account.ApproveToken(c.ctx(), in.District, in.Token); err != nil {
+		return doc, err
+	}
+	return account.Tokens(c.ctx(), in.District)
+}
+
 func (c *call) updatePassword(in *struct {
 	Body struct {
 		Current string `json:"current_password" maxLength:"1000" doc:"The current password"`

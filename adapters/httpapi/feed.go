@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"reflect"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -44,6 +44,7 @@ type event struct {
 type tail struct {
 	subscribers int // guarded by tails.mu
 	stop        context.CancelFunc
+	lost        chan struct{} // closed when the tail's end is no longer part of the log
 
 	mu     sync.Mutex
 	events []event       // the latest events, without gaps
@@ -53,6 +54,7 @@ type tail struct {
 
 type tailKey struct {
 	district string
+	epoch    string
 	lang     i18n.Lang
 }
 
@@ -69,7 +71,7 @@ func (s *server) subscribe(k tailKey, from int64) (t *tail, unsubscribe func()) 
 	defer s.tails.mu.Unlock()
 	if t = s.tails.all[k]; t == nil {
 		ctx, stop := context.WithCancel(context.Background())
-		t = &tail{stop: stop, end: from, grown: make(chan struct{})}
+		t = &tail{stop: stop, end: from, lost: make(chan struct{}), grown: make(chan struct{})}
 		s.tails.all[k] = t
 		go t.poll(ctx, s, k)
 	}
@@ -90,7 +92,11 @@ func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
 	defer ticker.Stop()
 	reader := s.engine.Operator().In(k.lang).Within(k.district) // each subscriber's right is checked before they get an event
 	for {
-		more, err := readEvents(ctx, reader, t.end)
+		more, err := readEvents(ctx, reader, view.FeedID{Epoch: k.epoch, Position: t.end})
+		if errors.Is(err, engine.ErrGone) {
+			close(t.lost)
+			return
+		}
 		if err != nil && ctx.Err() == nil {
 			s.Log.ErrorContext(ctx, "cannot follow a log", "district", k.district, "error", err)
 		}
@@ -132,7 +138,7 @@ func (t *tail) lastPosition() int64 {
 }
 
 // readEvents reads up to maxEvents entries of the log of a client's district, and encodes them.
-func readEvents(ctx context.Context, client *engine.Client, after int64) ([]event, error) {
+func readEvents(ctx context.Context, client *engine.Client, after view.FeedID) ([]event, error) {
 	found, err := client.Feed(ctx, after, maxEvents)
 	events := make([]event, len(found))
 	for i := range found {
@@ -140,7 +146,7 @@ func readEvents(ctx context.Context, client *engine.Client, after int64) ([]even
 		if err != nil {
 			return nil, err
 		}
-		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %d\nevent: entry\ndata: %s\n\n", found[i].Position, data), found[i].IsConfidential}
+		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %s\nevent: entry\ndata: %s\n\n", found[i].ID, data), found[i].IsConfidential}
 	}
 	return events, err
 }
@@ -149,43 +155,38 @@ func readEvents(ctx context.Context, client *engine.Client, after int64) ([]even
 // document.
 func mountFeed(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
-		Description: "Server-sent events named entry; each has its log position as id and a JSON document as data",
+		Description: "Server-sent events named entry; each has an id to resume after, and a JSON document as data",
 		Content: map[string]*huma.MediaType{"text/event-stream": {
 			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.Event](), true, ""),
 		}},
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's. A position belongs to one log, so after a merger also follow each district listed in continues"`
-		After    string `query:"after" pattern:"^[0-9]{1,18}$" doc:"Start after this log position, or 0 for the whole log; defaults to new entries only" example:"0"`
-		Last     string `header:"Last-Event-ID" pattern:"^[0-9]{1,18}$" doc:"The same as after; browsers send it when they reconnect"`
+		After    string `query:"after" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"Start after the event with this id, or 0 for the whole log; defaults to new entries only. An id that a restore has lost gets 410" example:"0"`
+		Last     string `header:"Last-Event-ID" pattern:"^([0-9a-f]{16}-)?[0-9]{1,18}$" doc:"The same as after; browsers send it when they reconnect"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		district := cmp.Or(in.District, c.caller.District)
-		err := c.within(district).Can(ctx, engine.OpFeed, "")
-		var health engine.Health
-		if err == nil {
-			health, err = s.engine.Health(ctx)
+		var after *view.FeedID
+		if seen, ok := view.ParseFeedID(cmp.Or(in.Last, in.After)); ok { // on a reconnect the header overrides the URL
+			after = &seen
 		}
+		start, err := c.within(district).FeedStart(ctx, after)
 		if err != nil {
 			return nil, c.toProblem(err)
 		}
-		position := health.Positions[district]
-		for _, seen := range []string{in.After, in.Last} { // on a reconnect the header overrides the URL
-			if seen != "" {
-				position, _ = strconv.ParseInt(seen, 10, 64) // at most 18 digits
-			}
-		}
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
-			c.stream(w, district, min(position, health.Positions[district]))
+			c.stream(w, district, start)
 		}}, nil
 	})
 }
 
 // stream sends the entries after a position until the client disconnects or loses its
-// right, or the server stops.
-func (c *call) stream(w http.ResponseWriter, district string, position int64) {
-	ctx, control, k := c.ctx(), http.NewResponseController(w), tailKey{district, c.lang}
+// right, an epoch begins, or the server stops.
+func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
+	ctx, control, k := c.ctx(), http.NewResponseController(w), tailKey{district, start.Epoch, c.lang}
+	position := start.Position
 	t, unsubscribe := c.subscribe(k, position)
 	defer unsubscribe()
 	w.Header().Set("Content-Type", "text/event-stream")
@@ -199,7 +200,7 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 		if !buffered || slices.ContainsFunc(events, func(e event) bool { return e.isConfidential }) {
 			end := t.lastPosition()
 			var err error
-			if events, err = readEvents(ctx, c.within(district), position); err != nil {
+			if events, err = readEvents(ctx, c.within(district), view.FeedID{Epoch: k.epoch, Position: position}); err != nil {
 				return
 			}
 			if len(events) < maxEvents {
@@ -227,6 +228,8 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 		case <-ctx.Done():
 			return
 		case <-c.Stopping:
+			return
+		case <-t.lost:
 			return
 		case <-grown:
 		case <-heartbeat.C:

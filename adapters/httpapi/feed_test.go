@@ -3,13 +3,18 @@ package httpapi_test
 import (
 	"bufio"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -140,4 +145,50 @@ func BenchmarkFeeds(b *testing.B) {
 		}
 	}
 	b.ReportMetric(float64(each), "B/feed")
+}
+
+// After an epoch has begun, no token works until an administrator approves it. A follower goes on
+// from a position that survived, and is told of one that did not.
+func TestAFollowerAcrossAnEpoch(t *testing.T) {
+	stop := make(chan struct{})
+	w := newFixture(t, stop)
+	server := httptest.NewServer(w)
+	defer server.Close()
+	defer close(stop)
+	const opening = `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone)
+	begun, err := w.BeginEpoch(t.Context(), "xa-a")
+	check(t, err)
+	epoch := begun.Epochs[0].ID
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases", "").expect(http.StatusUnauthorized)
+	w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases", "").expect(http.StatusOK)
+
+	w.tokens["xa-a/binh"] = w.newToken(t, "xa-a", "binh", time.Hour).Secret
+	session, _, err := w.people.StartSession(t.Context(), "xa-a", "chi")
+	check(t, err)
+	administrator, err := w.people.AuthenticateSession(t.Context(), session)
+	check(t, err)
+	all, err := w.people.Operator(i18n.EN).Tokens(t.Context(), "xa-a")
+	check(t, err)
+	ans := all.Tokens[slices.IndexFunc(all.Tokens, func(t view.Token) bool { return t.Officer == "an" && t.IsSuspended })]
+	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/tokens/"+ans.ID+"/approval", "").expect(http.StatusForbidden)
+	check(t, w.people.As(administrator, i18n.EN).ApproveToken(t.Context(), "", ans.ID))
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
+
+	var gone httpapi.Problem
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone, &gone)
+	if gone.After != epoch+"-1" || *gone.Position != 1 {
+		t.Errorf("%+v", gone)
+	}
+	for _, last := range []string{"1", gone.After} {
+		if _, e := w.follow(t, server.URL, "xa-a/an", last).next(t); e.ID != epoch+"-2" {
+			t.Errorf("after %s: %+v", last, e)
+		}
+	}
+	_, err = w.BeginEpoch(t.Context(), "xa-a")
+	check(t, err)
+	if _, err := w.people.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
+		t.Errorf("a session outlives its epoch: %v", err)
+	}
 }

@@ -40,11 +40,12 @@ var operationDescriptions = map[string]string{
 	"find":     "Takes the same filters and pages as the list of cases. The applicant is named where the caller may read the name.",
 	"products": "A piece of work is a case received or a step completed. Each is judged against the due of its step.",
 	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
-		"so a client that comes back with the last one it has handled misses nothing.",
+		"so a client that comes back with the id of the last event it has handled misses nothing.",
 
-	"token-list":      "Lists the tokens that are still valid, without their secrets. An officer sees their own, an administrator everyone's.",
+	"token-list":      "Lists the tokens that are still valid or suspended, without their secrets. An officer sees their own, an administrator everyone's.",
 	"token-new":       "A program that sends the secret as a bearer token acts as the caller, with the caller's rights.",
 	"token-revoke":    "The response lists the tokens that remain.",
+	"token-approve":   "After a restore every token is suspended, because it may have been revoked in the lost hours. The response lists the tokens.",
 	"password-change": "Needs the current password, and the second factor if the account has one. Tokens are not revoked.",
 	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
 

@@ -59,6 +59,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"token-list", "an", http.MethodGet, "/tokens", ""},
 	{"password-change", "binh", http.MethodPut, "/password", `{"current_password": "ngựa đúng pin ghim", "new_password": "chín con trâu vàng"}`},
 	{"invitation-new", "chi", http.MethodPost, "/invitations", `{"officer": "binh"}`},
+	{"token-approve", "chi", http.MethodPost, "/tokens/{token}/approval", ""},
 	{"token-revoke", "an", http.MethodDelete, "/tokens/{token}", ""},
 	{"district-erase", "chi", http.MethodDelete, "/districts/xa-a/names/binh", ""},
 }

@@ -101,6 +101,8 @@ var operations = []operation{
 		text("Cấp cho mình một khóa truy cập; chỉ hiện một lần", "Create a token for the caller; it is shown only once")},
 	{"token-revoke", http.MethodDelete, "/tokens/{token}", engine.OpTokenRevoke, handle((*call).revokeToken),
 		text("Thu hồi ngay một khóa truy cập", "Revoke a token immediately")},
+	{"token-approve", http.MethodPost, "/tokens/{token}/approval", engine.OpTokenApprove, handle((*call).approveToken),
+		text("Duyệt lại một khóa truy cập tạm ngừng sau khi khôi phục dữ liệu", "Approve a token again that a restore has suspended")},
 	{"password-change", http.MethodPut, "/password", engine.OpPasswordChange, handle((*call).updatePassword),
 		text(
 			"Đổi mật khẩu của mình; trả về các khóa truy cập vẫn dùng được",

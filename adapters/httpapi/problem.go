@@ -32,6 +32,9 @@ type Problem struct {
 	Allowed []string       `json:"allowed,omitempty" doc:"The events that are possible now"`
 	Since   []view.Entry   `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
 	Faults  []InvalidInput `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
+
+	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position that the follower's log is known to share with this one"`
+	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, after which to go on"`
 }
 
 // InvalidInput is one fault in the input.
@@ -81,6 +84,10 @@ func (c *call) toProblem(err error) *Problem {
 	}
 	code, _ := web.Classify(err)
 	p := newProblem(code, c.lang)
+	if lost, ok := errors.AsType[*engine.LostError](err); ok {
+		p.Position, p.After, p.Detail = &lost.Shared.Position, lost.Shared.String(), i18n.ErrorText(err).In(c.lang)
+		return p
+	}
 	if web.IsHold(err) {
 		p.Detail = i18n.ErrorText(err).In(c.lang)
 		return p

@@ -61,6 +61,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"coverage":          {http.MethodGet, "/coverage", ""},
 	"token-list":        {http.MethodGet, "/tokens?district={district}", ""},
 	"token-new":         {http.MethodPost, "/tokens", `{"days": 1}`},
+	"token-approve":     {http.MethodPost, "/tokens/{token}/approval?district={district}", ""},
 	"token-revoke":      {http.MethodDelete, "/tokens/{token}?district={district}", ""},
 	"password-change":   {http.MethodPut, "/password", `{"current_password": "wrong", "new_password": "wrong"}`},
 	"invitation-new":    {http.MethodPost, "/invitations", `{"officer": "{officer}", "district": "{district}"}`},

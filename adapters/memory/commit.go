@@ -80,10 +80,11 @@ func (d *district) isCurrent(c *store.Change) bool {
 	return row.Seq == c.Expect && row.At.Equal(c.Since)
 }
 
-// knewRegister reports whether the decision saw every register record made before its last entry.
+// knewRegister reports whether the decision saw the district's epoch, and every register record made
+// before its last entry.
 func (d *district) knewRegister(c *store.Change) bool {
 	n := int64(len(d.register))
-	return c.Register == n || c.Register < n && !d.register[c.Register].At.Before(c.Row.At)
+	return c.Epoch.Equal(d.epoch) && (c.Register == n || c.Register < n && !d.register[c.Register].At.Before(c.Row.At))
 }
 
 // assignNumber returns the number of the case, and counts it in its series if the change opens it.

@@ -46,6 +46,7 @@ type Store struct {
 }
 
 type district struct {
+	epoch     time.Time // of the last register record of store.EpochKind
 	cases     map[uuid.UUID]*storedCase
 	log       []*store.Record // position n is at index n-1
 	commands  map[uuid.UUID]*store.Record

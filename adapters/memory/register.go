@@ -34,6 +34,9 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		for _, r := range records {
 			r.Bytes = bytes.Clone(r.Bytes)
 			d.register = append(d.register, r)
+			if r.Kind == store.EpochKind {
+				d.epoch = r.At
+			}
 		}
 		d.last = last
 		s.advanceClock(last)

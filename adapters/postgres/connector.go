@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"errors"
@@ -8,6 +9,9 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/lib/pq"
@@ -49,33 +53,60 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 }
 
 // completeURL adds the parameters that every connection needs. sslmode defaults to verify-full, or
-// to disable for this machine.
+// to disable for this machine. Of several hosts, the one that accepts writes is taken.
 func completeURL(rawURL string) (string, error) {
+	rawURL, hosts, ports := cutHostList(rawURL)
 	u, err := url.Parse(rawURL)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
 		return "", fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 	}
 	q := u.Query()
+	setDefault := func(name, value string) {
+		if !q.Has(name) {
+			q.Set(name, value)
+		}
+	}
+	if hosts != nil {
+		setDefault("host", strings.Join(hosts, ","))
+		setDefault("port", strings.Join(ports, ","))
+	}
+	if hosts = strings.Split(cmp.Or(q.Get("host"), u.Hostname()), ","); len(hosts) > 1 {
+		setDefault("target_session_attrs", "read-write")
+	}
+	if slices.ContainsFunc(hosts, isRemote) {
+		setDefault("sslmode", "verify-full")
+	}
+	setDefault("sslmode", "disable")
+	setDefault("connect_timeout", "5")
+	setDefault("application_name", "motcua")
 	q.Set("binary_parameters", "yes")
 	q.Set("timezone", "UTC")
-	if !q.Has("sslmode") {
-		q.Set("sslmode", "verify-full")
-		host := u.Hostname()
-		if q.Has("host") {
-			host = q.Get("host")
-		}
-		if ip := net.ParseIP(host); host == "" || host == "localhost" || host[0] == '/' || ip != nil && ip.IsLoopback() {
-			q.Set("sslmode", "disable")
-		}
-	}
-	if !q.Has("connect_timeout") {
-		q.Set("connect_timeout", "5")
-	}
-	if !q.Has("application_name") {
-		q.Set("application_name", "motcua")
-	}
 	u.RawQuery = q.Encode()
 	return u.String(), nil
+}
+
+// hostList matches a URL with several hosts. Its groups are what precedes them, they, and the rest.
+var hostList = regexp.MustCompile(`^([^/]*//(?:[^/?]*@)?)([^/?@]*,[^/?@]*)([/?].*|)$`)
+
+// cutHostList takes several hosts out of a URL, because the driver reads them only as parameters. It
+// returns any other URL as it is.
+func cutHostList(rawURL string) (rest string, hosts, ports []string) {
+	m := hostList.FindStringSubmatch(rawURL)
+	if m == nil {
+		return rawURL, nil, nil
+	}
+	for address := range strings.SplitSeq(m[2], ",") {
+		host, port, err := net.SplitHostPort(address)
+		if err != nil {
+			host = strings.Trim(address, "[]")
+		}
+		hosts, ports = append(hosts, host), append(ports, cmp.Or(port, "5432"))
+	}
+	return m[1] + "/" + strings.TrimPrefix(m[3], "/"), hosts, ports
+}
+
+func isRemote(host string) bool {
+	return host != "" && host != "localhost" && host[0] != '/' && !net.ParseIP(host).IsLoopback()
 }
 
 // Connect implements [driver.Connector].

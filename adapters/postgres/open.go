@@ -168,7 +168,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	if owner {
 		conn.setup = sqlRole + "; " + conn.setup
 	}
-	s := &Store{db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, wall: c.Now}
+	s := &Store{config: c, connector: conn, db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, wall: c.Now}
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
 		Get: s.get, Select: s.all, Instant: sortableInstant, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
@@ -186,7 +186,7 @@ func (c Config) checkServer(ctx context.Context, conn driver.QueryerContext) err
 	if c.Unsafe {
 		return nil
 	}
-	f, err := readFacts(ctx, conn)
+	f, err := readFacts(ctx, conn, sqlFacts)
 	if err != nil {
 		return err
 	}
@@ -208,14 +208,19 @@ func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 		if err := conn.prepare(ctx, raw.(driver.Conn)); err != nil {
 			return err
 		}
-		f, err = readFacts(ctx, raw.(driver.QueryerContext))
+		f, err = readFacts(ctx, raw.(driver.QueryerContext), sqlFacts)
 		return err
 	})
 	_ = first.Close()
 	if err != nil {
 		return err
 	}
-	conn.check = c.checkServer
+	conn.check = func(ctx context.Context, conn driver.QueryerContext) error {
+		if err := c.checkServer(ctx, conn); err != nil {
+			return err
+		}
+		return s.admitConnection(ctx, conn)
+	}
 	refused, warned := f.evaluate(c.Now())
 	if len(refused) > 0 && !c.Unsafe {
 		return &SettingsError{Settings: refused}

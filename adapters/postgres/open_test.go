@@ -372,7 +372,48 @@ func TestALostConnectionIsNotBlamedOnTheSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if facts, err := readFacts(ctx, dyingConn{conn.(driver.QueryerContext)}); err == nil {
+	if facts, err := readFacts(ctx, dyingConn{conn.(driver.QueryerContext)}, sqlFacts); err == nil {
 		t.Errorf("%v was taken for all the settings", facts)
+	}
+}
+
+func TestAURLMayHaveSeveralHosts(t *testing.T) {
+	for in, want := range map[string]string{
+		"postgres://u:a,b@h1:5433,h2/db":                                "u a,b h1,h2 5433,5432 /db verify-full read-write",
+		"postgres://u@[::1]:1,[::1],localhost?target_session_attrs=any": "u  ::1,::1,localhost 1,5432,5432 / disable any",
+		"postgres://u@/db?host=127.0.0.1,h2&port=1,2":                   "u  127.0.0.1,h2 1,2 /db verify-full read-write",
+		"postgres://u:a,b@localhost/db":                                 "u a,b   /db disable ",
+	} {
+		complete, err := completeURL(in)
+		u, _ := url.Parse(complete)
+		q := u.Query()
+		password, _ := u.User.Password()
+		got := strings.Join([]string{u.User.Username(), password, q.Get("host"), q.Get("port"), u.Path, q.Get("sslmode"), q.Get("target_session_attrs")}, " ")
+		if err != nil || got != want {
+			t.Errorf("%s gives %q (%v), want %q", in, got, err, want)
+		}
+	}
+}
+
+func TestWhatCountsAsGoingBackInTime(t *testing.T) {
+	at := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
+	before, after := at.Add(-time.Hour), at.Add(time.Hour)
+	for name, c := range map[string]struct {
+		standbys, synchronous, names string
+		now                          server
+		isRewind                     bool
+	}{
+		"a restart":                          {"1", "0", "", server{system: "a", timeline: "1", started: after}, false},
+		"a copy":                             {"1", "1", "*", server{system: "b", timeline: "1", started: before}, true},
+		"an asynchronous standby":            {"1", "0", "", server{system: "a", timeline: "2", started: before}, true},
+		"the only standby, its state hidden": {"1", "0", "*", server{system: "a", timeline: "2", started: before}, false},
+		"one of two synchronous standbys":    {"2", "2", "2 (*)", server{system: "a", timeline: "2", started: before}, false},
+		"one of two, of which one lags":      {"2", "1", "*", server{system: "a", timeline: "2", started: before}, true},
+		"recovery to an instant":             {"1", "1", "*", server{system: "a", timeline: "2", started: after}, true},
+	} {
+		then := serverOf(facts{"standbys": c.standbys, "synchronous": c.synchronous, "synchronous_standby_names": c.names})
+		if r := (recordedServer{"a", "1", then.isLossless, at}).rewind(c.now); (r.Occasion != "") != c.isRewind {
+			t.Errorf("%s: %+v", name, r)
+		}
 	}
 }

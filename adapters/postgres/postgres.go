@@ -32,6 +32,9 @@
 // verify-full, or to disable for a server on the same machine. Put a URL with a password in
 // MOTCUA_DB, because every user of a machine can see command lines. Passwords are never printed.
 //
+// The URL may list a server and its standbys, as in postgres://motcua@db1:5432,db2:5432/motcua. The
+// store connects to the one that accepts writes, and so follows a failover; see [store.Server].
+//
 // # Settings
 //
 // Every new connection checks the server. [Open] returns a [SettingsError], with each setting, its
@@ -76,23 +79,31 @@ var (
 // Store is a pool of connections to one database, safe for concurrent use.
 type Store struct {
 	sqlstore.Reader
-	db       *sqlx.DB
-	idle     int // connections kept open
-	readOnly bool
-	virtual  bool
-	wall     func() time.Time
-	refused  []Setting
-	warned   []Setting
-	closed   atomic.Bool
+	config    Config
+	connector *connector
+	gate      gate
+	db        *sqlx.DB
+	idle      int // connections kept open
+	readOnly  bool
+	virtual   bool
+	wall      func() time.Time
+	refused   []Setting
+	warned    []Setting
+	closed    atomic.Bool
 
 	blockersMu   sync.Mutex
 	blockersSeen map[string]time.Time // see evaluateBlockers
 }
 
-// Warnings returns the settings that cost speed, as they were at Open, and the findings of Health.
+// Warnings returns the settings that cost speed, as they were at Open, and the findings of Health
+// and CheckStandbys.
 func (s *Store) Warnings(ctx context.Context) ([]Setting, error) {
 	blockers, err := s.Health(ctx)
-	return slices.Concat(s.warned, blockers), err
+	if err != nil {
+		return nil, err
+	}
+	standbys, err := s.CheckStandbys(ctx)
+	return slices.Concat(s.warned, blockers, standbys), err
 }
 
 // Refused returns the unsafe settings that Config.Unsafe let pass.
@@ -106,10 +117,13 @@ func (s *Store) Close() error {
 	return translate(s.db.Close())
 }
 
-// checkUsable fails if the store is closed or ctx has ended.
+// checkUsable fails if the store or its gate is closed, or ctx has ended.
 func (s *Store) checkUsable(ctx context.Context) error {
 	if s.closed.Load() {
 		return fmt.Errorf("%w: closed", store.ErrUnavailable)
+	}
+	if s.gate.isClosed.Load() {
+		return errReconnecting
 	}
 	return translate(ctx.Err())
 }

@@ -141,7 +141,7 @@ func TestASilentNetworkIsNotWaitedFor(t *testing.T) {
 	defer c.Close()
 	p.CutOn("clock_timestamp", pgtest.CutBlackHole, 0)
 	began := time.Now()
-	_, err = readFacts(ctx, c.(driver.QueryerContext))
+	_, err = readFacts(ctx, c.(driver.QueryerContext), sqlFacts)
 	if took := time.Since(began); err == nil || took < 200*time.Millisecond || took > 5*time.Second {
 		t.Fatalf("back after %v with error %v", took, err)
 	}

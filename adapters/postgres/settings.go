@@ -45,12 +45,12 @@ func (e *SettingsError) Text() i18n.Text {
 	return i18n.Textf("máy chủ PostgreSQL chưa đạt yêu cầu: %s", "the PostgreSQL server does not meet the requirements: %s", i18n.Join(texts, "; "))
 }
 
-// facts are the results of sqlFacts, by name.
+// facts are the results of sqlFacts or sqlServer, by name.
 type facts map[string]string
 
-// readFacts reads the facts on a driver connection.
-func readFacts(ctx context.Context, c driver.QueryerContext) (facts, error) {
-	rows, err := c.QueryContext(ctx, sqlFacts, nil)
+// readFacts reads the facts of a statement on a driver connection.
+func readFacts(ctx context.Context, c driver.QueryerContext, statement string) (facts, error) {
+	rows, err := c.QueryContext(ctx, statement, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -32,6 +32,10 @@ const (
 			where oid = to_regclass('motcua.journal')
 		union all select 'clock', (extract(epoch from clock_timestamp()) * 1000000)::bigint::text`
 
+	sqlServer         = `select o_name as name, o_value as value from motcua.server_v1()`
+	sqlRecordedServer = `select system, timeline, lossless, at from motcua.server where one = 1`
+	sqlRecordServer   = `select motcua.record_server_v1($1, $2, $3)`
+
 	sqlSchema = `select pg_has_role(nspowner, 'usage') as owner, to_regclass('motcua.goose_db_version') is not null as begun,
 			exists (select from pg_class c where c.relnamespace = n.oid) as used
 		from pg_namespace n where nspname = 'motcua'`

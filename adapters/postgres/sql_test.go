@@ -57,6 +57,7 @@ func migrated(t *testing.T) string {
 var global = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
 	"sqlWall": true, "sqlIsElsewhere": true, "sqlHealth": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true,
 	"sqlSavepoint": true, "sqlRollbackSavepoint": true, "sqlReleaseSavepoint": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
+	"sqlServer": true, "sqlRecordedServer": true, "sqlRecordServer": true,
 	"sqlStray":          true,
 	"sqlCheckDistricts": true, "sqlAllNotes": true}
 

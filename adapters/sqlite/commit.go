@@ -123,9 +123,12 @@ func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 	return &first, err
 }
 
-// knewRegister reports whether the decision saw every register record made before its last entry.
-// Most decisions know the whole register, which needs no query.
+// knewRegister reports whether the decision saw the district's epoch, and every register record made
+// before its last entry. Most decisions know the whole register, which needs no query.
 func (b *batch) knewRegister(c *store.Change, d *districtRow) (bool, error) {
+	if !c.Epoch.Equal(d.EpochAt.Time) {
+		return false, nil
+	}
 	if c.Register >= d.RegisterSize {
 		return c.Register == d.RegisterSize, nil
 	}

@@ -14,11 +14,11 @@ const (
 	sqlTables  = `select name from sqlite_schema where type = 'table' order by name`
 	sqlVersion = `select coalesce(max(version_id), 0) from goose_db_version where is_applied`
 
-	sqlDistrict = `select district_id, name, log_size, register_size, last_at, fence, lease_owner, lease_until
+	sqlDistrict = `select district_id, name, log_size, register_size, last_at, epoch_at, fence, lease_owner, lease_until
 		from district where name = ?1`
 	sqlNewDistrict  = `insert into district (district_id, name) values (?1, ?2)`
 	sqlGrowLog      = `update district set log_size = ?2, last_at = ?3 where district_id = ?1`
-	sqlGrowRegister = `update district set register_size = ?2, last_at = ?3 where district_id = ?1`
+	sqlGrowRegister = `update district set register_size = ?2, last_at = ?3, epoch_at = ?4 where district_id = ?1`
 	sqlTakeLease    = `update district set fence = ?2, lease_owner = ?3, lease_until = ?4 where district_id = ?1`
 
 	sqlRegisterAfter = `select at from register where district_id = ?1 and position > ?2 order by position limit 1`

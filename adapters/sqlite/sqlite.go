@@ -215,6 +215,7 @@ type districtRow struct {
 	LogSize      int64            `db:"log_size"`
 	RegisterSize int64            `db:"register_size"`
 	LastAt       sqlstore.Instant `db:"last_at"`
+	EpochAt      sqlstore.Instant `db:"epoch_at"`
 	Fence        int64            `db:"fence"`
 	LeaseOwner   []byte           `db:"lease_owner"`
 	LeaseUntil   sqlstore.Instant `db:"lease_until"`

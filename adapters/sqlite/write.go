@@ -33,18 +33,20 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		if d.RegisterSize != expect {
 			return fmt.Errorf("register of %q is at %d, not %d: %w", name, d.RegisterSize, expect, store.ErrConflict)
 		}
-		last := d.LastAt.Time
+		last, epoch := d.LastAt.Time, d.EpochAt.Time
 		for i := range records {
 			r := &records[i]
 			if r.At.Before(last) {
 				return &store.PastError{District: name, NotBefore: last}
 			}
-			last = r.At
+			if last = r.At; r.Kind == store.EpochKind {
+				epoch = r.At
+			}
 			if _, err := t.exec(sqlNewRegister, d.ID, r.Position, r.At.UnixMicro(), r.Kind, r.Hash[:], r.Bytes); err != nil {
 				return err
 			}
 		}
-		if _, err := t.exec(sqlGrowRegister, d.ID, expect+int64(len(records)), micros(last)); err != nil {
+		if _, err := t.exec(sqlGrowRegister, d.ID, expect+int64(len(records)), micros(last), micros(epoch)); err != nil {
 			return err
 		}
 		return t.advanceClock(last)

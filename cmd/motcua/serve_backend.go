@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
@@ -37,6 +38,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (
 	if err != nil {
 		return b, nil, err
 	}
+	warnOfStandbys(ctx, st, log)
 	var eng *engine.Engine
 	stopCity := func() {}
 	if s.Demo {
@@ -71,6 +73,16 @@ func (s *serve) checkPapers(ctx context.Context, eng *engine.Engine, log *slog.L
 			s.PaperPlace(s.DB))
 	}
 	return err
+}
+
+// warnOfStandbys logs it if a failover of the database would lose work.
+func warnOfStandbys(ctx context.Context, st store.Store, log *slog.Logger) {
+	if server, ok := st.(*postgres.Store); ok {
+		warnings, _ := server.CheckStandbys(ctx) // a server that does not answer fails the start next
+		for _, w := range warnings {
+			log.WarnContext(ctx, w.Text().EN)
+		}
+	}
 }
 
 // newBackend gives the server the same copies and exports as `backup` and `audit export` write.

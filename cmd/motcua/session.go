@@ -70,12 +70,19 @@ func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, erro
 
 // newSession returns a session over a store, which it closes after an error. Papers may be nil.
 func (a *app) newSession(ctx context.Context, st store.Store, papers store.Papers) (*session, error) {
-	eng, err := openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: a.Lang, OperatorChannel: engine.CommandLine})
+	eng, err := openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch})
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
 		return nil, err
 	}
 	return &session{Client: eng.Operator(), engine: eng, app: a, store: st}, nil
+}
+
+// warnOfEpoch tells the user that the database has gone back in time, unless they have said so themselves.
+func (a *app) warnOfEpoch(e view.Epoch) {
+	if e.IsLoss() && !e.IsDeclared() {
+		fmt.Fprint(a.Err, "motcua: "+e.Text(a.Lang))
+	}
 }
 
 func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {

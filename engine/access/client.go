@@ -63,10 +63,11 @@ func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
 	return view.Token{
 		ID: g.name[:idLength], District: g.district, DistrictTitle: roster.Title.In(c.lang),
 		Officer: g.Officer, Name: cmp.Or(roster.People[g.Officer].Name, g.Officer), Made: g.Created, Until: g.Expires,
+		IsSuspended: g.Epoch != roster.Epoch,
 	}
 }
 
-// Tokens returns the valid tokens of a district's ward that the caller may see, the oldest first.
+// Tokens returns the valid and the suspended tokens of a district's ward that the caller may see, the oldest first.
 func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, error) {
 	doc := view.Tokens{Tokens: []view.Token{}}
 	now, err := c.access.engine.Now(ctx)
@@ -112,15 +113,40 @@ func (c *Client) tokens(ctx context.Context, op engine.Operation, district strin
 // RevokeToken ends a token at once on every node. A token that the caller may not revoke is
 // ErrNotFound.
 func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
-	grants, err := c.tokens(ctx, engine.OpTokenRevoke, district)
+	g, err := c.token(ctx, engine.OpTokenRevoke, district, id)
 	if err != nil {
 		return err
 	}
+	return c.access.notes.PutNotes(ctx, g.district, []store.Note{{Kind: tokenKind, Name: g.name}})
+}
+
+// ApproveToken lets a suspended token work again, until it expires as before. Every token is suspended
+// when an epoch begins, because it may have been revoked in the hours that were lost. An unknown
+// token is ErrNotFound.
+func (c *Client) ApproveToken(ctx context.Context, district, id string) error {
+	g, err := c.token(ctx, engine.OpTokenApprove, district, id)
+	if err != nil {
+		return err
+	}
+	roster, err := c.access.roster(ctx, g.district)
+	if err != nil || g.Epoch == roster.Epoch {
+		return err
+	}
+	g.Epoch = roster.Epoch
+	return c.access.writeNote(ctx, tokenKind, g.district, g.name, g)
+}
+
+// token returns the token with an id, if the caller may perform op on it.
+func (c *Client) token(ctx context.Context, op engine.Operation, district, id string) (grant, error) {
+	grants, err := c.tokens(ctx, op, district)
+	if err != nil {
+		return grant{}, err
+	}
 	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
-		return &engine.Error{Kind: engine.ErrNotFound, Message: text("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
+		return grant{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
 	}
-	return c.access.notes.PutNotes(ctx, grants[i].district, []store.Note{{Kind: tokenKind, Name: grants[i].name}})
+	return grants[i], nil
 }
 
 // NounToken is the Noun of the error for an unknown token.

@@ -19,6 +19,8 @@
 //     request, on every node. Someone who returns to a post needs a new password and new
 //     tokens. A session started with a password alone is refused while its officer has a post
 //     that requires a second factor.
+//   - A restore revives no session, invitation or token: see [engine.Engine.BeginEpoch] and
+//     [Client.ApproveToken]. It does revive the passwords and posts of the backup's time.
 //   - Access by token ends with the token: a token cannot create another token or an
 //     invitation. A page left open does not keep a session alive.
 //   - An invitation does not reveal the second factor. Each browser that opens the link is

@@ -36,6 +36,8 @@ type grant struct {
 	By      engine.Identity `json:"by,omitzero"` // who issued an invitation; zero for the command line
 	// PasswordOnly marks a session that started without a second factor.
 	PasswordOnly bool `json:"password_only,omitempty"`
+	// Epoch is the district's epoch when the grant was issued or approved. It is valid in no other.
+	Epoch string `json:"epoch,omitempty"`
 
 	district, name string
 }
@@ -93,7 +95,7 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 	var random [32]byte
 	rand.Read(random[:]) // never fails
 	secret = district + "." + base64.RawURLEncoding.EncodeToString(random[:])
-	g.name = hash(secret)
+	g.name, g.Epoch = hash(secret), roster.Epoch
 	g, err = a.saveGrant(ctx, kind, g, life)
 	if err != nil {
 		return "", g, err
@@ -144,8 +146,8 @@ func (a *Access) deleteGrants(ctx context.Context, kind, district string, match 
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.[A-Za-z0-9_-]{43}$`)
 
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
-// missing or expired, or its officer has been without a post since it was issued. So a grant
-// does not revive when a merger gives its officer's id to someone else.
+// missing, expired or of an earlier epoch, or its officer has been without a post since it was issued.
+// So a grant does not revive when a merger gives its officer's id to someone else.
 func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, error) {
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
@@ -155,9 +157,18 @@ func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, 
 	if err != nil {
 		return grant{}, err
 	}
-	serving, err := a.hasServedSince(ctx, district, g.Officer, g.Created)
-	if err == nil && !serving {
+	roster, err := a.roster(ctx, district)
+	switch {
+	case err != nil:
+	case !roster.HasServedSince(g.Officer, g.Created), g.Epoch != roster.Epoch && kind != tokenKind:
 		err = errUnauthenticated()
+	case g.Epoch != roster.Epoch:
+		err = &engine.Error{
+			Kind: engine.ErrUnauthenticated,
+			Message: text("khóa truy cập tạm ngừng vì cơ sở dữ liệu đã được khôi phục hoặc chuyển chỗ",
+				"the token is suspended, because the database was restored or moved"),
+			Hint: text("nhờ quản trị viên duyệt lại", "ask an administrator to approve it again"),
+		}
 	}
 	return g, err
 }

@@ -235,6 +235,33 @@ type WallClock interface {
 	IsElsewhere(ctx context.Context) (bool, error)
 }
 
+// Server is a store on a server that can be restarted, or replaced by a standby or a copy, while
+// nodes use it.
+type Server interface {
+	// OnReconnect has f called whenever the store finds that its server has been restarted or
+	// replaced, and now if the database has gone back in time. Until f has returned nil, other calls
+	// that need a new connection fail with ErrUnavailable. A read-only store never calls f.
+	OnReconnect(ctx context.Context, f Reconnect) error
+	// CheckServer looks at the server as a new connection does, because a pooler hides that it was
+	// replaced. It also records whether a failover would lose anything. Call it every few seconds.
+	CheckServer(ctx context.Context) error
+}
+
+// Reconnect prepares a node for a server that has been restarted or replaced. It must use s, which is
+// the same database and is valid until it returns. If it fails, it is called again.
+type Reconnect func(ctx context.Context, s Store, r Rewind) error
+
+// Rewind says that a database may have gone back in time. It is zero if nothing shows that, or if
+// another node has dealt with it.
+type Rewind struct {
+	// Occasion is the same for all nodes that notice it.
+	Occasion string
+	// IsCopy is true for another database with the same data, and false after a failover.
+	IsCopy bool
+	// Since is the last instant of which everything is known to have survived.
+	Since time.Time
+}
+
 // Case returns the row of one case, or ErrNotFound.
 func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, error) {
 	rows, err := s.Rows(ctx, []Key{{District: district, Case: id}})

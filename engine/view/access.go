@@ -9,7 +9,7 @@ import (
 
 // Tokens is a list of API tokens.
 type Tokens struct {
-	Tokens []Token `json:"tokens"` // those that are still valid and that the caller may see, the oldest first
+	Tokens []Token `json:"tokens"` // those that are still valid or suspended and that the caller may see, the oldest first
 }
 
 // Token lets a program act as an officer.
@@ -22,6 +22,9 @@ type Token struct {
 	Made          time.Time `json:"made"`             // when the token was created
 	Until         time.Time `json:"until"`            // when it expires
 	Secret        string    `json:"secret,omitempty"` // the bearer token itself; given only once, when it is created
+	// IsSuspended reports that the token does not work until an administrator approves it again,
+	// because the database was restored or moved.
+	IsSuspended bool `json:"suspended,omitempty"`
 }
 
 // Text returns only the secret, so that a script can use the output as it is.
@@ -38,7 +41,8 @@ func (v Tokens) Text(lang i18n.Lang) string {
 		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Issued"), p.Say("Dùng đến", "Valid until"),
 	}}
 	for _, t := range v.Tokens {
-		rows.Row(t.ID, t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam), FormatTime(t.Until, calendar.Vietnam))
+		until := FormatTime(t.Until, calendar.Vietnam) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
+		rows.Row(t.ID, t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam), until)
 	}
 	p.Table("", len(rows[0]), rows...)
 	return p.String()

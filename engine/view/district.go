@@ -25,6 +25,9 @@ type District struct {
 	// ContinuedBy is the id of the district that took over this one's cases. It is omitted if none
 	// did.
 	ContinuedBy string `json:"continued_by,omitempty"`
+	// Epochs are the breaks in its history, such as restores, the oldest first. It is omitted if there
+	// are none.
+	Epochs []Epoch `json:"epochs,omitempty"`
 
 	Position int64           `json:"position"` // the position of the latest record in its register
 	Calendar string          `json:"calendar"` // the version of the calendar in force

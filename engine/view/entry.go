@@ -125,7 +125,8 @@ type ChildUpdate struct {
 
 // Event is an entry in the log of a district. It has no reasons or notes.
 type Event struct {
-	Position  int64  `json:"position"`  // its position in the log; a client resumes after it
+	ID        string `json:"id"`        // its position, after the district's latest epoch if there is one; a client resumes after it
+	Position  int64  `json:"position"`  // its position in the log
 	District  string `json:"district"`  // the id of the district whose log it is in
 	Case      string `json:"case"`      // the id of the case
 	Number    string `json:"number"`    // its public case number

@@ -22,6 +22,7 @@ const (
 	CodeDenied          = "denied"
 	CodeFailed          = "failed"
 	CodeTooManyAttempts = "guessing"
+	CodeGone            = "gone"
 	CodeHost            = "host"
 	CodeInvalid         = "invalid"
 	CodeTooLarge        = "too_large"
@@ -46,6 +47,7 @@ var kinds = map[string]struct {
 	CodeDenied:          {http.StatusForbidden, text("Không được phép", "Not permitted")},
 	CodeFailed:          {http.StatusInternalServerError, text("Máy chủ gặp lỗi; báo người quản trị", "The server failed; contact the administrator")},
 	CodeTooManyAttempts: {http.StatusTooManyRequests, text("Đã nhập sai quá nhiều lần", "Too many failed attempts")},
+	CodeGone:            {http.StatusGone, text("Vị trí này của nhật ký không còn", "This position in the log is lost")},
 	CodeHost:            {http.StatusMisdirectedRequest, text("Máy chủ này không có tên ấy", "Unknown host name")},
 	CodeInvalid:         {http.StatusUnprocessableEntity, text("Nội dung gửi lên có chỗ sai", "The input is invalid")},
 	CodeTooLarge:        {http.StatusRequestEntityTooLarge, text("Nội dung gửi lên quá lớn", "The request body is too large")},
@@ -90,6 +92,7 @@ var errorCodes = []struct {
 	{engine.ErrDenied, CodeDenied},
 	{access.ErrTooManyAttempts, CodeTooManyAttempts},
 	{engine.ErrNotFound, CodeNotFound},
+	{engine.ErrGone, CodeGone},
 	{engine.ErrConflict, CodeConflict},
 	{engine.ErrInvalid, CodeInvalid},
 	{engine.ErrCorrupt, CodeCorrupt},

@@ -216,6 +216,16 @@ create table motcua.clock (
     now timestamptz
 );
 
+-- The server on which the database was last known to be whole, in at most one row. A database that
+-- finds itself on another one may have gone back in time.
+create table motcua.server (
+    one      integer     primary key check (one = 1),
+    system   text        not null,
+    timeline text        not null,
+    lossless boolean     not null, -- every standby was synchronous
+    at       timestamptz not null
+);
+
 -- Row-level security hides all district rows from a reporting role until it gets its own policy.
 grant select on all tables in schema motcua to motcua_app;
 

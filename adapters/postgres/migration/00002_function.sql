@@ -533,5 +533,36 @@ language sql volatile security definer set search_path = pg_catalog, pg_temp as 
 $$;
 -- +goose StatementEnd
 
+-- +goose StatementBegin
+-- Describes this server and counts its standbys. The timeline is that of the WAL being written,
+-- because the one in the control file changes only with the next checkpoint.
+create function motcua.server_v1() returns table (o_name text, o_value text)
+language sql volatile security definer set search_path = pg_catalog, pg_temp as $$
+    select f.name, f.value
+    from (
+        select count(r.pid) as standbys, count(r.pid) filter (where r.sync_state = 'sync') as synchronous from pg_stat_replication r
+        where not exists (select from pg_replication_slots s where s.active_pid = r.pid and s.slot_type = 'logical')) n
+    cross join lateral (values
+        ('system', concat_ws('/', (pg_control_system()).system_identifier,
+            (select d.oid from pg_database d where d.datname = current_database()), 'motcua'::text::regnamespace::oid)),
+        ('timeline', case when pg_is_in_recovery() then '' else left(pg_walfile_name(pg_current_wal_lsn()), 8) end),
+        ('started', to_json(pg_postmaster_start_time()) #>> '{}'),
+        ('now', to_json(clock_timestamp()) #>> '{}'),
+        ('synchronous_standby_names', current_setting('synchronous_standby_names')),
+        ('standbys', n.standbys::text),
+        ('synchronous', n.synchronous::text)) f (name, value)
+$$;
+-- +goose StatementEnd
+
+-- +goose StatementBegin
+-- Records the server on which the database is whole.
+create function motcua.record_server_v1(a_system text, a_timeline text, a_lossless boolean) returns boolean
+language sql volatile security definer set search_path = pg_catalog, motcua, pg_temp as $$
+    insert into server (one, system, timeline, lossless, at) values (1, a_system, a_timeline, a_lossless, clock_timestamp())
+    on conflict (one) do update set system = excluded.system, timeline = excluded.timeline, lossless = excluded.lossless, at = excluded.at
+    returning true
+$$;
+-- +goose StatementEnd
+
 revoke all on all functions in schema motcua from public;
 grant execute on all functions in schema motcua to motcua_app;

@@ -73,13 +73,29 @@ func NewCluster(lines ...string) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	return newCluster(bin, lines, "initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8")
+}
+
+// NewStandby creates and starts a standby of the cluster, with lines appended to its configuration.
+func (c *Cluster) NewStandby(lines ...string) (*Cluster, error) {
+	return newCluster(c.bin, lines, "pg_basebackup", "--dbname", c.Address("postgres"), "--write-recovery-conf", "--checkpoint=fast")
+}
+
+// Promote makes a standby the primary, and waits until it accepts writes.
+func (c *Cluster) Promote() error { return Exec(c.Address("postgres"), "select pg_promote()") }
+
+// Tool returns the path of one of the server's programs, such as pg_dump.
+func (c *Cluster) Tool(name string) string { return filepath.Join(c.bin, name) }
+
+// newCluster starts a cluster on the files that a program creates.
+func newCluster(bin string, lines []string, program string, args ...string) (_ *Cluster, err error) {
 	c := &Cluster{bin: bin, done: make(chan error, 1)}
 	if os.Getuid() == 0 {
 		if c.user, err = serverUser(); err != nil {
 			return nil, err
 		}
 	}
-	if err := c.init(lines); err != nil {
+	if err := c.init(lines, program, args); err != nil {
 		_ = os.RemoveAll(c.dir)
 		return nil, err
 	}
@@ -124,7 +140,7 @@ func serverUser() (*syscall.Credential, error) {
 }
 
 // init creates the cluster's folder and files.
-func (c *Cluster) init(lines []string) (err error) {
+func (c *Cluster) init(lines []string, program string, args []string) (err error) {
 	if c.dir, err = os.MkdirTemp("", "motcua-postgres-"); err != nil {
 		return err
 	}
@@ -134,9 +150,9 @@ func (c *Cluster) init(lines []string) (err error) {
 		}
 	}
 	data := filepath.Join(c.dir, "data")
-	out, err := c.command("initdb", "-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8", "--no-sync").CombinedOutput()
+	out, err := c.command(program, append(args, "-D", data, "--no-sync")...).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("initdb: %w: %s", err, out)
+		return fmt.Errorf("%s: %w: %s", program, err, out)
 	}
 	if c.port, err = FreePort(); err != nil {
 		return err

@@ -12,6 +12,7 @@ CREATE TABLE district (
     log_size      INTEGER NOT NULL DEFAULT 0, -- position of the last entry
     register_size INTEGER NOT NULL DEFAULT 0, -- position of the last record
     last_at       INTEGER,                    -- latest instant of any entry or record
+    epoch_at      INTEGER,                    -- instant of the last record of kind 'epoch'
     fence         INTEGER NOT NULL DEFAULT 0,
     lease_owner   BLOB,
     lease_until   INTEGER,

@@ -112,6 +112,10 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, r.calendar)
 	case register.FrameworkKind:
 		return describeAs(ch, r.indicators)
+	case register.EpochKind:
+		return describeAs(ch, func(_ string, _, e *register.Epoch) string {
+			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, Offset: r.offset}.Message().In(r.Lang)
+		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
 			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),

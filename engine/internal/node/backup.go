@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -100,6 +101,7 @@ type copiedLog struct {
 	cursors map[string]int64 // of its readers
 	cases   map[uuid.UUID]*copiedCase
 	sum     logSum
+	epoch   time.Time // of the last epoch that was copied
 }
 
 // copiedCase is how far a case has been copied.
@@ -204,6 +206,9 @@ func (c *copier) copyRegister(ctx context.Context, l *copiedLog, after int64) er
 		}
 		l.sum.register.Write(rec.Bytes)
 		records = append(records, rec)
+		if rec.Kind == store.EpochKind {
+			l.epoch = rec.At
+		}
 	}
 	if len(records) == 0 {
 		return nil
@@ -346,7 +351,7 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, batch []copiedChange,
 	changes := make([]store.Change, len(batch))
 	for i := range batch {
 		ch, progress := &batch[i], l.cases[batch[i].id]
-		changes[i] = store.Change{Expect: progress.seq, Since: progress.at, Register: l.Register, Row: rows[i], Entries: ch.entries}
+		changes[i] = store.Change{Expect: progress.seq, Since: progress.at, Register: l.Register, Epoch: l.epoch, Row: rows[i], Entries: ch.entries}
 		if _, _, isChild := rows[i].Number.Parent(); !isChild {
 			changes[i].Row.Number.Count = 0 // the store counts it again
 		}
@@ -487,6 +492,11 @@ func (c *copier) finish(ctx context.Context) error {
 	}
 	if c.Virtual {
 		if err := c.to.Store.Advance(ctx, c.result.At); err != nil && !errors.Is(err, store.ErrNotVirtual) {
+			return err
+		}
+	}
+	if !c.options.ForAudit {
+		if err := writeRestoreNote(ctx, c.to.Store, register.Epoch{Cause: register.Restored, Since: c.result.At}); err != nil {
 			return err
 		}
 	}

@@ -60,6 +60,12 @@ func (c *cache) remove(k store.Key) {
 	c.removeLocked(k)
 }
 
+func (c *cache) forget() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.young, c.old = nil, nil
+}
+
 // markShared stops caching the rows of a district for a while, because another node
 // has replaced one of them.
 func (c *cache) markShared(district string, now time.Time) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -22,6 +23,7 @@ type Districts struct {
 
 	mu    sync.RWMutex
 	known map[string]*register.State
+	era   int             // counts the calls of forget
 	last  *register.State // cached last; a new register shares memory with it
 }
 
@@ -45,7 +47,7 @@ func (d *Districts) Get(ctx context.Context, name string) (*register.State, erro
 // none, it returns the same *State as before.
 func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, error) {
 	d.mu.RLock()
-	state := d.known[name]
+	state, era := d.known[name], d.era
 	d.mu.RUnlock()
 	if state == nil {
 		state = d.Empty(name)
@@ -53,6 +55,12 @@ func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, 
 	records, err := d.Records(ctx, name, state.Position)
 	if err != nil {
 		return nil, err
+	}
+	d.mu.RLock()
+	isForgotten := d.era != era
+	d.mu.RUnlock()
+	if isForgotten { // the records may continue another history
+		return d.Refresh(ctx, name)
 	}
 	if len(records) == 0 && state.Position == 0 {
 		return nil, fmt.Errorf("%q: %w", name, ErrNoDistrict)
@@ -83,6 +91,20 @@ func (d *Districts) put(next *register.State) *register.State {
 	}
 	d.known[next.District], d.last = next, next
 	return next
+}
+
+// cached returns the registers that are cached now.
+func (d *Districts) cached() map[string]*register.State {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return maps.Clone(d.known)
+}
+
+func (d *Districts) forget() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	clear(d.known)
+	d.era++
 }
 
 // registerTTL is how long a register that was read for a query stays valid for that query.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -149,7 +150,14 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	if err != nil {
 		return false, err
 	}
-	n, key := tx.node, tx.request.Key
+	n, key, known := tx.node, tx.request.Key, tx.Loaded.register
+	if known.HasLeft() && n.lineage.guard != nil {
+		if latest, err := n.Districts.Refresh(ctx, key.District); err != nil || latest != known {
+			return true, err
+		}
+		return false, fmt.Errorf("%q: %w", key.District, register.ErrLeft)
+	}
+	seen := n.lineage.lastSeen(key.District)
 	out, err := n.committer.commit(ctx, change)
 	if err != nil || out.Kind != store.Won {
 		n.cache.remove(key)
@@ -164,9 +172,15 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		if tx.Loaded.fromCache {
 			n.cache.markShared(key.District, n.LocalNow())
 		}
-		_, err := n.Districts.Refresh(ctx, key.District)
+		if out.Seq == change.Expect || out.Register < known.Position {
+			err = n.checkRegister(ctx, known)
+		}
+		if err == nil {
+			_, err = n.Districts.Refresh(ctx, key.District)
+		}
 		return true, err
 	}
+	n.checkPosition(ctx, known, seen, out.Position, out.Position+int64(len(change.Entries))-1)
 	if change.Expect == 0 {
 		change.Row.Number.Count = out.Count
 	}
@@ -204,7 +218,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 // encode turns the decision into a change for the store.
 func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err error) {
 	c, entries := tx.Loaded, tx.decision.Entries
-	change = store.Change{Expect: c.Case.Seq, Since: c.Case.At, Register: c.register.Position, Fence: tx.request.Fence}
+	change = store.Change{Expect: c.Case.Seq, Since: c.Case.At, Register: c.register.Position, Epoch: c.register.Epoch().At, Fence: tx.request.Fence}
 	head := c.head
 	for i := range entries {
 		rec, err := record.EncodeEntry(head, &entries[i])
@@ -360,6 +374,10 @@ func (n *Node) newCase(ctx context.Context, r *Request, reg *register.State) (c 
 		}
 		now = AfterLastRecord(reg, r.At)
 		version = reg.Timeline.At(now).Version(r.Procedure)
+	}
+	if began := reg.Epoch().At; r.Number.Count == 0 && !now.After(began) && !began.IsZero() {
+		r.At = began.Add(calendar.Tick) // a case that was asked for before an epoch gets a number of that epoch
+		return n.newCase(ctx, r, reg)
 	}
 	cal := reg.CalendarAt(now)
 	if cal == nil {

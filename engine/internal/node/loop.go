@@ -148,7 +148,7 @@ func (w *districtWorker) shouldLog(err error) (isNew bool) {
 // this district or another.
 func (n *Node) work(ctx context.Context, w *districtWorker, summaryLag time.Duration) (again bool, err error) {
 	now, err := n.Now(ctx)
-	if err != nil {
+	if err != nil || n.hasLeft(ctx, w.district) {
 		return false, err
 	}
 	_, correctErr := n.correct(ctx, w, now)

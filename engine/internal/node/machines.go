@@ -34,6 +34,16 @@ func newMachines(s store.Definitions) *Machines {
 	return &Machines{store: s, byIdentity: map[string]Published{}, identities: map[versionKey]string{}, byFileHash: map[[32]byte]Published{}}
 }
 
+// forget drops what was read from the store. An identity may come back in another wording.
+func (m *Machines) forget() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.defs = nil
+	clear(m.byIdentity)
+	clear(m.identities)
+	clear(m.byFileHash)
+}
+
 // definitions returns all stored definitions in the order of publication. It reads only the new ones.
 func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) {
 	m.mu.RLock()

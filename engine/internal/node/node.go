@@ -2,17 +2,17 @@
 // the result, and it does the background work that follows a commit.
 //
 //	n := node.New(node.Config{Store: s, Log: log, LocalNow: time.Now, Lease: 5 * time.Second})
-//	go n.Loop(ctx, time.Second)
+//	go n.Run(ctx, time.Second)
 //	tx, err := n.Load(ctx, node.Request{Key: key, At: now}) // then Decide and Commit
 //
 // The write path is [Txn]. The commits and row reads of concurrent callers are batched
 // into single store calls, and the rows that the node wrote last are cached.
 //
-// Background work ([Node.Loop], [Node.Settle]) goes district by district: it corrects open
+// Background work ([Node.Run], [Node.Settle]) goes district by district: it corrects open
 // cases after a change of the register, fires timers, delivers messages between cases and
 // writes summaries. A lease gives each district to one of the nodes that share a store,
 // and all nodes use the store's clock. A node that does not believe the clock holds: see
-// [HoldError].
+// [HoldError]. One that finds its store gone back in time begins an epoch: see [Node.Guard].
 //
 // A [Projector] over an [Overlay] does the same work in memory, to answer as of an instant.
 //
@@ -66,6 +66,7 @@ type Node struct {
 	id            uuid.UUID // identifies this node as the owner of leases
 	clock         *clock
 	trust         trust
+	lineage       lineage
 	committer     *committer
 	rows          *batcher[store.Key, store.Row]
 	cache         cache

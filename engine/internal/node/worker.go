@@ -60,6 +60,12 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 	return w
 }
 
+func (ws *districtWorkers) forget() {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	clear(ws.byName)
+}
+
 func (ws *districtWorkers) all() []*districtWorker {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()

@@ -43,13 +43,13 @@ const (
 	Restored   Cause = "restore"  // the database is a copy of another
 	FailedOver Cause = "failover" // a standby took over that may have lagged
 	Shrunk     Cause = "shrunk"   // a node found a log or a register shorter than it had seen it
-	Declared   Cause = "declared" // by the operator
+	Declared   Cause = "declared" // the operator has declared it
 	Left       Cause = "left"     // the district was handed to another database, and is closed here
 	Joined     Cause = "joined"   // the district has arrived from the database that it left
 )
 
-// IsLoss reports whether what was done between Since and At may be lost.
-func (e Epoch) IsLoss() bool { return e.ID != "" && e.Cause != Left && e.Cause != Joined }
+// IsLoss reports whether what was done between an epoch's Since and its At may be lost.
+func (c Cause) IsLoss() bool { return c != Left && c != Joined }
 
 // mark returns what the epoch adds to a case number. It has digits only, so that it can be read
 // out over the telephone.
@@ -73,6 +73,19 @@ func (s *State) Epoch() Epoch {
 
 // HasLeft reports whether the district is closed, because it is kept in another database now.
 func (s *State) HasLeft() bool { return s.Epoch().Cause == Left }
+
+// SharedUpTo returns the last position up to which a log that was read in an epoch, or before the
+// first for "", is known to agree with this district's, which ends at end.
+func (s *State) SharedUpTo(epoch string, end int64) int64 {
+	next := 1 + slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })
+	switch {
+	case next == 0 && epoch != "": // the epoch itself is lost, and with it where it branched off
+		return 0
+	case next < len(s.epochs):
+		return s.epochs[next].Position
+	}
+	return end
+}
 
 // RecordsForEpoch is like RecordsForFile for the beginning of an epoch. It is dated after the
 // previous one, because a commit names its epoch by that instant.

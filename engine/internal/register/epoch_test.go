@@ -25,7 +25,7 @@ func TestAnEpochMarksTheNumbersOfItsDay(t *testing.T) {
 	backup, _ := load(t, &register.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	noon := start.Add(4 * time.Hour)
 	once, twice := begin(t, backup, "one", register.Restored, noon), begin(t, backup, "two", register.Restored, noon)
-	if e := once.Epoch(); e.ID != "one" || e.By != "an" || !e.At.Equal(noon) || e.Record != once.Position || e.Position != 7 || !e.IsLoss() {
+	if e := once.Epoch(); e.ID != "one" || e.By != "an" || !e.At.Equal(noon) || e.Record != once.Position || e.Position != 7 {
 		t.Errorf("the epoch is %+v", e)
 	}
 	evening := start.Add(15*time.Hour + 59*time.Minute)

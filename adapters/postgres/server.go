@@ -1,0 +1,235 @@
+package postgres
+
+import (
+	"context"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+var _ store.Server = (*Store)(nil)
+
+// server is what tells one life of a database from another.
+type server struct {
+	// system names the cluster, the database and the schema. A dump that is restored gets another.
+	system string
+	// timeline changes when a standby is promoted, and after recovery to an instant.
+	timeline string
+	// started is when the server's process began, and now is its clock.
+	started, now time.Time
+	// standbys are those that are connected. Every commit waits for at least the synchronous ones.
+	standbys, synchronous int64
+	// isLossless is true if a failover to any standby would lose nothing.
+	isLossless bool
+}
+
+func serverOf(f facts) server {
+	number := func(name string) int64 {
+		n, _ := strconv.ParseInt(f[name], 10, 64) // the statement gives it in this form
+		return n
+	}
+	instant := func(name string) time.Time {
+		t, _ := time.Parse(time.RFC3339Nano, f[name]) // likewise
+		return t
+	}
+	v := server{system: f["system"], timeline: f["timeline"], started: instant("started"), now: instant("now"), standbys: number("standbys")}
+	if f["synchronous_standby_names"] != "" {
+		// Without pg_read_all_stats the states are hidden, but commits do wait for one standby.
+		v.synchronous = max(number("synchronous"), min(v.standbys, 1))
+		v.isLossless = v.standbys <= 1 || number("synchronous") == v.standbys
+	}
+	return v
+}
+
+// life changes whenever the server is restarted or replaced.
+func (v server) life() string { return fmt.Sprint(v.system, v.timeline, v.started.UnixMicro()) }
+
+// recordedServer is the server on which the database was last known to be whole.
+type recordedServer struct {
+	System     string    `db:"system"`
+	Timeline   string    `db:"timeline"`
+	IsLossless bool      `db:"lossless"`
+	At         time.Time `db:"at"`
+}
+
+// rewind says what it means that a database, which was recorded to be on r, is now on v.
+//
+// A recovery to an instant begins a timeline as a failover does, and finds the same record. But only
+// a standby was already running when that record was written.
+func (r recordedServer) rewind(v server) store.Rewind {
+	isCopy := r.System != v.system
+	if r.At.IsZero() || !isCopy && (r.Timeline == v.timeline || r.IsLossless && v.started.Before(r.At)) {
+		return store.Rewind{}
+	}
+	return store.Rewind{Occasion: fmt.Sprintf("%s/%s/%d", v.system, v.timeline, r.At.UnixMicro()), IsCopy: isCopy, Since: r.At.UTC()}
+}
+
+// recordInterval is how often the record of a server is renewed.
+const recordInterval = time.Minute
+
+// gate keeps the store closed from when it finds a new life of its server until the nodes are ready
+// for it. Calls fail instead of waiting, because what they would write was decided in the old one.
+type gate struct {
+	isClosed atomic.Bool
+
+	mu       sync.Mutex
+	life     string // the one that the nodes are ready for
+	handlers []store.Reconnect
+}
+
+var errReconnecting = fmt.Errorf("%w: the server has been restarted or replaced", store.ErrUnavailable)
+
+// OnReconnect implements [store.Server].
+func (s *Store) OnReconnect(ctx context.Context, f store.Reconnect) error {
+	if s.readOnly {
+		return nil
+	}
+	v, err := s.readServer(ctx)
+	if err != nil {
+		return err
+	}
+	err = s.settle(ctx, v, func(r store.Rewind) error {
+		if r.Occasion == "" {
+			return nil
+		}
+		return f(ctx, s, r)
+	})
+	if err != nil {
+		return err
+	}
+	s.gate.mu.Lock()
+	defer s.gate.mu.Unlock()
+	s.gate.life, s.gate.handlers = v.life(), append(slices.Clip(s.gate.handlers), f)
+	return nil
+}
+
+// CheckServer implements [store.Server].
+func (s *Store) CheckServer(ctx context.Context) error {
+	v, err := s.readServer(ctx)
+	if err == nil {
+		err = s.admit(ctx, v)
+	}
+	if err != nil || s.readOnly {
+		return err
+	}
+	return s.settle(ctx, v, func(r store.Rewind) error {
+		if r.Occasion == "" {
+			return nil
+		}
+		return s.reconnect(ctx, v) // the rows of an earlier time were put under the running server
+	})
+}
+
+func (s *Store) readServer(ctx context.Context) (server, error) {
+	var rows []struct{ Name, Value string }
+	err := s.all(ctx, &rows, sqlServer)
+	f := facts{}
+	for _, r := range rows {
+		f[r.Name] = r.Value
+	}
+	return serverOf(f), err
+}
+
+// admitConnection is admit for a new connection.
+func (s *Store) admitConnection(ctx context.Context, conn driver.QueryerContext) error {
+	f, err := readFacts(ctx, conn, sqlServer)
+	if err != nil {
+		return err
+	}
+	return s.admit(ctx, serverOf(f))
+}
+
+// admit returns nil if the nodes are ready for a server. Otherwise it makes them so, and fails.
+func (s *Store) admit(ctx context.Context, v server) error {
+	s.gate.mu.Lock()
+	isReady := len(s.gate.handlers) == 0 || s.gate.life == v.life()
+	s.gate.mu.Unlock()
+	if isReady {
+		return nil
+	}
+	return errors.Join(errReconnecting, s.reconnect(ctx, v))
+}
+
+// reconnect closes the gate and calls the handlers, with connections of their own.
+func (s *Store) reconnect(ctx context.Context, v server) error {
+	if s.gate.isClosed.Swap(true) {
+		return errReconnecting
+	}
+	defer s.gate.isClosed.Store(false)
+	s.gate.mu.Lock()
+	handlers := s.gate.handlers
+	s.gate.mu.Unlock()
+	ctx = context.WithoutCancel(ctx) // it is done for all callers
+	side, err := s.reopen(ctx, sideConns)
+	if err != nil {
+		return err
+	}
+	defer side.Close()
+	err = side.settle(ctx, v, func(r store.Rewind) (err error) {
+		for _, f := range handlers {
+			err = errors.Join(err, f(ctx, side, r))
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	s.gate.mu.Lock()
+	defer s.gate.mu.Unlock()
+	s.gate.life = v.life()
+	return nil
+}
+
+// sideConns is the size of the pool that the handlers of a reconnection get.
+const sideConns = 4
+
+// reopen opens the same database with another pool.
+func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
+	c := s.config
+	c.Mode, c.Virtual, c.Conns = Existing, false, conns
+	return Open(ctx, c)
+}
+
+// settle compares a server with the record, has handle deal with the result, and then renews the record.
+func (s *Store) settle(ctx context.Context, v server, handle func(store.Rewind) error) error {
+	var r recordedServer
+	if err := s.get(ctx, &r, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	if err := handle(r.rewind(v)); err != nil {
+		return err
+	}
+	if r.System == v.system && r.Timeline == v.timeline && r.IsLossless == v.isLossless && v.now.Sub(r.At) < recordInterval {
+		return nil
+	}
+	_, err := call[bool](ctx, s, sqlRecordServer, v.system, v.timeline, v.isLossless)
+	return err
+}
+
+// Standbys returns how many standbys are connected to the server, and for how many of them every
+// commit waits. Unless the owner has pg_read_all_stats, at most one is known to be synchronous. On
+// Citus they are those of the coordinator.
+func (s *Store) Standbys(ctx context.Context) (all, synchronous int, err error) {
+	v, err := s.readServer(ctx)
+	return int(v.standbys), int(v.synchronous), err
+}
+
+// CheckStandbys returns a warning if standbys are connected and none is synchronous.
+func (s *Store) CheckStandbys(ctx context.Context) ([]Setting, error) {
+	all, synchronous, err := s.Standbys(ctx)
+	if all == 0 || synchronous > 0 {
+		return nil, err
+	}
+	return []Setting{{
+		Name: "synchronous_standby_names", Value: "''", Wanted: "'*'",
+		Why: reason("không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận",
+			"no standby is synchronous, so a failover can lose acknowledged commits"),
+	}}, nil
+}

@@ -1,0 +1,416 @@
+package node
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	// restoreKind is the kind of the note by which a backup knows that it is one. It concerns the
+	// whole store, and holds the register.Epoch that every district must begin.
+	restoreKind = "restore"
+	// restoreNoteWait is how long a start waits for that note from a server. Its host may be down.
+	restoreNoteWait = 2 * time.Second
+	// pollsPerComparison is how seldom the ends of all logs are compared with what the node has seen.
+	pollsPerComparison = 10
+)
+
+// Guard is what a node tells its owner about a store that went back in time.
+type Guard struct {
+	// Forget drops whatever the owner has cached of the store.
+	Forget func()
+	// Begun is called for each epoch that the node has begun.
+	Begun func(*register.State)
+}
+
+// lineage is what a node remembers in order to notice that its store went back in time.
+type lineage struct {
+	guard *Guard // nil in a node that only copies or projects
+
+	restoring sync.Mutex
+	isOwed    atomic.Bool // the note of a backup is still to be acted on
+
+	mu    sync.Mutex
+	seen  map[string]sighting
+	stops map[*context.CancelFunc]bool // of the background work in progress
+}
+
+// sighting is a position that a district's log has reached, and the register at that time.
+type sighting struct {
+	log      int64
+	register *register.State
+}
+
+// Guard makes the node begin an epoch whenever its store turns out to have gone back in time, and
+// does so now if it has. It must be called before the node is used. A read-only store is left alone.
+func (n *Node) Guard(ctx context.Context, g Guard) error {
+	n.lineage.guard = &g
+	server, isServer := n.Store.(store.Server)
+	if !isServer {
+		return n.finishRestore(ctx)
+	}
+	if err := server.OnReconnect(ctx, n.reconnect); err != nil {
+		return err
+	}
+	if _, err := n.readRestoreNote(ctx, restoreNoteWait); errors.Is(err, store.ErrUnavailable) {
+		return nil
+	}
+	return n.finishRestore(ctx)
+}
+
+// reconnect implements [store.Reconnect].
+func (n *Node) reconnect(ctx context.Context, s store.Store, r store.Rewind) error {
+	n.stopWork()
+	if r.Occasion == "" {
+		if err := n.compare(ctx, s); err != nil { // one host that is down must not close the others
+			n.logError(ctx, "cannot compare the logs with what this node has seen", "", err)
+		}
+		n.forget()
+		return nil
+	}
+	e := register.Epoch{Cause: register.FailedOver, Since: r.Since, Occasion: r.Occasion}
+	if r.IsCopy {
+		e.Cause = register.Restored
+	}
+	defer n.forget()
+	n.lineage.takeSightings()
+	return n.beginEpochs(ctx, s, e)
+}
+
+// readRestoreNote returns the epoch that a backup must begin, or ErrNotFound.
+func (n *Node) readRestoreNote(ctx context.Context, wait time.Duration) (e register.Epoch, err error) {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	note := store.Note{District: trustDistrict, Kind: restoreKind}
+	if note.Value, err = n.Store.Note(ctx, note.Kind, note.District, ""); err != nil {
+		return e, err
+	}
+	if err := json.Unmarshal(note.Value, &e); err != nil {
+		return e, note.Unreadable(err)
+	}
+	return e, nil
+}
+
+// writeRestoreNote makes the next writer of a store begin an epoch in every district.
+func writeRestoreNote(ctx context.Context, s store.Notes, e register.Epoch) error {
+	e.Occasion = randomID()
+	value, err := json.Marshal(e)
+	if err != nil {
+		return err
+	}
+	return s.PutNotes(ctx, trustDistrict, []store.Note{{Kind: restoreKind, Value: value}})
+}
+
+// finishRestore begins the epochs of a backup that has not been written to yet. If it is
+// interrupted, the note stays and the next process goes on.
+func (n *Node) finishRestore(ctx context.Context) error {
+	n.lineage.restoring.Lock()
+	defer n.lineage.restoring.Unlock()
+	e, err := n.readRestoreNote(ctx, time.Minute)
+	if err == nil {
+		n.lineage.isOwed.Store(true)
+		err = n.beginEpochs(ctx, n.Store, e)
+		n.forget()
+	}
+	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrReadOnly) {
+		n.lineage.isOwed.Store(false)
+		return nil
+	}
+	return err
+}
+
+// beginEpochs begins an epoch in every district that has not left.
+//
+// While the clock is in doubt, nobody knows which day's numbers to mark. The epochs are then dated at
+// the trusted instant, which ends sessions and tokens, and others follow when the hold ends.
+func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch) error {
+	now, isHeld, err := n.instantIn(ctx, s)
+	if err != nil {
+		return err
+	}
+	districts, err := s.Districts(ctx)
+	if err != nil {
+		return err
+	}
+	if isHeld {
+		if err := writeRestoreNote(ctx, s, e); err != nil {
+			return err
+		}
+		e.Occasion = "hold since " + e.Since.Format(time.RFC3339Nano)
+	}
+	var errs errorList
+	n.parallel(len(districts), maxParallelEpochs, func(i int) {
+		_, err := n.beginEpoch(ctx, s, districts[i].Name, e, now, func(state *register.State) bool {
+			return !state.HasLeft() && state.Epoch().Occasion != e.Occasion
+		})
+		if err != nil {
+			errs.add(err)
+		}
+	})
+	if err = errs.join(); err == nil && !isHeld {
+		err = s.PutNotes(ctx, trustDistrict, []store.Note{{Kind: restoreKind}})
+	}
+	if err == nil {
+		n.lineage.isOwed.Store(isHeld)
+	}
+	return err
+}
+
+// maxParallelEpochs is in how many districts an epoch is begun at a time.
+const maxParallelEpochs = 4
+
+// instantIn returns the instant at which to date a record of s. It reads nothing but s, because the
+// node's own store may be closed.
+func (n *Node) instantIn(ctx context.Context, s store.Store) (now time.Time, isHeld bool, err error) {
+	now, err = New(Config{Store: s, Log: n.Log, LocalNow: n.LocalNow, Skew: n.Skew, Virtual: n.Virtual}).Now(ctx)
+	if hold, ok := errors.AsType[*HoldError](err); ok {
+		return hold.Trusted, true, nil
+	}
+	return now, false, err
+}
+
+// BeginEpoch begins an epoch in a district, and returns its register. The node's caches stay valid.
+func (n *Node) BeginEpoch(ctx context.Context, district string, cause register.Cause) (*register.State, error) {
+	now, err := n.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return n.beginEpoch(ctx, n.Store, district, register.Epoch{Cause: cause}, now, func(state *register.State) bool {
+		return cause != register.Left || !state.HasLeft()
+	})
+}
+
+// beginEpoch completes e and appends it to a register of s, if that needs one. It uses no cache.
+func (n *Node) beginEpoch(
+	ctx context.Context, s store.Store, district string, e register.Epoch, now time.Time, isNeeded func(*register.State) bool,
+) (*register.State, error) {
+	registers := newDistricts(s)
+	for range 1 + Retries {
+		state, err := registers.Refresh(ctx, district)
+		if err != nil || !isNeeded(state) {
+			return state, err
+		}
+		ends, err := s.Districts(ctx, district)
+		if err != nil {
+			return nil, err
+		}
+		if len(ends) == 0 {
+			return nil, fmt.Errorf("%q: %w", district, ErrNoDistrict)
+		}
+		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
+		records, err := state.RecordsForEpoch(e, register.CommandLine, calendar.Later(now, ends[0].Last))
+		if err == nil {
+			state, err = registers.Append(ctx, state, records)
+		}
+		if errors.Is(err, store.ErrConflict) || errors.Is(err, store.ErrPast) {
+			continue
+		}
+		if err == nil && n.Virtual { // a record counts only after its instant
+			err = s.Advance(ctx, state.At.Add(calendar.Tick))
+		}
+		if err == nil && n.lineage.guard != nil {
+			n.lineage.guard.Begun(state)
+		}
+		return state, err
+	}
+	return nil, fmt.Errorf("register of %q: %w", district, ErrOvertaken)
+}
+
+// randomID does not use the engine's source of randomness, which a simulation makes repeatable.
+func randomID() string {
+	var id [8]byte
+	rand.Read(id[:]) // never fails
+	return hex.EncodeToString(id[:])
+}
+
+// lastSeen returns the furthest position that the node has seen in a district's log.
+func (l *lineage) lastSeen(district string) int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.seen[district].log
+}
+
+// see notes that a district's log has reached a position.
+func (l *lineage) see(state *register.State, position int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.seen == nil {
+		l.seen = map[string]sighting{}
+	}
+	if old := l.seen[state.District]; position >= old.log {
+		l.seen[state.District] = sighting{position, state}
+	}
+}
+
+// takeSightings returns and forgets the sightings of some districts, or of all if none is named.
+func (l *lineage) takeSightings(districts ...string) map[string]sighting {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	taken := map[string]sighting{}
+	if len(districts) == 0 {
+		taken, l.seen = l.seen, nil
+	}
+	for _, name := range districts {
+		taken[name] = l.seen[name]
+		delete(l.seen, name)
+	}
+	return taken
+}
+
+// compare checks that no log or register of s is shorter than the node has seen it.
+func (n *Node) compare(ctx context.Context, s store.Store) error {
+	n.lineage.mu.Lock()
+	seen := maps.Clone(n.lineage.seen) // before the ends are read, so that none can be ahead of them
+	n.lineage.mu.Unlock()
+	known := n.Districts.cached()
+	if len(known) == 0 && len(seen) == 0 {
+		return nil
+	}
+	districts, err := s.Districts(ctx)
+	for _, d := range districts {
+		state := known[d.Name]
+		switch {
+		case state != nil && d.Register < state.Position:
+			err = errors.Join(err, n.shrunk(ctx, s, state))
+		case d.Log < seen[d.Name].log:
+			err = errors.Join(err, n.shrunk(ctx, s, seen[d.Name].register))
+		case state != nil:
+			n.lineage.see(state, d.Log)
+		}
+	}
+	return err
+}
+
+// checkRegister explains a conflict that the case does not: the register on which a decision rested
+// may belong to a history that is lost.
+func (n *Node) checkRegister(ctx context.Context, known *register.State) error {
+	if n.lineage.guard == nil {
+		return nil
+	}
+	for rec, err := range n.Store.Register(ctx, known.District, known.Position-1) {
+		if err != nil || rec.Hash == known.Head {
+			return err
+		}
+		break
+	}
+	return n.shrunk(ctx, n.Store, known)
+}
+
+// checkPosition notes a commit that won at a log position. before is what lastSeen returned before
+// the commit was sent.
+func (n *Node) checkPosition(ctx context.Context, known *register.State, before, first, last int64) {
+	if n.lineage.guard == nil {
+		return
+	}
+	if first > before {
+		n.lineage.see(known, last)
+		return
+	}
+	if seen := n.lineage.takeSightings(known.District)[known.District]; seen.register != nil {
+		if err := n.shrunk(ctx, n.Store, seen.register); err != nil {
+			n.logError(ctx, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
+		}
+	}
+}
+
+// shrunk begins an epoch in a district that has lost what the node has seen, unless somebody else has
+// begun one since. known is the register as the node knew it then.
+func (n *Node) shrunk(ctx context.Context, s store.Store, known *register.State) error {
+	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
+	n.stopWork()
+	now, _, err := n.instantIn(ctx, s)
+	if err == nil {
+		_, err = n.beginEpoch(ctx, s, known.District, register.Epoch{Cause: register.Shrunk}, now, func(state *register.State) bool {
+			isKnown := func(e register.Epoch) bool { return e.ID == state.Epoch().ID }
+			return !state.HasLeft() && (len(state.Epochs()) == 0 || slices.ContainsFunc(known.Epochs(), isKnown))
+		})
+	}
+	if err == nil {
+		n.lineage.takeSightings(known.District)
+		n.forget()
+	}
+	return err
+}
+
+// untilForgotten returns a context for background work. It ends when the node forgets its caches,
+// because work that was read from a lost history must not be written into the new one.
+func (n *Node) untilForgotten(ctx context.Context) (context.Context, func()) {
+	ctx, stop := context.WithCancel(ctx)
+	l := &n.lineage
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.stops == nil {
+		l.stops = map[*context.CancelFunc]bool{}
+	}
+	l.stops[&stop] = true
+	return ctx, func() {
+		stop()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		delete(l.stops, &stop)
+	}
+}
+
+func (n *Node) stopWork() {
+	n.lineage.mu.Lock()
+	defer n.lineage.mu.Unlock()
+	for stop := range n.lineage.stops {
+		(*stop)()
+	}
+}
+
+// forget drops everything that the node and its owner have cached of the store.
+func (n *Node) forget() {
+	n.stopWork()
+	n.workers.forget()
+	n.Districts.forget()
+	n.Machines.forget()
+	n.cache.forget()
+	n.lineage.guard.Forget()
+}
+
+// Run is [Node.Loop], started afresh whenever the store has gone back in time. Besides, it looks for
+// the signs of that which neither a commit nor a new connection would show.
+func (n *Node) Run(ctx context.Context, poll time.Duration) {
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	watcher.Go(func() { n.watchStore(ctx, poll) })
+	for ctx.Err() == nil {
+		working, stop := n.untilForgotten(ctx)
+		n.Loop(working, poll)
+		stop()
+		n.workers.forget() // the loop may have made some while it stopped
+	}
+}
+
+// watchStore leaves it to the loop to log that the store does not answer.
+func (n *Node) watchStore(ctx context.Context, poll time.Duration) {
+	server, isServer := n.Store.(store.Server)
+	for i := 1; isServer && sleep(ctx, poll); i++ {
+		if server.CheckServer(ctx) == nil && i%pollsPerComparison == 0 {
+			_ = n.compare(ctx, n.Store)
+		}
+	}
+}
+
+// hasLeft reports whether a district is closed here. It reads the store only if that was so before.
+func (n *Node) hasLeft(ctx context.Context, district string) bool {
+	state, err := n.Districts.Get(ctx, district)
+	if err == nil && state.HasLeft() {
+		state, err = n.Districts.Refresh(ctx, district)
+	}
+	return err == nil && state.HasLeft()
+}
