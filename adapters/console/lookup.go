@@ -34,18 +34,18 @@ type stage struct {
 	Current, Ahead bool
 }
 
-// siteURL returns the server's public address.
+// siteURL returns the server's public address, without a final slash.
 func (req *request) siteURL() string {
 	scheme := "http://"
 	if req.r.TLS != nil {
 		scheme = "https://"
 	}
-	return cmp.Or(req.PublicURL, scheme+req.r.Host)
+	return cmp.Or(strings.TrimSuffix(req.PublicURL, "/"), scheme+req.r.Host)
 }
 
 // lookupURL returns the target of the QR code on a receipt.
 func lookupURL(site, number, letters string) string {
-	return strings.TrimSuffix(site, "/") + buildURL("/lookup", url.Values{"number": {number}, "letters": {letters}})
+	return site + buildURL("/lookup", url.Values{"number": {number}, "letters": {letters}})
 }
 
 // serveLookup serves the public look-up page. A wrong number and wrong letters get the

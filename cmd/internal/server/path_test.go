@@ -136,7 +136,7 @@ func TestAServerUnderAPath(t *testing.T) {
 	wantLocation(w, "/api/v1/cases/"+opened.ID)
 	start("")
 	start("/cases/" + opened.Number)
-	if receipt := send(site+"/cases/"+opened.Number+"/receipt", "").Body.String(); !strings.Contains(receipt, site) {
+	if receipt := send(site+"/cases/"+opened.Number+"/receipt", "").Body.String(); !strings.Contains(receipt, site+"/lookup") {
 		t.Errorf("the receipt does not lead to the look-up: %.2000s", receipt)
 	}
 	if !seen["/wards/motcua/reading"] || !strings.Contains(send(site+"/api/v1/openapi.json", "").Body.String(), `"url":"/wards/motcua/api/v1"`) {
