@@ -6,6 +6,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME)
+#   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
@@ -198,6 +199,22 @@ nodes() {
   go test -count=1 -timeout 100m -v -run Nodes "${packages[@]}"
 }
 
+citus() {
+  local packages
+  if [ -n "${MOTCUA_TEST_CITUS_DSN:-}" ]; then
+    skip "the tests that stop workers or read their logs: they do not touch the cluster in MOTCUA_TEST_CITUS_DSN"
+  elif compgen -G "/usr/lib/postgresql/*/lib/citus.so" >/dev/null; then
+    export MOTCUA_TEST_CITUS=1
+  else
+    skip "ALL TESTS ON CITUS: the extension is not installed, and MOTCUA_TEST_CITUS_DSN is not set"
+    return
+  fi
+  memory
+  say "Citus"
+  mapfile -t packages < <(holding 'Citus')
+  go test -count=1 -timeout 30m -p 1 -v -run '^TestCitus' "${packages[@]}"
+}
+
 bucket() {
   local installed=$PWD/.cache/seaweedfs
   PATH=$PATH:$installed/bin
@@ -235,7 +252,7 @@ case "${1:-}" in
   "") everything ;;
   race) race_all ;;
   install) go_install ;;
-  bucket | crash | cities | nodes | fuzz | bench) "$1" ;;
+  bucket | crash | cities | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -291,7 +291,6 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 		{"definition", "update motcua.definition set number = 2 * number + 1000", "definition.number"},
 		{"catalogue", "update motcua.catalogue set size = size + 1", "catalogue.size"},
 		{"catalogue", "delete from motcua.catalogue", "catalogue.size"},
-		{"clock", "update motcua.clock set now = null", "virtual clock"},
 		{"clock", "update motcua.clock set now = 'infinity'", "clock.now"},
 	} {
 		a.finds(c.table, c.change, c.why)

@@ -129,3 +129,12 @@ func (a *intArray) Scan(value any) error {
 	}
 	return nil
 }
+
+// idArray implements [sqlstore.Dialect.IDs]. Citus skips shards only if the parameter is an array.
+func idArray(ids []int64) any {
+	a := array{elem: oid.T_int8}
+	for _, id := range ids {
+		a.int(id)
+	}
+	return a.bytes()
+}

@@ -1,8 +1,10 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lib/pq/oid"
@@ -20,7 +22,16 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 		}
 		return s.wallNow(), false, nil
 	}
-	return s.Clock(ctx)
+	// No commit moves the clock's row, because on Citus it lies on another machine.
+	advanced, virtual, err := s.Clock(ctx)
+	var committed sqlstore.Instant
+	if err == nil {
+		err = s.get(ctx, &committed, sqlLatest)
+	}
+	if committed.After(advanced) {
+		return committed.Time, virtual, err
+	}
+	return advanced, virtual, err
 }
 
 // Advance implements [store.Clock].
@@ -71,11 +82,16 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 	if len(sweeps) == 0 {
 		return nil, s.checkUsable(ctx)
 	}
+	ids, order := make([]int64, len(sweeps)), make([]int, len(sweeps))
+	for i, w := range sweeps {
+		ids[i], order[i] = sqlstore.DistrictID(w.District), i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(ids[a], ids[b]) })
 	districts, marks, cases := array{elem: oid.T_int8}, array{elem: oid.T_timestamptz}, array{elem: oid.T_uuid}
-	for _, w := range sweeps {
-		districts.int(sqlstore.DistrictID(w.District))
-		marks.lowerBound(w.After.At)
-		cases.blob(w.After.Case[:])
+	for _, i := range order {
+		districts.int(ids[i])
+		marks.lowerBound(sweeps[i].After.At)
+		cases.blob(sweeps[i].After.Case[:])
 	}
 	var found []struct {
 		N       int64            `db:"n"`
@@ -86,10 +102,11 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 	}
 	next := make([]time.Time, len(sweeps))
 	for _, f := range found {
+		i := order[f.N-1]
 		if f.SweepAt.Invalid {
-			return nil, &store.CorruptError{District: sweeps[f.N-1].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
+			return nil, &store.CorruptError{District: sweeps[i].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
 		}
-		next[f.N-1] = f.SweepAt.Time
+		next[i] = f.SweepAt.Time
 	}
 	return next, nil
 }

@@ -1,8 +1,10 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jmoiron/sqlx"
@@ -12,237 +14,273 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// MixesDistricts implements [store.Committer].
-func (s *Store) MixesDistricts() bool { return true }
+// MixesDistricts implements [store.Committer]. On Citus a transaction of several districts would
+// need a two-phase commit, and would fail with any of their workers.
+func (s *Store) MixesDistricts() bool { return !s.apart }
+
+// pending is a change that passed Check, and the place of its outcome.
+type pending struct {
+	*store.Change
+	district int64
+	outcome  *store.Outcome
+}
 
 // Commit implements [store.Committer].
 //
-// If the server rejects a change that [store.Change.Check] allows, the batch is repeated in one
-// transaction with a savepoint per change. Only that change fails, and the batch is still atomic.
+// If the server rejects a change that [store.Change.Check] allows, the changes of its district are
+// repeated in one transaction with a savepoint each, so that only that change fails.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	if len(changes) == 0 {
-		return nil, s.checkUsable(ctx)
+	if err := s.checkUsable(ctx); err != nil || len(changes) == 0 {
+		return nil, err
 	}
 	outcomes := make([]store.Outcome, len(changes))
-	var valid []int // indexes of the changes that pass Check
+	batch := make([]pending, 0, len(changes))
 	for i := range changes {
 		if err := changes[i].Check(); err != nil {
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: err}
 		} else {
-			valid = append(valid, i)
+			batch = append(batch, pending{&changes[i], sqlstore.DistrictID(changes[i].Row.District), &outcomes[i]})
 		}
 	}
-	if len(valid) == 0 {
-		return outcomes, s.checkUsable(ctx)
-	}
-	args := commitArgs(changes, valid)
-	var result commitResult
-	err := s.write(ctx, func(ctx context.Context) (err error) {
-		result, err = callCommit(ctx, s.db, args, len(valid))
-		return err
-	})
-	if isPoison(err) {
-		return s.commitOneByOne(ctx, changes, valid, outcomes)
+	// Every writer locks districts in this order, so none deadlocks.
+	slices.SortStableFunc(batch, func(a, b pending) int { return cmp.Compare(a.district, b.district) })
+	var err error
+	switch {
+	case s.apart:
+		err = eachDistrict(ctx, batch, s.commit)
+	case len(batch) > 0:
+		err = s.commit(ctx, batch)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return outcomes, s.fillOutcomes(ctx, changes, valid, result, outcomes)
+	return outcomes, nil
 }
 
-// commitResult is what commit_v1 returns: one element of each slice per change. seq is that of the
-// case before the change.
-type commitResult struct{ kind, seq, position, register, number []int64 }
+// eachDistrict calls do for the changes of each district of a sorted batch, until it fails.
+func eachDistrict(ctx context.Context, batch []pending, do func(context.Context, []pending) error) error {
+	for len(batch) > 0 {
+		n := 1
+		for n < len(batch) && batch[n].district == batch[0].district {
+			n++
+		}
+		if err := do(ctx, batch[:n]); err != nil {
+			return err
+		}
+		batch = batch[n:]
+	}
+	return nil
+}
 
-// The values of commitResult.kind.
+// commit commits a sorted batch in one transaction, and sets its outcomes.
+func (s *Store) commit(ctx context.Context, batch []pending) error {
+	statement, args := sqlCommit, commitArgs(batch)
+	if !s.apart && len(batch) > 1 && !repeatsCase(batch) {
+		statement, args = sqlBatch, args[1:]
+	}
+	mixed := batch[0].district != batch[len(batch)-1].district
+	var result intArray
+	err := s.write(ctx, func(ctx context.Context) error {
+		err := s.db.GetContext(ctx, &result, statement, args...)
+		if mixed && isTransient(err) { // not tried again: the engine sends each district alone
+			return fmt.Errorf("%w: one of several districts is busy: %s", store.ErrUnavailable, err.Error())
+		}
+		return err
+	})
+	switch {
+	case isPoison(err):
+		return eachDistrict(ctx, batch, s.commitOneByOne)
+	case err != nil:
+		return err
+	}
+	return s.setOutcomes(ctx, batch, result)
+}
+
+// repeatsCase reports whether two changes are for the same case, which batch_v1 would try in vain.
+func repeatsCase(batch []pending) bool {
+	seen := make(map[uuid.UUID]struct{}, len(batch))
+	for _, c := range batch {
+		seen[c.Row.Case] = struct{}{}
+	}
+	return len(seen) < len(batch)
+}
+
+// The kinds of outcome in the result of commit_v1.
 const (
 	kindWon = iota + 1
 	kindReplayed
 	kindConflict
 	kindUnknownDistrict
 	kindFenced
+	kindFull
 )
 
-// fillOutcomes converts a result to the outcomes of the changes at the indexes valid. The original
-// entries of replayed commands take a second query: replays are rare, and entries never change.
-func (s *Store) fillOutcomes(ctx context.Context, changes []store.Change, valid []int, result commitResult, outcomes []store.Outcome) error {
-	districts, commands := array{elem: oid.T_int8}, array{elem: oid.T_uuid}
-	var replays []int
-	for k, i := range valid {
-		c := &changes[i]
-		switch result.kind[k] {
+// resultWidth is how many numbers commit_v1 returns for each change.
+const resultWidth = 3
+
+// setOutcomes converts the result of commit_v1 to the outcomes of a batch.
+func (s *Store) setOutcomes(ctx context.Context, batch []pending, result []int64) error {
+	if len(result) != resultWidth*len(batch) {
+		return fmt.Errorf("%w: the commit function returned %d numbers for %d changes", store.ErrCorrupt, len(result), len(batch))
+	}
+	var replays []pending
+	for i, c := range batch {
+		switch r := result[resultWidth*i:]; r[0] {
 		case kindWon:
-			outcomes[i] = store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: result.number[k], Position: result.position[k]}
+			*c.outcome = store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Position: r[1], Count: r[2]}
 		case kindReplayed:
-			districts.int(sqlstore.DistrictID(c.Row.District))
-			commands.id(c.Command())
-			replays = append(replays, i)
+			replays = append(replays, c)
 		case kindConflict:
-			outcomes[i] = store.Outcome{Kind: store.Conflict, Seq: result.seq[k], Register: result.register[k]}
+			*c.outcome = store.Outcome{Kind: store.Conflict, Seq: r[1], Register: r[2]}
 		case kindUnknownDistrict:
-			outcomes[i] = store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound)}
+			c.fail(fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound))
 		case kindFenced:
-			outcomes[i] = store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced)}
+			c.fail(fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced))
+		case kindFull:
+			c.fail(fmt.Errorf("series %q: %w", c.Row.Number.Series, store.ErrFull))
 		default:
-			return fmt.Errorf("%w: the commit function returned %d", store.ErrCorrupt, result.kind[k])
+			return fmt.Errorf("%w: the commit function returned %d", store.ErrCorrupt, r[0])
 		}
 	}
-	if len(replays) == 0 {
-		return nil
+	return eachDistrict(ctx, replays, s.setReplays)
+}
+
+func (c pending) fail(err error) { *c.outcome = store.Outcome{Kind: store.Failed, Err: err} }
+
+// setReplays sets the outcomes of replayed changes of one district. Their original entries take a
+// second query: replays are rare, and entries never change.
+func (s *Store) setReplays(ctx context.Context, replays []pending) error {
+	commands := array{elem: oid.T_uuid}
+	for _, c := range replays {
+		commands.id(c.Command())
 	}
-	var found []struct {
-		N int64 `db:"n"`
-		sqlstore.JournalRow
-	}
-	if err := s.all(ctx, &found, sqlReplays, districts.bytes(), commands.bytes()); err != nil {
+	var found []sqlstore.JournalRow
+	if err := s.all(ctx, &found, sqlReplays, replays[0].district, commands.bytes()); err != nil {
 		return err
 	}
-	if len(found) != len(replays) {
-		return fmt.Errorf("%w: found %d of %d entries of repeated commands", store.ErrCorrupt, len(found), len(replays))
-	}
-	for k := range found {
-		i := replays[found[k].N-1]
-		first, err := found[k].Record(changes[i].Row.District)
+	firsts := map[uuid.UUID]store.Record{}
+	for i := range found {
+		first, err := found[i].Record(replays[0].Row.District)
 		if err != nil {
 			return err
 		}
-		outcomes[i] = store.Outcome{Kind: store.Replayed, First: first}
+		firsts[first.Command] = first
+	}
+	for _, c := range replays {
+		first, ok := firsts[c.Command()]
+		if !ok {
+			return fmt.Errorf("%w: the entry of the repeated command %s is missing", store.ErrCorrupt, c.Command())
+		}
+		*c.outcome = store.Outcome{Kind: store.Replayed, First: first}
 	}
 	return nil
 }
 
-// callCommit calls commit_v1.
-func callCommit(ctx context.Context, on sqlx.QueryerContext, args []any, changes int) (result commitResult, err error) {
-	var kind, seq, position, register, number intArray
-	row := on.QueryRowxContext(ctx, sqlCommit, args...)
-	if err := row.Scan(&kind, &seq, &position, &register, &number); err != nil {
-		return result, err
+// commitOneByOne commits the changes of one district in one transaction, with a savepoint each.
+func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
+	args := make([][]any, len(batch))
+	for i := range batch {
+		args[i] = commitArgs(batch[i : i+1])
 	}
-	if len(kind) != changes || len(seq) != changes || len(position) != changes || len(register) != changes || len(number) != changes {
-		return result, fmt.Errorf("%w: the commit function returned %d results for %d changes", store.ErrCorrupt, len(kind), changes)
-	}
-	return commitResult{kind, seq, position, register, number}, nil
-}
-
-// commitOneByOne commits a batch in one transaction, with a savepoint for each change. It locks all
-// districts first, in the order that every writer uses.
-func (s *Store) commitOneByOne(ctx context.Context, changes []store.Change, valid []int, outcomes []store.Outcome) ([]store.Outcome, error) {
-	districts := array{elem: oid.T_int8}
-	single := make([][]any, len(valid))
-	for k, i := range valid {
-		districts.int(sqlstore.DistrictID(changes[i].Row.District))
-		single[k] = commitArgs(changes, valid[k:k+1])
-	}
-	result := make([]commitResult, len(valid))
-	refused := make([]error, len(valid))
+	results := make([]intArray, len(batch))
+	refused := make([]error, len(batch))
 	err := s.write(ctx, func(ctx context.Context) error {
 		t, err := s.db.BeginTxx(ctx, nil)
 		if err != nil {
 			return err
 		}
 		defer func() { _ = t.Rollback() }() // a no-op after Commit
-		if _, err := t.ExecContext(ctx, sqlLock, districts.bytes()); err != nil {
-			return err
-		}
-		for k := range single {
-			if result[k], refused[k], err = commitInSavepoint(ctx, t, single[k]); err != nil {
+		for i := range args {
+			if results[i], refused[i], err = commitInSavepoint(ctx, t, args[i]); err != nil {
 				return err
 			}
 		}
 		return t.Commit()
 	})
-	if err != nil {
-		return nil, err
-	}
-	for k, i := range valid {
-		if refused[k] != nil {
-			outcomes[i] = store.Outcome{Kind: store.Failed, Err: translate(refused[k])}
-		} else if err := s.fillOutcomes(ctx, changes, valid[k:k+1], result[k], outcomes); err != nil {
-			return nil, err
+	for i := 0; i < len(batch) && err == nil; i++ {
+		if refused[i] != nil {
+			batch[i].fail(translate(refused[i]))
+		} else {
+			err = s.setOutcomes(ctx, batch[i:i+1], results[i])
 		}
 	}
-	return outcomes, nil
+	return err
 }
 
 // commitInSavepoint applies one change inside t. If the server rejects the change, it rolls back to
 // the savepoint and returns the reason as refused.
-func commitInSavepoint(ctx context.Context, t *sqlx.Tx, args []any) (result commitResult, refused, err error) {
+func commitInSavepoint(ctx context.Context, t *sqlx.Tx, args []any) (result intArray, refused, err error) {
 	if _, err := t.ExecContext(ctx, sqlSavepoint); err != nil {
-		return result, nil, err
+		return nil, nil, err
 	}
-	result, err = callCommit(ctx, t, args, 1)
-	switch {
+	switch err = t.GetContext(ctx, &result, sqlCommit, args...); {
 	case isPoison(err):
 		_, rollbackErr := t.ExecContext(ctx, sqlRollbackSavepoint)
-		return result, err, rollbackErr
+		return nil, err, rollbackErr
 	case err != nil:
-		return result, nil, err
+		return nil, nil, err
 	}
 	_, err = t.ExecContext(ctx, sqlReleaseSavepoint)
 	return result, nil, err
 }
 
-// commitArgs encodes the changes at the indexes which as the parameters of commit_v1. The result
-// shares no memory with the changes.
-func commitArgs(changes []store.Change, which []int) []any {
+// commitArgs encodes a sorted batch as the parameters of commit_v1. Those of batch_v1 are the same
+// without the first. The result shares no memory with the changes.
+func commitArgs(batch []pending) []any {
 	arrays := make([]array, len(commitTypes))
 	for i, elem := range commitTypes {
-		arrays[i] = array{elem: elem, sizeHint: typicalElement * len(which)}
+		arrays[i] = array{elem: elem, sizeHint: typicalElement * len(batch)}
 	}
 	docs, bytes := &arrays[15], &arrays[22] // the two large arrays
-	for _, i := range which {
-		docs.sizeHint += len(changes[i].Row.Doc)
-		for k := range changes[i].Entries {
-			bytes.sizeHint += typicalElement + len(changes[i].Entries[k].Bytes)
+	for _, c := range batch {
+		docs.sizeHint += len(c.Row.Doc)
+		for k := range c.Entries {
+			bytes.sizeHint += typicalElement + len(c.Entries[k].Bytes)
 		}
 	}
-	for n, i := range which {
-		c := &changes[i]
-		putCase(arrays[1:18], c)
-		putEntries(arrays[18:23], int64(n)+1, c)
-		putPrivate(arrays[23:], int64(n)+1, c)
+	for n, c := range batch {
+		putCase(arrays[:18], c)
+		putEntries(arrays[18:23], int64(n)+1, c.Change)
+		putPrivate(arrays[23:], int64(n)+1, c.Change)
 	}
-	for _, end := range segments(changes, which) {
-		arrays[0].int(end)
-	}
-	all := make([]any, len(arrays))
+	args := append(make([]any, 0, 1+len(arrays)), batch[0].district)
 	for i := range arrays {
-		all[i] = arrays[i].bytes()
+		args = append(args, arrays[i].bytes())
 	}
-	return all
+	return args
 }
 
 // typicalElement is the encoded size of a hash; most elements are shorter.
 const typicalElement = 4 + 32
 
-// commitTypes are the element types of the parameters of commit_v1.
+// commitTypes are the element types of the arrays that commit_v1 and batch_v1 take.
 var commitTypes = []oid.Oid{
-	oid.T_int8,
-	oid.T_int8, oid.T_uuid, oid.T_int8, oid.T_timestamptz, oid.T_int8, oid.T_uuid, oid.T_int8,
+	oid.T_int8, oid.T_uuid, oid.T_int8, oid.T_timestamptz, oid.T_int8, oid.T_timestamptz, oid.T_uuid, oid.T_int8,
 	oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text, oid.T_uuid, oid.T_timestamptz, oid.T_bytea, oid.T_text, oid.T_int8,
 	oid.T_int8, oid.T_int8, oid.T_uuid, oid.T_bytea, oid.T_bytea,
 	oid.T_int8, oid.T_int8, oid.T_text, oid.T_bytea, oid.T_bytea,
 }
 
-func putCase(a []array, c *store.Change) {
+func putCase(a []array, c pending) {
 	r := &c.Row
-	a[0].int(sqlstore.DistrictID(r.District))
+	a[0].int(c.district)
 	a[1].id(r.Case)
 	a[2].int(c.Expect)
 	a[3].instant(c.Since)
 	a[4].int(c.Register)
-	a[5].id(c.Command())
-	a[6].int(c.Fence)
-	a[7].int(r.Seq)
-	a[8].instant(r.At)
-	a[9].text(r.Outcome)
-	a[10].text(r.Unit)
-	a[11].text(r.Officer)
-	a[12].id(r.Follows)
-	a[13].instant(r.Wake)
-	a[14].blob(r.Doc)
-	a[15].text(r.Number.Series)
-	a[16].int(r.Number.Count)
+	a[5].instant(c.Epoch)
+	a[6].id(c.Command())
+	a[7].int(c.Fence)
+	a[8].int(r.Seq)
+	a[9].instant(r.At)
+	a[10].text(r.Outcome)
+	a[11].text(r.Unit)
+	a[12].text(r.Officer)
+	a[13].id(r.Follows)
+	a[14].instant(r.Wake)
+	a[15].blob(r.Doc)
+	a[16].text(r.Number.Series)
+	a[17].int(r.Number.Count)
 }
 
 func putEntries(a []array, n int64, c *store.Change) {
@@ -265,27 +303,4 @@ func putPrivate(a []array, n int64, c *store.Change) {
 		a[3].blob(p.Salt)
 		a[4].blob(p.Value)
 	}
-}
-
-// segments splits a batch before each change that repeats a case or a command id, and returns the
-// 1-based index of the last change of each segment.
-func segments(changes []store.Change, which []int) []int64 {
-	type key struct {
-		district string
-		id       uuid.UUID
-		command  bool
-	}
-	var ends []int64
-	seen := make(map[key]bool, 2*len(which))
-	for n, i := range which {
-		c := &changes[i]
-		caseKey := key{c.Row.District, c.Row.Case, false}
-		commandKey := key{c.Row.District, c.Command(), true}
-		if seen[caseKey] || commandKey.id != uuid.Nil && seen[commandKey] {
-			ends = append(ends, int64(n))
-			clear(seen)
-		}
-		seen[caseKey], seen[commandKey] = true, true
-	}
-	return append(ends, int64(len(which)))
 }

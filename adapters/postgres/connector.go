@@ -28,6 +28,12 @@ const (
 	migrationTimeout = 10 * time.Minute
 )
 
+// The timeouts of Citus.
+const (
+	workerTimeout       = 3 * time.Second // for a worker to tell its settings
+	distributionTimeout = 24 * time.Hour  // for copying a table to the workers
+)
+
 // connector opens connections that work around two hazards of lib/pq. The driver treats an EOF as
 // if the statement had not been sent, so database/sql executes it a second time. And it waits for
 // ever on a network that drops packets.

@@ -21,8 +21,6 @@ func translate(err error) error {
 	switch e := pq.As(err); {
 	case errors.Is(err, sql.ErrNoRows):
 		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
-	case e != nil && e.Constraint == "numbers_full":
-		return fmt.Errorf("%w: %w", store.ErrFull, err)
 	case e == nil: // the network, the pool, the context
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	default:

@@ -12,6 +12,34 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// lockDistrict holds a district's row until the test ends.
+func lockDistrict(t *testing.T, s *Store, district string) {
+	t.Helper()
+	tx := s.db.MustBegin()
+	t.Cleanup(func() { _ = tx.Rollback() })
+	if _, err := tx.Exec(sqlErase, sqlstore.DistrictID(district), uuid.New(), "{}"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A batch of several districts soon gives up on one that is locked, and has then written nothing.
+func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
+	s := fresh(t, false)
+	enrol(t, s, "d1", "d2")
+	lockDistrict(t, s, "d2")
+	for _, again := range []int64{0, 1} { // the same case twice takes the other function
+		id := uuid.New()
+		batch := []store.Change{move("d1", id, 0), move("d2", uuid.New(), 0), move("d1", id, 1)}[:2+again]
+		from := time.Now()
+		if _, err := s.Commit(ctx, batch); !errors.Is(err, store.ErrUnavailable) || time.Since(from) >= lockTimeout {
+			t.Errorf("after %v: %v, want unavailable at once", time.Since(from), err)
+		}
+		if out, err := s.Commit(ctx, batch[:1]); err != nil || out[0].Kind != store.Won {
+			t.Errorf("alone: %v, %v", out, err)
+		}
+	}
+}
+
 // Polling for a lease that another node holds does not wait for the district's row lock.
 func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 	s := fresh(t, false)
@@ -19,11 +47,7 @@ func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 	if _, err := s.Lease(ctx, "d1", uuid.New(), time.Minute); err != nil {
 		t.Fatal(err)
 	}
-	tx := s.db.MustBegin()
-	defer func() { _ = tx.Rollback() }()
-	if _, err := tx.Exec("select motcua.lock_v1(array[$1::bigint])", sqlstore.DistrictID("d1")); err != nil {
-		t.Fatal(err)
-	}
+	lockDistrict(t, s, "d1")
 	from := time.Now()
 	if _, err := s.Lease(ctx, "d1", uuid.New(), time.Minute); !errors.Is(err, store.ErrFenced) {
 		t.Errorf("the lease of another: %v", err)

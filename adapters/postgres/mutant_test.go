@@ -21,10 +21,10 @@ func commitSQL(t testing.TB) string {
 }
 
 const (
-	lockStep = "    perform 1 from district d where d.district_id = any (a_district) order by d.district_id for no key update;\n"
-	openStep = "        if opens > 0 then\n"
-	guard    = "if moved <> wins - opens then"
-	sequence = "create sequence if not exists motcua.wrong_position; grant usage on sequence motcua.wrong_position to public;\n"
+	lockStep   = "into home from district d where d.district_id = a_district for no key update;"
+	lookStep   = "into home from district d where d.district_id = a_district; perform pg_sleep(0.001);"
+	replayStep = "perform from journal j where j.district_id = a_district and j.command_id = v_command;"
+	sequence   = "create sequence if not exists motcua.wrong_position; grant usage on sequence motcua.wrong_position to public;\n"
 )
 
 // keyless drops the journal's unique keys. With them a mutant would fail whole batches, which are
@@ -43,38 +43,13 @@ const hasty = `do $$ begin execute format('alter database %I set deadlock_timeou
 // mutants are commit functions that are correct only with a single caller. Each is given as text
 // replacements in the real function.
 var mutants = map[string][]string{
-	"locks and reads in one statement": {
-		lockStep, "",
-		"from district k where k.district_id = u.district_id limit 1) d", "from district k where k.district_id = u.district_id limit 1 for no key update) d",
-	},
-	"looks, then locks": {
-		lockStep, "",
-		openStep, "        perform pg_sleep(0.001);\n" + strings.ReplaceAll(lockStep, "    perform", "        perform") + openStep,
-		"c.ctid = places[q.n - lo + 1] and c.seq = q.expect", "c.ctid = (select k.ctid from cases k where k.district_id = q.district_id and k.case_id = q.case_id)",
-		"q.sweep end, doc = q.doc\n                from (\n                    select u.n,",
-		"q.sweep end, doc = q.doc\n                from (\n                    select u.district_id, u.case_id, u.n,",
-		"select generate_subscripts(a_district, 1) as n,\n                            unnest(a_expect)",
-		"select generate_subscripts(a_district, 1) as n, unnest(a_district) as district_id, unnest(a_case) as case_id,\n                            unnest(a_expect)",
-		guard, "if false then",
-	},
-	"looks, then locks, with its guards": {
-		lockStep, "",
-		openStep, "        perform pg_sleep(0.001);\n" + strings.ReplaceAll(lockStep, "    perform", "        perform") + openStep,
-	},
-	"does not hold the district of a change alone": {
-		"where d.district_id = a_district[1] for no key update;\n        if a_fence", "where d.district_id = a_district[1];\n        perform pg_sleep(0.001);\n        if a_fence",
-	},
+	"takes no lock":     {lockStep, lookStep},
+	"looks, then locks": {lockStep, lookStep + " perform from district d where d.district_id = a_district for no key update;"},
 	"asks for replays before it locks": {
-		"declare\n", "declare\n    asked bigint[];\n",
-		lockStep, `asked := array(select u.n from unnest(a_district, a_command) with ordinality u (district_id, command_id, n)
-			where exists (select from journal k where k.district_id = u.district_id and k.command_id = u.command_id));` + "\n" + lockStep,
-		"when j.seq is not null then 2", "when u.n = any (asked) then 2",
+		"    home record; ", "    asked uuid[] := array(select k.command_id from journal k where k.district_id = a_district and k.command_id = any (c_command));\n    home record; ",
+		replayStep, "perform where v_command = any (asked);",
 	},
-	"takes positions from a sequence, without a lock": {
-		lockStep, "",
-		"positions[e.change - lo + 1] + e.seq - a_expect[e.change] - 1", "nextval('wrong_position')",
-		guard, "if false then",
-	},
+	"takes positions from a sequence, without a lock": {lockStep, lookStep, "size := size + 1;", "size := nextval('wrong_position');"},
 }
 
 // mutate puts a wrong commit function into a database.
@@ -104,6 +79,7 @@ func races(t *testing.T, address string) (failures []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		byDistrict(s) // the shortcut relies on the keys
 		failures = c.Failures(t, s)
 		_ = s.Close()
 		if len(failures) > 0 {

@@ -28,6 +28,9 @@ const (
 	Create
 	// ReadOnly opens a database with an up-to-date schema and never writes to it.
 	ReadOnly
+	// Migrate is like Create. On Citus it also distributes tables that were made without it, which
+	// stops all work until their rows are copied.
+	Migrate
 )
 
 // Config says which database to open and how. Only URL is required.
@@ -105,31 +108,31 @@ func Open(ctx context.Context, c Config) (*Store, error) {
 	return o.s, nil
 }
 
-// prepareSchema checks the schema, migrates it if it may, and reports whether the URL is the
-// owner's.
-func prepareSchema(ctx context.Context, c Config, db *sqlx.DB) (owner bool, err error) {
+// prepareSchema checks the schema and migrates it if it may. It reports whether the URL is the
+// owner's, and whether the schema is new.
+func prepareSchema(ctx context.Context, c Config, db *sqlx.DB) (owner, created bool, err error) {
 	var schema struct{ Owner, Begun, Used bool }
 	err = db.GetContext(ctx, &schema, sqlSchema)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return true, createSchema(ctx, c, db)
+		return true, true, createSchema(ctx, c, db)
 	case err != nil:
-		return false, err
+		return false, false, err
 	case !schema.Begun && schema.Used:
-		return false, store.ErrForeign
+		return false, false, store.ErrForeign
 	case !schema.Begun && (!schema.Owner || c.Mode == ReadOnly):
-		return false, fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
+		return false, false, fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
 	case !schema.Begun:
-		return true, migrate(ctx, c)
+		return true, true, migrate(ctx, c)
 	}
 	upToDate, err := isUpToDate(ctx, c.migrations, db)
 	switch {
 	case err != nil || upToDate:
-		return schema.Owner, err
+		return schema.Owner, false, err
 	case !schema.Owner || c.Mode == ReadOnly:
-		return false, store.ErrOlder
+		return false, false, store.ErrOlder
 	}
-	return true, migrate(ctx, c)
+	return true, false, migrate(ctx, c)
 }
 
 // createSchema creates the schema if the mode and the role allow it.
@@ -138,7 +141,7 @@ func createSchema(ctx context.Context, c Config, db *sqlx.DB) error {
 	if err := db.GetContext(ctx, &allowed, sqlMayCreate); err != nil {
 		return err
 	}
-	if c.Mode != Create || !allowed {
+	if c.Mode != Create && c.Mode != Migrate || !allowed {
 		return fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
 	}
 	return migrate(ctx, c)
@@ -159,7 +162,11 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 			_ = db.Close()
 		}
 	}()
-	owner, err := prepareSchema(ctx, c, db)
+	owner, created, err := prepareSchema(ctx, c, db)
+	if err != nil {
+		return nil, err
+	}
+	distributed, err := prepareCitus(ctx, c, db, owner, created)
 	if err != nil {
 		return nil, err
 	}
@@ -168,9 +175,9 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	if owner {
 		conn.setup = sqlRole + "; " + conn.setup
 	}
-	s := &Store{config: c, connector: conn, db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, wall: c.Now}
+	s := &Store{config: c, connector: conn, db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, distributed: distributed, apart: distributed, wall: c.Now}
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: sortableInstant, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
 		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
 	})
@@ -222,6 +229,16 @@ func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 		return s.admitConnection(ctx, conn)
 	}
 	refused, warned := f.evaluate(c.Now())
+	if f["citus"] == "true" && !s.distributed {
+		warned = append(warned, notDistributed)
+	}
+	if len(refused) == 0 || c.Unsafe {
+		ofWorkers, err := s.checkWorkers(ctx)
+		if err != nil {
+			return err
+		}
+		refused, warned = append(refused, ofWorkers.refused...), append(warned, ofWorkers.warned...)
+	}
 	if len(refused) > 0 && !c.Unsafe {
 		return &SettingsError{Settings: refused}
 	}

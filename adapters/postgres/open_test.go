@@ -105,10 +105,14 @@ func TestOpenSaysWhatIsThere(t *testing.T) {
 	}
 }
 
-func TestTheNextReleaseBringsADatabaseUpToDate(t *testing.T) {
-	s := fresh(t, false)
+func TestTheNextReleaseBringsADatabaseUpToDate(t *testing.T) { checkUpgrade(t, fresh(t, false)) }
+
+// checkUpgrade migrates the database of s while s works.
+func checkUpgrade(t *testing.T, s *Store) {
 	enrol(t, s, "d1")
-	storetest.Upgrade(t, migrations, "alter table motcua.cases add column weight integer not null default 1;", func() error {
+	const step = `alter table motcua.cases add column weight integer not null default 1;
+		create table motcua.scale (district_id bigint primary key);`
+	storetest.Upgrade(t, migrations, step, func() error {
 		_, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)})
 		return err
 	}, func(files fs.FS, reading bool) error {

@@ -46,24 +46,30 @@
 //     server is not a standby;
 //   - server_encoding is UTF8;
 //   - max_prepared_transactions is 0, because a forgotten prepared transaction holds its locks
-//     for ever (a server with the Citus extension is exempt, though motcua does not run on Citus yet);
+//     for ever (a server with the Citus extension is exempt);
 //   - autovacuum and track_counts are on;
 //   - the application role is not a superuser, has no BYPASSRLS, owns no table, and cannot change
 //     the journal;
 //   - the clocks of this machine and the server are at most 2 s apart.
 //
 // Config.Unsafe skips these refusals. [Store.Warnings] lists settings that only cost speed.
+//
+// # Citus
+//
+// In a database with the extension citus, the tables of districts are distributed by district, and
+// the store sends each write as one command to the worker that has the district. [Open] checks the
+// settings of every worker that answers, and [Store.Health] does so again each time.
 package postgres
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jmoiron/sqlx"
 	"github.com/lib/pq/oid"
 
@@ -90,6 +96,12 @@ type Store struct {
 	refused   []Setting
 	warned    []Setting
 	closed    atomic.Bool
+
+	// distributed is true if Citus has spread the districts over its workers.
+	distributed bool
+	// apart is true if no statement may write or look up cases of two districts. Only tests set it
+	// without distributed.
+	apart bool
 
 	blockersMu   sync.Mutex
 	blockersSeen map[string]time.Time // see evaluateBlockers
@@ -209,18 +221,58 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	if len(keys) == 0 {
 		return nil, s.checkUsable(ctx)
 	}
-	if len(keys) == 1 { // the server plans this in half the time
-		var c sqlstore.CaseRow
-		err := s.get(ctx, &c, sqlCase, sqlstore.DistrictID(keys[0].District), keys[0].Case[:])
-		if errors.Is(err, store.ErrNotFound) {
-			return make([]store.Row, 1), nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		row, err := c.Row(keys[0].District)
-		return []store.Row{row}, err
+	if !slices.ContainsFunc(keys, func(k store.Key) bool { return k.District != keys[0].District }) {
+		return s.districtRows(ctx, keys)
 	}
+	if !s.apart {
+		return s.mixedRows(ctx, keys)
+	}
+	byDistrict := map[string][]store.Key{}
+	for _, k := range keys {
+		byDistrict[k.District] = append(byDistrict[k.District], k)
+	}
+	found := map[string][]store.Row{}
+	rows := make([]store.Row, len(keys))
+	for i, k := range keys {
+		if found[k.District] == nil {
+			var err error
+			if found[k.District], err = s.districtRows(ctx, byDistrict[k.District]); err != nil {
+				return nil, err
+			}
+		}
+		rows[i], found[k.District] = found[k.District][0], found[k.District][1:]
+	}
+	return rows, nil
+}
+
+// districtRows is Rows for the keys of one district.
+func (s *Store) districtRows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	cases := array{elem: oid.T_uuid}
+	for _, k := range keys {
+		cases.blob(k.Case[:])
+	}
+	var found []sqlstore.CaseRow
+	if err := s.all(ctx, &found, sqlRows, sqlstore.DistrictID(keys[0].District), cases.bytes()); err != nil {
+		return nil, err
+	}
+	byID := make(map[uuid.UUID]*sqlstore.CaseRow, len(found))
+	for i := range found {
+		byID[found[i].CaseID.UUID] = &found[i]
+	}
+	rows := make([]store.Row, len(keys))
+	for i, k := range keys {
+		if c := byID[k.Case]; c != nil {
+			var err error
+			if rows[i], err = c.Row(k.District); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return rows, nil
+}
+
+// mixedRows is Rows for the keys of several districts on one server.
+func (s *Store) mixedRows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	districts, cases := array{elem: oid.T_int8}, array{elem: oid.T_uuid}
 	for _, k := range keys {
 		districts.int(sqlstore.DistrictID(k.District))
@@ -230,7 +282,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 		N int64 `db:"n"`
 		sqlstore.CaseRow
 	}
-	if err := s.all(ctx, &found, sqlRows, districts.bytes(), cases.bytes()); err != nil {
+	if err := s.all(ctx, &found, sqlMixedRows, districts.bytes(), cases.bytes()); err != nil {
 		return nil, err
 	}
 	rows := make([]store.Row, len(keys))

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 
@@ -66,19 +67,36 @@ func address(s store.Store) string {
 // empty removes every row but those the migrations make.
 func empty(t testing.TB, address string) {
 	t.Helper()
-	err := pgtest.Exec(address, `with a as (delete from motcua.district), b as (delete from motcua.register), c as (delete from motcua.reader),
-		d as (delete from motcua.cases), e as (delete from motcua.journal), f as (delete from motcua.private), j as (delete from motcua.summary), k as (delete from motcua.note), l as (delete from motcua.tally), m as (delete from motcua.numbers),
-		g as (delete from motcua.definition), h as (delete from motcua.clock) update motcua.catalogue set size = 0`)
+	statements := "update motcua.catalogue set size = 0"
+	for _, table := range slices.Concat(districtTables, []string{"directory", "definition", "clock"}) {
+		statements += "; delete from motcua." + table
+	}
+	err := pgtest.Exec(address, statements)
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
 func TestStore(t *testing.T) {
-	one := address(fresh(t, false)) // one database for all checks, emptied before each
+	runSuite(t, address(fresh(t, false)), func(*Store) {})
+}
+
+// Without Citus, this is the nearest to what the store does there: a call for each district, and
+// never the shortcut of batch_v1.
+func TestStoreByDistrict(t *testing.T) {
+	runSuite(t, address(fresh(t, false)), byDistrict)
+}
+
+// byDistrict makes a store on one server call it as it would call Citus.
+func byDistrict(s *Store) { s.apart = true }
+
+// runSuite runs the suite on one database, which it empties before each check.
+func runSuite(t *testing.T, one string, adjust func(*Store)) {
 	open := func(t testing.TB, virtual bool) store.Store {
 		empty(t, one)
-		return connectTo(t, one, virtual)
+		s := connectTo(t, one, virtual)
+		adjust(s)
+		return s
 	}
 	storetest.Run(t, open, storetest.Capabilities{
 		Reopen: func(t testing.TB, s store.Store) store.Store {
@@ -89,6 +107,7 @@ func TestStore(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			adjust(again)
 			return again
 		},
 		Corrupt: func(t testing.TB, s store.Store, district string, position int64) {

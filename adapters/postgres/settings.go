@@ -118,6 +118,9 @@ var rules = []rule{
 		why: reason("tên tiếng Việt cần UTF8", "Vietnamese names need UTF8")},
 	{name: "max_prepared_transactions", wanted: "0", ok: func(v string, f facts) bool { return v == "0" || f["citus"] == "true" },
 		why: reason("giao dịch chuẩn bị bị bỏ quên giữ khóa mãi", "a forgotten prepared transaction holds its locks forever")},
+	{name: "login of the role", wanted: "true", ok: func(v string, f facts) bool { return v == "true" || f["citus"] != "true" },
+		why: reason("Citus nối tới các máy thợ bằng vai này; hãy chạy alter role motcua_app login",
+			"Citus connects to its workers as this role; run alter role motcua_app login")},
 	{name: "autovacuum", wanted: "on", ok: equals("on"),
 		why: reason("bảng phình ra mãi", "tables would grow without limit")},
 	{name: "track_counts", wanted: "on", ok: equals("on"),
@@ -175,14 +178,19 @@ func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 			}
 		}
 	}
-	var us int64
-	_, err := fmt.Sscan(f["clock"], &us)
-	if skew := now.Sub(time.UnixMicro(us)); err != nil || skew.Abs() > maxSkew {
-		refused = append(refused, Setting{Name: "clock_timestamp()", Value: time.UnixMicro(us).UTC().Format(time.RFC3339Nano),
+	if server, ok := f.clock(); !ok || now.Sub(server).Abs() > maxSkew {
+		refused = append(refused, Setting{Name: "clock_timestamp()", Value: server.UTC().Format(time.RFC3339Nano),
 			Wanted: now.UTC().Format(time.RFC3339Nano) + " ± " + maxSkew.String(),
 			Why:    reason("đồng hồ máy này và máy chủ lệch nhau", "the clocks of this machine and the server differ")})
 	}
 	return refused, warned
+}
+
+// clock returns the server's time at which the facts were read.
+func (f facts) clock() (at time.Time, ok bool) {
+	var us int64
+	_, err := fmt.Sscan(f["clock"], &us)
+	return time.UnixMicro(us), err == nil
 }
 
 func reason(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
@@ -206,6 +214,8 @@ type vacuumBlocker struct {
 // five: a session with an old snapshot, a prepared transaction, a replication slot or a standby.
 // Dead rows slow every sweep and commit, more with each minute.
 //
+// On Citus it also lists, with Alarm, the workers that do not answer or have unsafe settings.
+//
 // Slots and standbys have no start time. They are timed from the first call of Health that saw them
 // at the same transaction, so call it periodically. Commits never call it.
 func (s *Store) Health(ctx context.Context) ([]Setting, error) {
@@ -213,11 +223,15 @@ func (s *Store) Health(ctx context.Context) ([]Setting, error) {
 	if err := s.all(ctx, &rows, sqlHealth); err != nil {
 		return nil, err
 	}
+	workers, err := s.checkWorkers(ctx)
+	if err != nil {
+		return nil, err
+	}
 	s.blockersMu.Lock()
 	defer s.blockersMu.Unlock()
 	var found []Setting
 	found, s.blockersSeen = evaluateBlockers(rows, s.blockersSeen)
-	return found, nil
+	return slices.Concat(found, workers.silent, workers.refused), nil
 }
 
 // evaluateBlockers returns the blockers that are old enough to report. firstSeen holds the start

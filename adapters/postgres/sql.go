@@ -15,6 +15,7 @@ const (
 		union all select 'pg_is_in_recovery', pg_is_in_recovery()::text
 		union all select 'superuser', rolsuper::text from pg_roles where rolname = current_user
 		union all select 'bypassrls', rolbypassrls::text from pg_roles where rolname = current_user
+		union all select 'login of the role', rolcanlogin::text from pg_roles where rolname = current_user
 		union all select 'citus', exists (select from pg_extension where extname = 'citus')::text
 		union all select 'synchronous_commit of a role', coalesce((select min(substr(c, 20)) from pg_db_role_setting s, unnest(s.setconfig) c
 			where s.setdatabase in (0, (select oid from pg_database where datname = current_database()))
@@ -34,7 +35,7 @@ const (
 
 	sqlServer         = `select o_name as name, o_value as value from motcua.server_v1()`
 	sqlRecordedServer = `select system, timeline, lossless, at from motcua.server where one = 1`
-	sqlRecordServer   = `select motcua.record_server_v1($1, $2, $3)`
+	sqlRecordServer   = `select motcua.remember_v1($1, $2, $3)`
 
 	sqlSchema = `select pg_has_role(nspowner, 'usage') as owner, to_regclass('motcua.goose_db_version') is not null as begun,
 			exists (select from pg_class c where c.relnamespace = n.oid) as used
@@ -49,38 +50,41 @@ const (
 	// Both addresses are null on a Unix socket.
 	sqlIsElsewhere = `select coalesce(inet_server_addr() <> inet_client_addr() and not inet_client_addr() << '127.0.0.0/8', false)`
 
-	sqlAppend = `select o_kind, o_size, o_at from motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`
+	sqlAppend = `select motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`
 
 	sqlSomeDistricts = `select name, log_size, register_size, last_at from motcua.district
-		where district_id = any (translate($1, '[]', '{}')::bigint[])`
-	sqlSomeCursors = `select name, reader, position from motcua.reader join motcua.district using (district_id)
-		where district_id = any (translate($1, '[]', '{}')::bigint[])`
+		where district_id = any ($1::bigint[])`
+	sqlSomeCursors = `select name, reader, position from motcua.reader r join motcua.district d using (district_id)
+		where r.district_id = any ($1::bigint[]) and d.district_id = any ($1::bigint[])`
 
-	sqlCase = `select ` + sqlstore.CaseColumns + `
-		from motcua.cases where district_id = $1 and case_id = $2`
-	sqlRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.unit, c.officer, c.follows, c.wake_at, c.doc, c.series, c.number
+	sqlRows = `select ` + sqlstore.CaseColumns + `
+		from motcua.cases where district_id = $1 and case_id = any ($2::uuid[])`
+	sqlMixedRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.unit, c.officer, c.follows, c.wake_at, c.doc, c.series, c.number
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, case_id, n) cross join lateral (
 			select k.case_id, k.seq, k.at, k.outcome, k.unit, k.officer, k.follows, k.wake_at, k.doc, k.series, k.number
 			from motcua.cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) c`
 	sqlCasesByNumberEnd = `select case_id from motcua.numbers where district_id = $1
 		and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3 order by series desc limit $4`
 
-	sqlNextSweep = `select u.n, c.sweep_at
-		from unnest($1::bigint[], $2::timestamptz[], $3::uuid[]) with ordinality u (district_id, after_at, after_id, n)
+	// $1 is sorted, so that width_bucket finds a district's places in it by bisection. The statement
+	// begins with the table district, because Citus refuses a lateral join on an array. Citus skips a
+	// shard only if the list excludes it from each table; the "or" keeps that test out of the index.
+	sqlNextSweep = `select d.n, c.sweep_at from (
+			select district_id, generate_series(width_bucket(district_id - 1, $1::bigint[]) + 1, width_bucket(district_id, $1::bigint[])) as n
+			from motcua.district where district_id = any ($1::bigint[])) d
 		cross join lateral (
-			select k.sweep_at from motcua.cases k where k.district_id = u.district_id and k.sweep_at >= u.after_at
-				and (k.sweep_at, k.case_id) > (u.after_at, u.after_id)
+			select k.sweep_at from motcua.cases k where k.district_id = d.district_id and k.sweep_at >= ($2::timestamptz[])[d.n]
+				and (k.sweep_at, k.case_id) > (($2::timestamptz[])[d.n], ($3::uuid[])[d.n])
+				and (k.district_id = any ($1::bigint[]) or k.district_id = ($1::bigint[])[1])
 			order by k.sweep_at, k.case_id limit 1) c`
 	sqlMoveSweep = `select motcua.sweep_v1($1, $2, $3)`
 
-	sqlCommit = `select o_kind, o_seq, o_position, o_register, o_number
-		from motcua.commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
-			$20, $21, $22, $23, $24, $25, $26, $27, $28)`
-	sqlReplays = `select u.n, j.case_id, j.seq, j.position, j.command_id, j.hash, j.bytes
-		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, command_id, n) cross join lateral (
-			select k.case_id, k.seq, k.position, k.command_id, k.hash, k.bytes
-			from motcua.journal k where k.district_id = u.district_id and k.command_id = u.command_id limit 1) j`
-	sqlLock              = `select motcua.lock_v1($1)`
+	sqlCommit = `select motcua.commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
+		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27, $28, $29)`
+	sqlBatch = `select motcua.batch_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
+		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27, $28)`
+	sqlReplays = `select ` + sqlstore.JournalColumns + `
+		from motcua.journal where district_id = $1 and command_id = any ($2::uuid[])`
 	sqlSavepoint         = `savepoint one`
 	sqlRollbackSavepoint = `rollback to savepoint one`
 	sqlReleaseSavepoint  = `release savepoint one`
@@ -126,26 +130,24 @@ const (
 			select district_id, case when $4 then procedure else '' end as procedure, case when $5 then month else '' end as month,
 				case when $6 then unit else '' end as unit, outcome, case when $7 then found else '' end as found,
 				cases, 0 as late, settled, late as settledlate, null::timestamptz as late_at
-			from motcua.tally where district_id = any (translate($1, '[]', '{}')::bigint[]) and grouping_id = $3 and cases > 0
+			from motcua.tally where district_id = any ($1::bigint[]) and grouping_id = $3 and cases > 0
 			union all
 			select district_id, case when $4 then procedure else '' end, case when $5 then month else '' end,
 				case when $6 then unit else '' end, outcome, case when $7 then found else '' end, 0, 1, 0, 0, late_at
-			from motcua.summary where district_id = any (translate($1, '[]', '{}')::bigint[]) and outcome = '' and late_at < $2) q
+			from motcua.summary where district_id = any ($1::bigint[]) and outcome = '' and late_at < $2) q
 		group by district_id, procedure, month, unit, outcome, found`
 
 	sqlDefine = `select motcua.define_v1($1, $2, $3, $4, $5)`
 
 	sqlAdvance = `select motcua.advance_v1($1)`
 	sqlVirtual = `select motcua.virtual_v1()`
+	sqlLatest  = `select max(last_at) from motcua.district where isfinite(last_at)`
 
-	// The statements of Check. sqlStray skips from one district id to the next instead of reading
-	// every key; its format arguments are the table, the case id, the seq and the order.
-	sqlStray = `with recursive t (id) as (
-			(select k.district_id from motcua.%[1]s k order by k.district_id limit 1) union all
-			select (select k.district_id from motcua.%[1]s k where k.district_id > t.id order by k.district_id limit 1) from t where t.id is not null)
-		select x.case_id, x.seq from t cross join lateral (
-			select %[2]s as case_id, %[3]s as seq from motcua.%[1]s k where k.district_id = t.id order by %[4]s limit 1) x
-		where not exists (select from motcua.district d where d.district_id = t.id) order by t.id limit 1`
+	// The statements of Check. sqlStray finds a table's first row at or after a district id; its
+	// format arguments are the table, the case id, the seq and the order.
+	sqlStray = `select k.district_id, %[2]s as case_id, %[3]s as seq from motcua.%[1]s k where k.district_id >= $1
+		order by k.district_id, %[4]s limit 1`
+	sqlExists         = `select count(1) > 0 from motcua.district where district_id = $1`
 	sqlCheckDistricts = `select d.district_id, d.name, case
 			when exists (select from motcua.reader r where r.district_id = d.district_id and r.reader not like 'renewal-%'
 				and r.position not between 1 and greatest(d.log_size, d.register_size))
@@ -159,14 +161,52 @@ const (
 			else '' end as wrong
 		from motcua.cases c where district_id = $1 and case_id > $3 order by case_id limit $2`
 	sqlKeysOfPrivate = `select case_id, seq, name, case when not exists (select from motcua.journal j
-				where j.district_id = p.district_id and j.case_id = p.case_id and j.seq = p.seq limit 1)
+				where j.district_id = $1 and j.case_id = p.case_id and j.seq = p.seq limit 1)
 			then 'private.seq' else '' end as wrong
 		from motcua.private p where district_id = $1 and (case_id, seq, name) > ($3, $4, $5) order by case_id, seq, name limit $2`
 	sqlKeysOfNumbers = `select case_id, series as name, number, case when not exists (select from motcua.cases c
-				where c.district_id = n.district_id and c.case_id = n.case_id and c.series = n.series and c.number = n.number limit 1)
+				where c.district_id = $1 and c.case_id = n.case_id and c.series = n.series and c.number = n.number limit 1)
 			then 'numbers.number' else '' end as wrong
 		from motcua.numbers n where district_id = $1 and (series, number) > ($3, $4) order by series, number limit $2`
 	sqlCheckDefinitions = `select abs(c.size - d.most) + abs(c.size - d.number) + case when d.least = 1 then 0 else d.number end
 		from (select coalesce(sum(size), -1)::bigint as size from motcua.catalogue) c,
 			(select coalesce(max(number), 0) as most, coalesce(min(number), 0) as least, count(number) as number from motcua.definition) d`
+)
+
+// The statements that only a server with Citus gets.
+const (
+	sqlHasCitus = `select exists (select from pg_extension where extname = 'citus')`
+	// The tables and functions of districts that are not distributed yet, the table district first.
+	sqlUndistributed = `select c.oid::regclass::text as name, c.relname = 'district' as first, true as is_table
+		from pg_class c join pg_attribute a on a.attrelid = c.oid and a.attname = 'district_id'
+		where c.relnamespace = 'motcua'::regnamespace and c.relkind = 'r' and c.oid not in (select logicalrelid from pg_dist_partition where partmethod = 'h')
+		union all
+		select p.oid::regprocedure::text, false, false from pg_proc p
+		where p.pronamespace = 'motcua'::regnamespace and p.proargnames[1] = 'a_district' and not (
+			'plan_cache_mode=force_custom_plan' = any (p.proconfig) and p.oid in (
+				select objid from pg_catalog.pg_dist_object where classid = 'pg_proc'::regclass and distribution_argument_index is not null))
+		order by first desc, is_table desc, name`
+	sqlLockDistribution   = `select size from motcua.catalogue for update`
+	sqlDistributeTable    = `select create_distributed_table($1, 'district_id', colocate_with => $2)`
+	sqlDropLocalRows      = `select truncate_local_data_after_distributing_table($1)`
+	sqlDistributeFunction = `select create_distributed_function($1::text::regprocedure, 'a_district', colocate_with => 'motcua.district')`
+	// With a generic plan Citus 13.2 keeps some 40 KB for each statement that a function runs on a
+	// worker, until the connection ends. The format argument is the function.
+	sqlPlanEachTime  = `alter function %s set plan_cache_mode = force_custom_plan`
+	sqlFillDirectory = `insert into motcua.directory (id, name) select district_id, name from motcua.district on conflict do nothing`
+	// The coordinator connects to the workers as the current role.
+	sqlAllowLogin = `do $$ begin
+			if not (select rolcanlogin from pg_roles where rolname = 'motcua_app') then alter role motcua_app login; end if;
+		exception when insufficient_privilege then null; end $$`
+
+	sqlEnlist = `select motcua.enlist_v1($1, $2)`
+	sqlHosts  = `with listed as materialized (
+			select name, get_shard_id_for_distribution_column('motcua.district', id) as shardid from motcua.directory)
+		select l.name, n.nodename || ':' || n.nodeport as host
+		from listed l join pg_dist_placement p using (shardid) join pg_dist_node n using (groupid)
+		where n.noderole = 'primary' order by l.name`
+
+	sqlWorkers     = `select nodename, nodeport from pg_dist_node where noderole = 'primary' and isactive and groupid <> 0 order by nodename, nodeport`
+	sqlAskWorker   = `select success, result from master_run_on_worker(array[$1::text], array[$2::integer], array[$3::text], false)`
+	sqlWorkerFacts = `select json_object_agg(name, value) from (` + sqlFacts + `) f (name, value)`
 )

@@ -23,7 +23,7 @@ import (
 )
 
 // reference are the tables that belong to no district.
-var reference = []string{"definition", "catalogue", "clock", "goose_db_version"}
+var reference = []string{"directory", "definition", "catalogue", "clock", "server", "goose_db_version"}
 
 func isReference(statement string) bool {
 	return regexp.MustCompile(`\b(from|into|update) (motcua\.)?(` + strings.Join(reference, "|") + `)\b`).MatchString(statement)
@@ -52,47 +52,12 @@ func migrated(t *testing.T) string {
 	return all.String()
 }
 
-// global are the statements without a district: they query the server, list districts, or control a
-// transaction.
-var global = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
-	"sqlWall": true, "sqlIsElsewhere": true, "sqlHealth": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true,
-	"sqlSavepoint": true, "sqlRollbackSavepoint": true, "sqlReleaseSavepoint": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
-	"sqlServer": true, "sqlRecordedServer": true, "sqlRecordServer": true,
-	"sqlStray":          true,
-	"sqlCheckDistricts": true, "sqlAllNotes": true}
-
-func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
-	for name, s := range statements(t) {
-		by := strings.Contains(s, "where district_id = $1") || strings.Contains(s, "where k.district_id = u.district_id and") || strings.Contains(s, "where district_id = any (") || regexp.MustCompile(`motcua\.\w+_v\d+\(\$1`).MatchString(s)
-		if !by && !global[name] && !isReference(s) {
-			t.Errorf("%s does not lead with the district: %s", name, s)
-		}
-	}
-	// The functions reach every row by its district, or by a ctid that was found that way.
-	flat := strings.Join(strings.Fields(migrated(t)), " ")
-	reached := 0
-	for _, at := range regexp.MustCompile(`\b(from|update|join) (district|register|reader|cases|journal|private|summary|note|tally|numbers) (\w+) `).FindAllStringSubmatchIndex(flat, -1) {
-		alias, rest := flat[at[6]:at[7]], flat[at[1]:]
-		if flat[at[2]:at[3]] == "update" { // what it is joined with comes before its own condition
-			_, rest, _ = strings.Cut(rest, " where "+alias+".")
-			rest = "where " + alias + "." + rest
-		}
-		_, where, _ := strings.Cut(rest, "where ")
-		if !strings.HasPrefix(where, alias+".district_id ") && !strings.HasPrefix(where, alias+".ctid = ") && !strings.HasPrefix(rest, "limit 1)") {
-			t.Errorf("%s is not reached by its district: where %.60s", flat[at[0]:at[1]], where)
-		}
-		reached++
-	}
-	if reached < 20 {
-		t.Errorf("only %d uses of tables found in the functions", reached)
-	}
-}
-
 // SQL stores and compares; it counts no day. And it names its columns.
 func TestNoStatementKnowsTheCalendar(t *testing.T) {
 	all := statements(t)
 	all["the migrations"] = migrated(t)
 	delete(all, "sqlFacts") // the clock of the server, as a number
+	delete(all, "sqlWorkerFacts")
 	for name, s := range all {
 		if m := regexp.MustCompile(`(?i)\b(date|date_trunc|date_part|extract|to_char|age|current_\w+date|localtime\w*|now\(\)|make_interval)\b|::(date|time)\b`).FindString(s); m != "" {
 			t.Errorf("%s: date arithmetic: %s", name, m)
@@ -165,18 +130,18 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		args  []any
 	}{
 		"sqlRegisterPage":     {"register_pkey", []any{district, 0, 5}},
-		"sqlCase":             {"cases_pkey", []any{district, id}},
+		"sqlRows":             {"cases_pkey", []any{district, cases.bytes()}},
 		"sqlCases":            {"cases_pkey", []any{district, id, 5, 1}},
 		"sqlCasesOfUnit":      {"cases_unit", []any{district, id, 5, 1, "u"}},
 		"sqlCaseByNumber":     {"numbers_pkey", []any{district, "s", 5}},
 		"sqlFollowers":        {"cases_follows", []any{district, id}},
 		"sqlDue":              {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
-		"sqlRows":             {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
+		"sqlMixedRows":        {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
 		"sqlNextSweep":        {"cases_sweep", []any{districts.bytes(), marks.bytes(), cases.bytes()}},
 		"sqlJournal":          {"journal_pkey", []any{district, id, 0, 5}},
 		"sqlLog":              {"journal_position", []any{district, 0, 5}},
 		"SQLCommand":          {"journal_command", []any{district, id}},
-		"sqlReplays":          {"journal_command", []any{districts.bytes(), cases.bytes()}},
+		"sqlReplays":          {"journal_command", []any{district, cases.bytes()}},
 		"sqlPrivate":          {"private_pkey", []any{district, id}},
 		"sqlSearch":           {"private_found", []any{district, []byte("h"), []byte("i"), 5}},
 		"sqlCasesByNumberEnd": {"numbers_end", []any{district, "0001", "s", 5}},
@@ -189,7 +154,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
 		"sqlAwaitingAnswer":   {"summary_asked", []any{district}},
 		"sqlOutdated":         {"summary_again", []any{district, 1, at, 5}},
-		"sqlCount":            {"tally_pkey", []any{"[1]", at, 1, true, false, false, false}},
+		"sqlCount":            {"tally_pkey", []any{districts.bytes(), at, 1, true, false, false, false}},
 		"sqlKeysOfCases":      {"cases_pkey", []any{district, 5, id}},
 		"sqlKeysOfNumbers":    {"numbers_pkey", []any{district, 5, "s", 0}},
 		"sqlKeysOfPrivate":    {"private_pkey", []any{district, 5, id, 0, "n"}},
@@ -231,6 +196,9 @@ func scans(t *testing.T, s *Store) (seq, rows int64) {
 // work depends on the batch, not on the size of the tables.
 func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	s := fresh(t, false)
+	if err := pgtest.Exec(address(s), "vacuum analyze"); err != nil { // so that the planner knows how empty they are
+		t.Fatal(err)
+	}
 	watch := connectTo(t, address(s), false)
 	before, _ := scans(t, watch)
 	enrol(t, s, "d1", "d2")
@@ -291,24 +259,26 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	}
 }
 
-func one(id uuid.UUID) []byte { a := array{elem: commitTypes[2]}; a.id(id); return a.bytes() }
-func oneInt(n int64) []byte   { a := array{elem: commitTypes[0]}; a.int(n); return a.bytes() }
+func one(id uuid.UUID) []byte { a := array{elem: oid.T_uuid}; a.id(id); return a.bytes() }
+func oneInt(n int64) []byte   { a := array{elem: oid.T_int8}; a.int(n); return a.bytes() }
 
 // The function must see what it waited for, so it refuses any other isolation level.
 func TestTheCommitNeedsReadCommitted(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
-	changes := []store.Change{move("d1", uuid.New(), 0)}
+	args := commitArgs([]pending{{Change: new(move("d1", uuid.New(), 0)), district: sqlstore.DistrictID("d1")}})
 	for level, wrong := range map[sql.IsolationLevel]bool{sql.LevelReadCommitted: false, sql.LevelRepeatableRead: true, sql.LevelSerializable: true} {
-		tx, err := s.db.BeginTxx(ctx, &sql.TxOptions{Isolation: level})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := callCommit(ctx, tx, commitArgs(changes, []int{0}), 1); (err != nil) != wrong {
-			t.Errorf("%v: error %v", level, err)
-		}
-		if err := tx.Rollback(); err != nil {
-			t.Fatal(err)
+		for statement, args := range map[string][]any{sqlCommit: args, sqlBatch: args[1:]} {
+			tx, err := s.db.BeginTxx(ctx, &sql.TxOptions{Isolation: level})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := tx.Exec(statement, args...); (err != nil) != wrong {
+				t.Errorf("%v, %.23s: error %v", level, statement, err)
+			}
+			if err := tx.Rollback(); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 }
@@ -343,7 +313,7 @@ func TestTheSchemaKeepsItsRules(t *testing.T) {
 		from pg_class where relnamespace = 'motcua'::regnamespace and relkind = 'r'`); err != nil {
 		t.Fatal(err)
 	}
-	if len(tables) != 14 {
+	if len(tables) != len(districtTables)+len(reference) {
 		t.Errorf("%d tables", len(tables))
 	}
 	for _, x := range tables {

@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -35,18 +36,27 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		hash.blob(r.Hash[:])
 		bytes.blob(r.Bytes)
 	}
-	result, err := call[struct {
-		Kind int              `db:"o_kind"`
-		Size int64            `db:"o_size"`
-		At   sqlstore.Instant `db:"o_at"`
-	}](ctx, s, sqlAppend, sqlstore.DistrictID(name), name, expect, at.bytes(), kind.bytes(), hash.bytes(), bytes.bytes())
-	switch {
-	case err != nil:
+	if s.distributed && expect == 0 { // first, so that no district is ever missing from the directory
+		if _, err := call[string](ctx, s, sqlEnlist, sqlstore.DistrictID(name), name); err != nil {
+			return err
+		}
+	}
+	answer, err := call[[]byte](ctx, s, sqlAppend, sqlstore.DistrictID(name), name, expect, at.bytes(), kind.bytes(), hash.bytes(), bytes.bytes())
+	if err != nil {
 		return err
+	}
+	var result struct {
+		Kind int
+		Size int64
+		At   time.Time
+	}
+	switch err := json.Unmarshal(answer, &result); {
+	case err != nil:
+		return fmt.Errorf("%w: the register of %q answered %s: %w", store.ErrCorrupt, name, answer, err)
 	case result.Kind == resultConflict:
 		return fmt.Errorf("register of %q is at %d, not %d: %w", name, result.Size, expect, store.ErrConflict)
 	case result.Kind == resultPast:
-		return &store.PastError{District: name, NotBefore: result.At.Time}
+		return &store.PastError{District: name, NotBefore: result.At.UTC()}
 	case result.Kind == resultUnknown:
 		return fmt.Errorf("%w: the id of district %q collides with that of another district", store.ErrInvalid, name)
 	}

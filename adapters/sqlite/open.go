@@ -114,7 +114,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 	}
 	s := &Store{path: c.Path, tempDir: tempDir, wall: c.Now, writeLock: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: sortableInstant, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
 		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
 	})

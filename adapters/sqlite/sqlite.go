@@ -327,3 +327,6 @@ func (s *Store) checkUsable(ctx context.Context) error {
 	}
 	return translate(ctx.Err())
 }
+
+// idArray implements [sqlstore.Dialect.IDs] with a JSON array.
+func idArray(ids []int64) any { return strings.ReplaceAll(fmt.Sprint(ids), " ", ",") }

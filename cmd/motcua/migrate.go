@@ -17,13 +17,17 @@ func migrateCmd(a *app) *cobra.Command {
 		Short: a.Say("Tạo cơ sở dữ liệu, hoặc nâng cấp nó", "Create or upgrade a database"),
 		Long: a.Say(`Tạo cơ sở dữ liệu, hoặc nâng cấp nó. Với PostgreSQL, --db là địa chỉ của chủ sở hữu; bảng nằm trong schema motcua,
 và chương trình sau đó làm việc với vai motcua_app, chỉ đọc bảng và gọi hàm. Địa chỉ có mật khẩu nên đặt trong MOTCUA_DB thay vì --db: ai trên máy cũng xem được dòng lệnh.
-Nếu chủ sở hữu không được tạo vai, quản trị viên làm trước: create role motcua_app nologin; grant motcua_app to chủ sở hữu.`,
+Nếu chủ sở hữu không được tạo vai, quản trị viên làm trước: create role motcua_app nologin; grant motcua_app to chủ sở hữu.
+Nếu cơ sở dữ liệu có phần mở rộng Citus, các bảng được chia cho các máy thợ theo địa phương, kể cả khi đã có dữ liệu; hãy dừng các máy chủ trước lần đầu.`,
 			`Create a database, or upgrade an existing one.
 
 For PostgreSQL, give the owner's URL. The tables are created in the schema motcua. The program then
 works as the role motcua_app, which can only read tables and call functions. If the owner cannot
 create roles, an administrator must first run create role motcua_app nologin, and grant motcua_app
 to the owner.
+
+If the database has the extension Citus, the tables are distributed over its workers by district,
+even if they hold data. Stop the servers before doing that for the first time.
 
 Put a URL with a password in MOTCUA_DB, not in --db: every user of the machine can see a command line.`),
 		Example: "  motcua migrate --db motcua.db\n  motcua migrate --db postgres://motcua@localhost/motcua",
@@ -36,7 +40,7 @@ Put a URL with a password in MOTCUA_DB, not in --db: every user of the machine c
 
 func (a *app) migrate(ctx context.Context, virtual bool) error {
 	created := a.IsStoreMissing(ctx)
-	st, err := a.OpenStore(ctx, a.DB, cli.Create, virtual)
+	st, err := a.OpenStore(ctx, a.DB, cli.Migrate, virtual)
 	if err != nil {
 		return err
 	}

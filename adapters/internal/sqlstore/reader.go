@@ -7,7 +7,6 @@ package sqlstore
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
@@ -30,6 +29,8 @@ type Dialect struct {
 	Get, Select Query
 	// Instant converts a time to a parameter. The zero time sorts before all others.
 	Instant func(time.Time) any
+	// IDs converts a list of district ids to a parameter.
+	IDs func([]int64) any
 	// MoveSweeps moves the sweep bounds of cases to their wake times, unless a case has changed
 	// since it was read. It does nothing in a read-only store.
 	MoveSweeps func(ctx context.Context, district string, cases []SweptRow) error
@@ -37,7 +38,7 @@ type Dialect struct {
 	Summaries func(q *store.SummaryQuery) string
 	// These statements differ between the databases.
 	CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
-	// So do these, which take district ids as a JSON array.
+	// So do these, which take a list of district ids.
 	Count, SomeDistricts, SomeCursors string
 }
 
@@ -76,11 +77,7 @@ func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, 
 	for i, name := range names {
 		ids[i] = DistrictID(name)
 	}
-	list, err := json.Marshal(ids)
-	if err != nil {
-		return err
-	}
-	return r.db.Select(ctx, dest, some, string(list))
+	return r.db.Select(ctx, dest, some, r.db.IDs(ids))
 }
 
 // Directory implements [store.Store] for a database on one machine.

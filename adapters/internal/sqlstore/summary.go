@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -167,16 +166,12 @@ func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, b
 	for _, name := range districts {
 		names[DistrictID(name)] = name
 	}
-	list, err := json.Marshal(slices.AppendSeq([]int64{}, maps.Keys(names))) // never null, which is no array
-	if err != nil {
-		return nil, err
-	}
 	var found []struct {
 		store.Count
 		District int64   `db:"district_id"`
 		LateAt   Instant `db:"late_at"`
 	}
-	err = r.db.Select(ctx, &found, r.db.Count, string(list), r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
+	err := r.db.Select(ctx, &found, r.db.Count, r.db.IDs(slices.Collect(maps.Keys(names))), r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
 	all := map[string][]store.Count{}
 	for i := range found {
 		f := &found[i]

@@ -1,6 +1,7 @@
 -- The application role, districts with their registers, cases with their journals, and tables that
 -- belong to no district. district_id is derived from the name and begins every key. Instants are
--- timestamptz, truncated to microseconds by the sender.
+-- timestamptz, truncated to microseconds by the sender. On Citus every table with a district_id is
+-- distributed by it, and the others stay on the coordinator.
 --
 -- Roles are server-wide, so several databases share motcua_app, and the owner must be a member of
 -- it. If the owner may not create roles, an administrator runs this first:
@@ -37,6 +38,7 @@ create table motcua.district (
     log_size      bigint not null default 0, -- position of the last entry
     register_size bigint not null default 0, -- position of the last record
     last_at       timestamptz,               -- latest instant of any entry or record
+    epoch_at      timestamptz,               -- instant of the last record that began an epoch
     fence         bigint not null default 0,
     lease_owner   uuid,
     lease_until   timestamptz,
@@ -91,7 +93,7 @@ create index cases_follows on motcua.cases (district_id, follows, case_id) where
 create table motcua.numbers (
     district_id bigint not null,
     series      text   not null collate "C",
-    number      bigint not null constraint numbers_full check (number <= 9999),
+    number      bigint not null check (number <= 9999),
     case_id     uuid   not null,
     primary key (district_id, series, number)
 );
@@ -192,6 +194,13 @@ create table motcua.note (
     primary key (district_id, kind, name)
 );
 
+-- The names of the districts, kept only on Citus. There the coordinator can list them while a worker
+-- is down.
+create table motcua.directory (
+    id   bigint not null primary key,
+    name text   not null collate "C"
+);
+
 create table motcua.definition (
     number    bigint not null unique, -- insertion order
     procedure text   not null,
@@ -210,7 +219,8 @@ create table motcua.catalogue (
 
 insert into motcua.catalogue (one, size) values (1, 0);
 
--- One row in a database with a virtual clock, none in others.
+-- One row in a database with a virtual clock, none in others. Commits leave it alone, so the clock
+-- shows the later of this and the last_at of any district.
 create table motcua.clock (
     one integer primary key check (one = 1),
     now timestamptz

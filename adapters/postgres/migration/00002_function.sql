@@ -1,248 +1,299 @@
 -- The application role writes only through these functions.
 --
--- commit_v1 commits a batch in one call and one transaction. Changes are numbered from 1. a_end
--- splits the batch into segments in which no case and no command id repeats. Segments run in order,
--- so the outcomes are the same as if the changes had arrived one by one.
---
--- Each output array has one element per change. o_kind is 1 won, 2 replayed, 3 conflict, 4 unknown
--- district or 5 fence lost.
+-- A function whose first parameter is a_district writes the tables of that district and no others.
+-- On Citus the whole call goes to the worker that has the district, as one command and without a
+-- two-phase commit. For that it returns a single value, and each of its statements compares
+-- district_id with a_district. It sets its own lock timeout, because the session's settings stay on
+-- the coordinator.
 --
 -- Every writer locks the district's row, and under read committed each statement sees all earlier
--- commits. So whatever is read after taking that lock, including ctids, stays valid to the end.
--- Subqueries with "limit 1" keep the planner from reversing a join on tables that were empty at
--- planning time. Arrays are unnested in select lists, because in "from" the rows would be
--- materialised.
---
--- The set-based statements have a start-up cost that is too high for a single change. So a batch of
--- one first tries a fast path by primary key. If that does not win, it has written nothing, and the
--- general path finds the outcome.
+-- commits. So whatever is read after taking that lock stays valid to the end.
 
 -- +goose Up
 -- +goose StatementBegin
-create function motcua.commit_v1(
-    a_end bigint[], a_district bigint[], a_case uuid[], a_expect bigint[], a_since timestamptz[], a_register bigint[], a_command uuid[], a_fence bigint[],
-    a_seq bigint[], a_at timestamptz[], a_outcome text[],
-    a_unit text[], a_officer text[], a_follows uuid[], a_wake timestamptz[], a_doc bytea[], a_series text[], a_number bigint[],
+-- Decides and writes changes one by one. The arrays c_ have an element for each change, e_ for each
+-- entry and p_ for each private value; e_change and p_change count changes from 1. Changes are
+-- sorted by district, and a_district is the first. On Citus it is the only one.
+--
+-- The result has three numbers for each change:
+--	1, position, count   won; its first entry has that log position, and an opening that number
+--	2, 0, 0              replayed
+--	3, seq, register     conflict; where the case and the register stand
+--	4, 0, 0              unknown district
+--	5, 0, 0              fence lost
+--	6, 0, 0              the series has no number left
+create function motcua.commit_v1(a_district bigint,
+    c_district bigint[], c_case uuid[], c_expect bigint[], c_since timestamptz[], c_register bigint[], c_epoch timestamptz[],
+    c_command uuid[], c_fence bigint[], c_seq bigint[], c_at timestamptz[], c_outcome text[],
+    c_unit text[], c_officer text[], c_follows uuid[], c_wake timestamptz[], c_doc bytea[], c_series text[], c_number bigint[],
     e_change bigint[], e_seq bigint[], e_command uuid[], e_hash bytea[], e_bytes bytea[],
-    p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[],
-    out o_kind bigint[], out o_seq bigint[], out o_position bigint[], out o_register bigint[], out o_number bigint[]
-) language plpgsql volatile security definer
-set search_path = pg_catalog, motcua, pg_temp
-set plan_cache_mode = force_generic_plan
-set enable_seqscan = off
-set enable_hashjoin = off
-set enable_mergejoin = off
-set enable_memoize = off
-set jit = off
-as $$
+    p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[]
+) returns bigint[] language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
-    lo bigint := 1;
-    hi bigint;
-    kinds bigint[];     -- o_kind of each change in the segment
-    seqs bigint[];      -- current seq of each case
-    positions bigint[]; -- position of the first entry, if the change wins
-    registers bigint[]; -- last register position of each district
-    given bigint[];     -- count in the series, if the change opens a case
-    places tid[];       -- ctid of each case
-    homes tid[];        -- ctid of each district
-    wins bigint;
-    opens bigint;       -- wins that open their case
-    moved bigint;
-    home record;        -- fast path: the district
-    sweep timestamptz;  -- fast path: the sweep bound
-    counted bigint;     -- fast path: the count, if the change opens a case
+    result bigint[] := '{}';
+    home record;        -- the district, as it was locked
+    size bigint;        -- of its log, with the changes so far
+    latest timestamptz; -- instant of those changes
+    e integer := 1;     -- the next entry
+    p integer := 1;     -- the next private value
 begin
     if current_setting('transaction_isolation') <> 'read committed' then
-        raise exception 'commit_v1 needs read committed' using errcode = 'MC001';
+        raise exception 'a commit needs read committed' using errcode = 'MC001';
     end if;
-    if cardinality(a_district) = 1 then
-        select d.log_size, d.register_size, d.fence into home from district d where d.district_id = a_district[1] for no key update;
-        if a_fence[1] in (0, home.fence) and a_register[1] = home.register_size
-            and not exists (select from journal j where j.district_id = a_district[1] and j.command_id = a_command[1]) then
-            sweep := case when a_wake[1] is not null then greatest(a_wake[1], a_at[1]) end;
-            if a_expect[1] = 0 then
-                counted := a_number[1];
-                if a_series[1] <> '' and counted = 0 then
-                    counted := 1 + coalesce((select k.number from numbers k where k.district_id = a_district[1] and k.series = a_series[1]
-                        order by k.number desc limit 1), 0);
+    if c_district[cardinality(c_district)] <> a_district then -- districts do not wait long for each other
+        perform set_config('lock_timeout', '200ms', true);
+    end if;
+    for i in 1 .. cardinality(c_district) loop
+        if i = 1 or c_district[i] <> a_district then
+            a_district := c_district[i];
+            select d.log_size, d.register_size, d.epoch_at, d.fence into home from district d where d.district_id = a_district for no key update;
+            size := home.log_size;
+            latest := null;
+        end if;
+        declare -- statements name no array: Citus 13 would copy it each time, and in an update it crashes
+            v_case uuid := c_case[i];
+            v_expect bigint := c_expect[i];
+            v_since timestamptz := c_since[i];
+            v_register bigint := c_register[i];
+            v_command uuid := c_command[i];
+            v_seq bigint := c_seq[i];
+            v_at timestamptz := c_at[i];
+            v_outcome text := c_outcome[i];
+            v_unit text := c_unit[i];
+            v_officer text := c_officer[i];
+            v_follows uuid := c_follows[i];
+            v_wake timestamptz := c_wake[i];
+            v_sweep timestamptz := case when v_wake is not null then greatest(v_wake, v_at) end;
+            v_doc bytea := c_doc[i];
+            v_series text := c_series[i];
+            v_number bigint := 0;
+            v_hash bytea;
+            v_bytes bytea;
+            v_name text;
+            v_salt bytea;
+            kind bigint;
+            stands bigint; -- the seq of a case that the change could not write
+        begin
+            perform from journal j where j.district_id = a_district and j.command_id = v_command;
+            kind := case
+                when found then 2
+                when home.fence is null then 4
+                when c_fence[i] not in (0, home.fence) then 5
+                when v_register > home.register_size or c_epoch[i] is distinct from home.epoch_at then 3
+                else 1 end;
+            if kind = 1 and v_register < home.register_size then -- is the first unknown record older than the last entry?
+                v_register := v_register + 1;
+                perform from register r where r.district_id = a_district and r.position = v_register and r.at < v_at;
+                kind := case when found then 3 else 1 end;
+            end if;
+
+            if kind = 1 and v_expect > 0 then
+                update cases c set seq = v_seq, at = v_at, outcome = v_outcome, unit = v_unit, officer = v_officer, follows = v_follows,
+                    wake_at = v_wake, sweep_at = case when c.sweep_at > v_at then least(c.sweep_at, v_sweep) else v_sweep end, doc = v_doc
+                where c.district_id = a_district and c.case_id = v_case and c.seq = v_expect and c.at = v_since;
+                kind := case when found then 1 else 3 end;
+            elsif kind = 1 then
+                v_number := c_number[i];
+                if v_series <> '' and v_number = 0 then
+                    select k.number into v_number from numbers k where k.district_id = a_district and k.series = v_series order by k.number desc limit 1;
+                    v_number := coalesce(v_number, 0) + 1;
                 end if;
-                insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
-                values (a_district[1], a_case[1], a_seq[1], a_at[1], a_outcome[1],
-                    a_unit[1], a_officer[1], a_follows[1], a_wake[1], sweep, a_doc[1], a_series[1], counted) on conflict do nothing;
-                if found and a_number[1] < counted then
-                    insert into numbers (district_id, series, number, case_id) values (a_district[1], a_series[1], counted, a_case[1]);
+                if v_number > greatest(9999, c_number[i]) then
+                    perform from cases c where c.district_id = a_district and c.case_id = v_case;
+                    kind := case when found then 3 else 6 end;
+                else
+                    insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
+                    values (a_district, v_case, v_seq, v_at, v_outcome, v_unit, v_officer, v_follows, v_wake, v_sweep, v_doc, v_series, v_number)
+                    on conflict do nothing;
+                    kind := case when found then 1 else 3 end;
                 end if;
+                if kind = 1 and v_number > c_number[i] then
+                    insert into numbers (district_id, series, number, case_id) values (a_district, v_series, v_number, v_case);
+                end if;
+            end if;
+
+            if kind = 1 then
+                result := result || array[kind, size + 1, v_number];
+                latest := greatest(latest, v_at);
+            elsif kind = 3 then
+                select c.seq into stands from cases c where c.district_id = a_district and c.case_id = v_case;
+                result := result || array[kind, coalesce(stands, 0), home.register_size];
             else
-                update cases c set
-                    seq = a_seq[1], at = a_at[1], outcome = a_outcome[1],
-                    unit = a_unit[1], officer = a_officer[1], follows = a_follows[1], wake_at = a_wake[1],
-                    sweep_at = case when c.sweep_at > a_at[1] then least(c.sweep_at, sweep) else sweep end, doc = a_doc[1]
-                where c.district_id = a_district[1] and c.case_id = a_case[1] and c.seq = a_expect[1] and c.at = a_since[1];
+                result := result || array[kind, 0, 0];
             end if;
-            if found then
-                for i in 1 .. cardinality(e_seq) loop
+            while e_change[e] = i loop
+                if kind = 1 then
+                    size := size + 1;
+                    v_seq := e_seq[e];
+                    v_command := e_command[e];
+                    v_hash := e_hash[e];
+                    v_bytes := e_bytes[e];
                     insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)
-                    values (a_district[1], a_case[1], e_seq[i], home.log_size + i, e_command[i], e_hash[i], e_bytes[i]);
-                end loop;
-                for i in 1 .. cardinality(p_seq) loop
-                    insert into private (district_id, case_id, seq, name, salt, value)
-                    values (a_district[1], a_case[1], p_seq[i], p_name[i], p_salt[i], p_value[i]);
-                end loop;
-                update district d set log_size = home.log_size + cardinality(e_seq), last_at = greatest(d.last_at, a_at[1]) where d.district_id = a_district[1];
-                update clock c set now = a_at[1] where c.one = 1 and (c.now is null or c.now < a_at[1]);
-                o_kind := array[1];
-                o_seq := a_expect;
-                o_position := array[home.log_size + 1];
-                o_register := array[home.register_size];
-                o_number := array[coalesce(counted, 0)];
-                return;
-            end if;
+                    values (a_district, v_case, v_seq, size, v_command, v_hash, v_bytes);
+                end if;
+                e := e + 1;
+            end loop;
+            while p_change[p] = i loop
+                if kind = 1 then
+                    v_seq := p_seq[p];
+                    v_name := p_name[p];
+                    v_salt := p_salt[p];
+                    v_bytes := p_value[p];
+                    insert into private (district_id, case_id, seq, name, salt, value) values (a_district, v_case, v_seq, v_name, v_salt, v_bytes);
+                end if;
+                p := p + 1;
+            end loop;
+        end;
+        if size > home.log_size and c_district[i + 1] is distinct from a_district then
+            update district d set log_size = size, last_at = greatest(d.last_at, latest) where d.district_id = a_district;
         end if;
-    end if;
-    perform 1 from district d where d.district_id = any (a_district) order by d.district_id for no key update;
-    foreach hi in array a_end loop
-        -- Decide each outcome, replays first, and assign log positions under the district's lock.
-        select array_agg(r.kind), array_agg(r.seq), array_agg(r.position), array_agg(r.register), array_agg(r.place), array_agg(r.home),
-            count(r.n) filter (where r.kind = 1), count(r.n) filter (where r.kind = 1 and r.seq = 0)
-        into kinds, seqs, positions, registers, places, homes, wins, opens
-        from (
-            select q.n, q.kind, q.seq, q.registered as register, q.place, q.home, q.log_size + 1 + coalesce(sum(q.length) filter (where q.kind = 1)
-                over (partition by q.district_id order by q.n rows between unbounded preceding and 1 preceding), 0) as position
-            from (
-                select u.n, u.district_id, u.seq - u.expect as length, coalesce(c.seq, 0) as seq, c.place, d.place as home,
-                    coalesce(d.log_size, 0) as log_size, coalesce(d.register_size, 0) as registered, case
-                        when j.seq is not null then 2
-                        when d.fence is null then 4
-                        when u.fence not in (0, d.fence) then 5
-                        when u.expect <> coalesce(c.seq, 0) or u.since <> c.at or u.register > d.register_size
-                            or u.register < d.register_size and ( -- is the first unknown record older than the last entry?
-                                select r.at < u.at from register r where r.district_id = u.district_id and r.position = u.register + 1) then 3
-                        else 1 end::bigint as kind
-                from (
-                    select generate_subscripts(a_district, 1)::bigint as n, unnest(a_district) as district_id, unnest(a_case) as case_id,
-                        unnest(a_expect) as expect, unnest(a_since) as since, unnest(a_register) as register,
-                        unnest(a_seq) as seq, unnest(a_at) as at, unnest(a_command) as command_id, unnest(a_fence) as fence) u
-                left join lateral (
-                    select k.ctid as place, k.fence, k.log_size, k.register_size from district k where k.district_id = u.district_id limit 1) d on true
-                left join lateral (
-                    select k.seq from journal k where k.district_id = u.district_id and k.command_id = u.command_id limit 1) j on true
-                left join lateral (
-                    select k.ctid as place, k.seq, k.at from cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) c on true
-                where u.n between lo and hi) q
-            order by q.n) r;
-
-        given := array_fill(0::bigint, array[cardinality(kinds)]);
-        if opens > 0 then
-            -- Openings in one series are numbered in log order.
-            select array_agg(case when u.counts then coalesce(k.number, 0) + u.nth else u.number end order by u.n) into given
-            from (
-                select q.n, q.district_id, q.series, q.number, q.counts, row_number() over (partition by q.district_id, q.series, q.counts order by q.n) as nth
-                from (
-                    select x.n, a_district[x.n] as district_id, a_series[x.n] as series, case when o.opens then a_number[x.n] else 0 end as number,
-                        o.opens and a_series[x.n] <> '' and a_number[x.n] = 0 as counts
-                    from (select generate_series(lo, hi) as n) x
-                    cross join lateral (select a_expect[x.n] = 0 and kinds[x.n - lo + 1] = 1 as opens) o) q) u
-            left join lateral (
-                select k.number from numbers k where k.district_id = u.district_id and k.series = u.series and u.counts order by k.number desc limit 1) k on true;
-            insert into numbers (district_id, series, number, case_id)
-            select a_district[x.n], a_series[x.n], given[x.n - lo + 1], a_case[x.n]
-            from (select generate_series(lo, hi) as n) x where a_number[x.n] < given[x.n - lo + 1];
-            insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
-            select q.district_id, q.case_id, q.seq, q.at, q.outcome, q.unit, q.officer,
-                q.follows, q.wake, case when q.wake is not null then greatest(q.wake, q.at) end, q.doc, a_series[q.n], given[q.n - lo + 1]
-            from (
-                select generate_subscripts(a_district, 1) as n, unnest(a_district) as district_id, unnest(a_case) as case_id,
-                    unnest(a_expect) as expect, unnest(a_seq) as seq, unnest(a_at) as at,
-                    unnest(a_outcome) as outcome, unnest(a_unit) as unit, unnest(a_officer) as officer,
-                    unnest(a_follows) as follows, unnest(a_wake) as wake, unnest(a_doc) as doc) q
-            where q.n between lo and hi and q.expect = 0 and kinds[q.n - lo + 1] = 1;
-        end if;
-
-        if wins > 0 then
-            with m as (
-                update cases c set
-                    seq = q.seq, at = q.at, outcome = q.outcome,
-                    unit = q.unit, officer = q.officer, follows = q.follows, wake_at = q.wake,
-                    sweep_at = case when c.sweep_at > q.at then least(c.sweep_at, q.sweep) else q.sweep end, doc = q.doc
-                from (
-                    select u.n, u.expect, u.seq, u.at, u.outcome, u.unit, u.officer,
-                        u.follows, u.wake, case when u.wake is not null then greatest(u.wake, u.at) end as sweep, u.doc
-                    from (
-                        select generate_subscripts(a_district, 1) as n,
-                            unnest(a_expect) as expect, unnest(a_seq) as seq, unnest(a_at) as at,
-                            unnest(a_outcome) as outcome, unnest(a_unit) as unit, unnest(a_officer) as officer,
-                            unnest(a_follows) as follows, unnest(a_wake) as wake, unnest(a_doc) as doc
-                        where wins > opens) u
-                    where u.n between lo and hi and kinds[u.n - lo + 1] = 1) q
-                where c.ctid = places[q.n - lo + 1] and c.seq = q.expect
-                returning q.n),
-            j as (
-                insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)
-                select a_district[e.change], a_case[e.change], e.seq, positions[e.change - lo + 1] + e.seq - a_expect[e.change] - 1,
-                    e.command_id, e.hash, e.bytes
-                from (
-                    select unnest(e_change) as change, unnest(e_seq) as seq, unnest(e_command) as command_id, unnest(e_hash) as hash,
-                        unnest(e_bytes) as bytes) e
-                where e.change between lo and hi and kinds[e.change - lo + 1] = 1),
-            p as (
-                insert into private (district_id, case_id, seq, name, salt, value)
-                select a_district[v.change], a_case[v.change], v.seq, v.name, v.salt, v.value
-                from (
-                    select unnest(p_change) as change, unnest(p_seq) as seq, unnest(p_name) as name, unnest(p_salt) as salt,
-                        unnest(p_value) as value) v
-                where v.change between lo and hi and kinds[v.change - lo + 1] = 1),
-            t as (
-                select u.district_id, u.home, max(u.position + u.length - 1) as top, max(u.at) as at
-                from (
-                    select a_district[x.n] as district_id, homes[x.n - lo + 1] as home, positions[x.n - lo + 1] as position,
-                        a_seq[x.n] - a_expect[x.n] as length, a_at[x.n] as at
-                    from (select generate_series(lo, hi) as n) x
-                    where kinds[x.n - lo + 1] = 1) u
-                group by u.district_id, u.home),
-            g as (
-                update district d set log_size = t.top, last_at = greatest(d.last_at, t.at) from t where d.ctid = t.home),
-            v as (
-                update clock c set now = s.at from (select max(t.at) as at from t) s where c.one = 1 and (c.now is null or c.now < s.at))
-            select count(m.n) into moved from m;
-            if moved <> wins - opens then
-                raise exception '% of % cases stand where they were just seen', moved, wins - opens using errcode = 'MC002';
-            end if;
-        end if;
-        o_kind := o_kind || kinds;
-        o_seq := o_seq || seqs;
-        o_position := o_position || positions;
-        o_register := o_register || registers;
-        o_number := o_number || given;
-        lo := hi + 1;
     end loop;
+    return result;
 end
 $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
-create function motcua.lock_v1(a_district bigint[]) returns void
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+-- A shortcut to the result of commit_v1, for tables on one server. Nearly always every change of a
+-- batch wins, so it writes them all, with one statement for each table, and leaves the checks to
+-- conditions and unique keys. If anything stands in the way, it undoes its work and calls commit_v1.
+--
+-- The settings, and the subquery with "limit 1", keep the plans that were made on empty tables right
+-- for large ones. Arrays are unnested in select lists, because in "from" the rows would be
+-- materialised.
+create function motcua.batch_v1(
+    c_district bigint[], c_case uuid[], c_expect bigint[], c_since timestamptz[], c_register bigint[], c_epoch timestamptz[],
+    c_command uuid[], c_fence bigint[], c_seq bigint[], c_at timestamptz[], c_outcome text[],
+    c_unit text[], c_officer text[], c_follows uuid[], c_wake timestamptz[], c_doc bytea[], c_series text[], c_number bigint[],
+    e_change bigint[], e_seq bigint[], e_command uuid[], e_hash bytea[], e_bytes bytea[],
+    p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[]
+) returns bigint[] language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s'
+set plan_cache_mode = force_generic_plan set enable_hashjoin = off set enable_mergejoin = off set enable_memoize = off
+set enable_material = off set enable_bitmapscan = off as $$
+declare
+    result bigint[] := '{}';
+    entries bigint[];      -- for each change, how many its district has up to and with it
+    latests timestamptz[]; -- and the latest instant of those
+    homes bigint[]; -- the districts that exist, in order; the next four arrays say how they stood
+    sizes bigint[];
+    registers bigint[];
+    epochs timestamptz[];
+    fences bigint[];
+    home integer := 0; -- index into those
+    size bigint;
+    bases bigint[];  -- for each change, an entry's position less its seq
+    counts bigint[]; -- for each change, the number of the case that it opens
+    given bigint;
+    moves bigint := 0;
+    moved bigint;
 begin
-    perform 1 from district d where d.district_id = any (a_district) order by d.district_id for no key update;
+    if current_setting('transaction_isolation') <> 'read committed' then
+        raise exception 'a commit needs read committed' using errcode = 'MC001';
+    end if;
+    if c_district[cardinality(c_district)] <> c_district[1] then
+        perform set_config('lock_timeout', '200ms', true);
+    end if;
+    for i in 1 .. cardinality(c_district) loop
+        entries[i] := c_seq[i] - c_expect[i] + case when c_district[i] = c_district[i - 1] then entries[i - 1] else 0 end;
+        latests[i] := greatest(c_at[i], case when c_district[i] = c_district[i - 1] then latests[i - 1] end);
+    end loop;
+    begin
+        with locked as ( -- in the order of the index; width_bucket finds a district's last change
+            update district d set log_size = d.log_size + entries[width_bucket(d.district_id, c_district)],
+                last_at = greatest(d.last_at, latests[width_bucket(d.district_id, c_district)])
+            where d.district_id = any (c_district)
+            returning d.district_id, d.log_size - entries[width_bucket(d.district_id, c_district)] as size,
+                d.register_size, d.epoch_at, d.fence)
+        select array_agg(l.district_id), array_agg(l.size), array_agg(l.register_size), array_agg(l.epoch_at), array_agg(l.fence)
+        into homes, sizes, registers, epochs, fences from locked l;
+
+        for i in 1 .. cardinality(c_district) loop
+            if c_district[i] is distinct from homes[home] then
+                home := home + 1;
+                size := sizes[home];
+            end if;
+            if (c_district[i] = homes[home] and c_register[i] = registers[home] and c_epoch[i] is not distinct from epochs[home]
+                and c_fence[i] in (0, fences[home])) is not true then
+                raise exception 'a district does not admit a change as it is' using errcode = 'MC002';
+            end if;
+            given := 0;
+            if c_expect[i] > 0 then
+                moves := moves + 1;
+            elsif c_series[i] = '' or c_number[i] > 0 then
+                given := c_number[i];
+            else
+                insert into numbers (district_id, series, number, case_id)
+                values (c_district[i], c_series[i], 1 + coalesce((
+                    select k.number from numbers k where k.district_id = c_district[i] and k.series = c_series[i]
+                    order by k.number desc limit 1), 0), c_case[i])
+                returning number into given;
+            end if;
+            counts[i] := given;
+            bases[i] := size - c_expect[i];
+            result := result || array[1, size + 1, given];
+            size := size + c_seq[i] - c_expect[i];
+        end loop;
+
+        if moves > 0 then
+            update cases c set seq = u.seq, at = u.at, outcome = u.outcome, unit = u.unit, officer = u.officer, follows = u.follows,
+                wake_at = u.wake, sweep_at = least(case when c.sweep_at > u.at then c.sweep_at end, case when u.wake is not null then greatest(u.wake, u.at) end),
+                doc = u.doc
+            from (
+                select unnest(c_district) as district_id, unnest(c_case) as case_id, unnest(c_expect) as expect, unnest(c_since) as since,
+                    unnest(c_seq) as seq, unnest(c_at) as at, unnest(c_outcome) as outcome, unnest(c_unit) as unit,
+                    unnest(c_officer) as officer, unnest(c_follows) as follows, unnest(c_wake) as wake, unnest(c_doc) as doc) u
+            cross join lateral (
+                select k.ctid as place from cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) k
+            where c.ctid = k.place and c.seq = u.expect and c.at = u.since;
+            get diagnostics moved = row_count;
+            if moved <> moves then
+                raise exception 'a case has changed' using errcode = 'MC002';
+            end if;
+        end if;
+        if moves < cardinality(c_district) then
+            insert into cases (district_id, case_id, seq, at, outcome, unit, officer, follows, wake_at, sweep_at, doc, series, number)
+            select c_district[i], c_case[i], c_seq[i], c_at[i], c_outcome[i], c_unit[i], c_officer[i], c_follows[i], c_wake[i],
+                case when c_wake[i] is not null then greatest(c_wake[i], c_at[i]) end, c_doc[i], c_series[i], counts[i]
+            from (select unnest(array_positions(c_expect, 0)) as i) o;
+        end if;
+        insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)
+        select c_district[e.change], c_case[e.change], e.seq, bases[e.change] + e.seq, e.command_id, e.hash, e.bytes
+        from (select unnest(e_change) as change, unnest(e_seq) as seq, unnest(e_command) as command_id, unnest(e_hash) as hash, unnest(e_bytes) as bytes) e;
+        if cardinality(p_change) > 0 then
+            insert into private (district_id, case_id, seq, name, salt, value)
+            select c_district[p.change], c_case[p.change], p.seq, p.name, p.salt, p.value
+            from (select unnest(p_change) as change, unnest(p_seq) as seq, unnest(p_name) as name, unnest(p_salt) as salt, unnest(p_value) as value) p;
+        end if;
+        return result;
+    exception when sqlstate 'MC002' or integrity_constraint_violation then
+        return commit_v1(c_district[1], c_district, c_case, c_expect, c_since, c_register, c_epoch,
+            c_command, c_fence, c_seq, c_at, c_outcome, c_unit, c_officer, c_follows, c_wake, c_doc, c_series, c_number,
+            e_change, e_seq, e_command, e_hash, e_bytes, p_change, p_seq, p_name, p_salt, p_value);
+    end;
 end
 $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- o_kind: 1 appended, 2 the register ends at o_size instead of a_expect, 3 a record is older than
--- o_at, 4 the id belongs to another district.
+-- Returns an object with a kind: 1 appended, 2 the register ends at size instead of a_expect, 3 a
+-- record is older than at, 4 the id belongs to another district.
 create function motcua.append_v1(
     a_district bigint, a_name text, a_expect bigint, a_at timestamptz[], a_kind text[], a_hash bytea[], a_bytes bytea[]
-) returns table (o_kind integer, o_size bigint, o_at timestamptz)
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+) returns json
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     d record;
-    back timestamptz; -- the instant before the first record that goes back in time
+    size bigint := a_expect + cardinality(a_at);
+    latest timestamptz := a_at[cardinality(a_at)];
+    back timestamptz;  -- the instant before the first record that goes back in time
+    epoch timestamptz; -- of the last record that begins one
 begin
     select k.name, k.register_size, k.last_at into d from district k where k.district_id = a_district for no key update;
     if not found and a_expect > 0 then
-        return query select 2, 0::bigint, null::timestamptz;
-        return;
+        return json_build_object('kind', 2, 'size', 0);
     end if;
     select a_at[u.n - 1] into back
     from unnest(a_at) with ordinality u (at, n) where u.n > 1 and u.at < a_at[u.n - 1] order by u.n limit 1;
@@ -251,23 +302,30 @@ begin
         select k.name, k.register_size, k.last_at into d from district k where k.district_id = a_district for no key update;
     end if;
     if d.name <> a_name then
-        return query select 4, 0::bigint, null::timestamptz;
+        return json_build_object('kind', 4);
     elsif d.register_size <> a_expect then
-        return query select 2, d.register_size, null::timestamptz;
+        return json_build_object('kind', 2, 'size', d.register_size);
     elsif a_at[1] < d.last_at then
-        return query select 3, 0::bigint, d.last_at;
+        return json_build_object('kind', 3, 'at', d.last_at);
     elsif back is not null then
-        return query select 3, 0::bigint, back;
-    else
-        insert into register (district_id, position, at, kind, hash, bytes)
-        select a_district, a_expect + u.n, u.at, u.kind, u.hash, u.bytes
-        from unnest(a_at, a_kind, a_hash, a_bytes) with ordinality u (at, kind, hash, bytes, n);
-        back := a_at[cardinality(a_at)];
-        update district k set register_size = a_expect + cardinality(a_at), last_at = back
-        where k.district_id = a_district;
-        update clock c set now = back where c.one = 1 and (c.now is null or c.now < back);
-        return query select 1, a_expect + cardinality(a_at), back;
+        return json_build_object('kind', 3, 'at', back);
     end if;
+    insert into register (district_id, position, at, kind, hash, bytes)
+    select a_district, a_expect + u.n, u.at, u.kind, u.hash, u.bytes
+    from unnest(a_at, a_kind, a_hash, a_bytes) with ordinality u (at, kind, hash, bytes, n);
+    select max(u.at) into epoch from unnest(a_at, a_kind) u (at, kind) where u.kind = 'epoch';
+    update district k set register_size = size, last_at = latest, epoch_at = coalesce(epoch, k.epoch_at) where k.district_id = a_district;
+    return json_build_object('kind', 1);
+end
+$$;
+-- +goose StatementEnd
+
+-- +goose StatementBegin
+-- Enters a district in the directory.
+create function motcua.enlist_v1(a_id bigint, a_name text) returns void
+language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp as $$
+begin
+    insert into directory (id, name) values (a_id, a_name) on conflict do nothing;
 end
 $$;
 -- +goose StatementEnd
@@ -275,7 +333,8 @@ $$;
 -- +goose StatementBegin
 -- 1 moved, 2 not at a_from, 4 unknown district.
 create function motcua.cursor_v1(a_district bigint, a_reader text, a_from bigint, a_to bigint) returns integer
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 begin
     perform 1 from district d where d.district_id = a_district for no key update;
     if not found then
@@ -299,7 +358,8 @@ create function motcua.summarise_v1(a_district bigint, a_reader text, a_from big
     s_unit text[], s_officer text[], s_month text[], s_due timestamptz[], s_late timestamptz[],
     s_settled timestamptz[], s_settled_late boolean[], s_found text[],
     s_opened timestamptz[], s_changed timestamptz[], s_asked text[]) returns integer
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     moved integer := 1;
 begin
@@ -353,7 +413,8 @@ $$;
 -- Returns the fence, 0 while another owner holds the lease, or -1 for an unknown district. a_life
 -- is in microseconds, by this server's clock.
 create function motcua.lease_v1(a_district bigint, a_owner uuid, a_life bigint) returns bigint
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     d record;
     now timestamptz;
@@ -383,22 +444,16 @@ $$;
 -- +goose StatementBegin
 -- Moves the sweep bounds of cases to their wake times, unless a case has changed.
 create function motcua.sweep_v1(a_district bigint, a_case uuid[], a_seq bigint[]) returns void
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp
-set plan_cache_mode = force_generic_plan
-set enable_seqscan = off
-set enable_hashjoin = off
-set enable_mergejoin = off
-set enable_memoize = off
-set jit = off
-as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
+declare
+    u record;
 begin
     perform 1 from district d where d.district_id = a_district for no key update;
-    update cases c set sweep_at = case when c.wake_at is not null then greatest(c.wake_at, c.at) end
-    from (
-        select x.place from unnest(a_case, a_seq) u (case_id, seq)
-        cross join lateral (
-            select k.ctid as place from cases k where k.district_id = a_district and k.case_id = u.case_id and k.seq = u.seq limit 1) x) q
-    where c.ctid = q.place;
+    for u in select unnest(a_case) as case_id, unnest(a_seq) as seq loop
+        update cases c set sweep_at = case when c.wake_at is not null then greatest(c.wake_at, c.at) end
+        where c.district_id = a_district and c.case_id = u.case_id and c.seq = u.seq;
+    end loop;
 end
 $$;
 -- +goose StatementEnd
@@ -406,7 +461,8 @@ $$;
 -- +goose StatementBegin
 -- Removes the named values, or all if no name is given, and returns their number.
 create function motcua.erase_v1(a_district bigint, a_case uuid, a_name text[]) returns bigint
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 declare
     erased bigint;
 begin
@@ -424,7 +480,8 @@ $$;
 -- +goose StatementBegin
 -- Sets a district's secret: 1 done, 2 it has entries, 4 unknown district.
 create function motcua.adopt_v1(a_district bigint, a_secret bytea) returns integer
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 begin
     perform 1 from district d where d.district_id = a_district for no key update;
     if not found then
@@ -440,7 +497,8 @@ $$;
 -- Writes or replaces notes; a null value erases. Rows are written in sorted order, so that two
 -- callers do not deadlock.
 create function motcua.note_v1(a_district bigint, a_called text, a_kind text[], a_name text[], a_value bytea[]) returns void
-language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 begin
     delete from note n using unnest(a_kind, a_name, a_value) u (kind, name, value)
     where n.district_id = a_district and n.kind = u.kind and n.name = u.name and u.value is null;
@@ -556,7 +614,7 @@ $$;
 
 -- +goose StatementBegin
 -- Records the server on which the database is whole.
-create function motcua.record_server_v1(a_system text, a_timeline text, a_lossless boolean) returns boolean
+create function motcua.remember_v1(a_system text, a_timeline text, a_lossless boolean) returns boolean
 language sql volatile security definer set search_path = pg_catalog, motcua, pg_temp as $$
     insert into server (one, system, timeline, lossless, at) values (1, a_system, a_timeline, a_lossless, clock_timestamp())
     on conflict (one) do update set system = excluded.system, timeline = excluded.timeline, lossless = excluded.lossless, at = excluded.at

@@ -22,6 +22,7 @@ const (
 	Existing OpenMode = iota // the database must exist
 	Create                   // the database is created if it is missing
 	ReadOnly                 // the database must exist, and no byte of it changes
+	Migrate                  // like Create, and on Citus existing tables are distributed
 )
 
 // OpenStore opens a SQLite file or a PostgreSQL database. With virtual, a new one gets a virtual clock. The errors are
@@ -33,7 +34,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 	if IsPostgres(db) {
 		return a.openPostgres(ctx, db, mode, virtual)
 	}
-	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly}[mode]
+	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly, Migrate: sqlite.Create}[mode]
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: storeMode, Virtual: virtual})
 	if err != nil {
 		return nil, openError(db, mode, err)
@@ -42,7 +43,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 }
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
-	storeMode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly}[mode]
+	storeMode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly, Migrate: postgres.Migrate}[mode]
 	st, err := postgres.Open(ctx, postgres.Config{URL: db, Mode: storeMode, Virtual: virtual, Unsafe: a.Unsafe})
 	if unsafe, ok := errors.AsType[*postgres.SettingsError](err); ok {
 		return nil, unsafeServerError(unsafe)
@@ -111,7 +112,7 @@ func openError(db string, mode OpenMode, err error) error {
 	case sqlState(err) == "3D000":
 		return BadInput("không có cơ sở dữ liệu %q trên máy chủ; tạo bằng createdb",
 			"database %q does not exist on the server; create it with createdb", name)
-	case errors.Is(err, store.ErrMissing) && mode == Create:
+	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
 		return BadInput("%q chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
 			"%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):

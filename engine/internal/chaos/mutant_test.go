@@ -11,10 +11,11 @@ import (
 )
 
 const (
-	lockStep = "    perform 1 from district d where d.district_id = any (a_district) order by d.district_id for no key update;\n"
-	keyStep  = "when j.seq is not null then 2"
+	lockStep = "into home from district d where d.district_id = a_district for no key update;"
+	lookStep = "into home from district d where d.district_id = a_district;"
+	keyStep  = "when found then 2"
 	// A key that is looked up only when the sequence does not match.
-	keyAfter = "when j.seq is not null and u.expect <> coalesce(c.seq, 0) then 2"
+	keyAfter = "when found and v_expect <> coalesce((select c.seq from cases c where c.district_id = a_district and c.case_id = v_case), 0) then 2"
 )
 
 // mutants are commit functions with one guard removed: a text of the installed function,
@@ -32,11 +33,11 @@ var mutants = []struct {
 	complaints           []string
 }{
 	{
-		name: "no lock step", guard: lockStep,
+		name: "no lock step", guard: lockStep, instead: lookStep,
 		complaints: []string{"duplicate key value", "deadlock detected"},
 	},
 	{
-		name: "no lock step, no index behind it", guard: lockStep,
+		name: "no lock step, no index behind it", guard: lockStep, instead: lookStep,
 		plain:      "journal_position on motcua.journal (district_id, position)",
 		lasts:      8 * time.Second,                                                     // it shows only in the final check, so a short storm will do
 		complaints: []string{"follows", "was written under fence", "deadlock detected"}, // the lock holds the fence, too
@@ -64,7 +65,7 @@ func TestNodesNoticeAClockThatIsGoneBy(t *testing.T) {
 	noticed(t, broken, "by the server's clock")
 }
 
-// mutate removes a guard from the commit function of a database.
+// mutate removes a guard from the commit function of a database, and closes the shortcut past it.
 func mutate(address, guard, instead string) error {
 	db, err := sql.Open("postgres", address)
 	if err != nil {
@@ -78,7 +79,13 @@ func mutate(address, guard, instead string) error {
 	if n := strings.Count(text, guard); n != 1 {
 		return fmt.Errorf("the function holds %d times %q", n, guard)
 	}
-	return pgtest.Exec(address, strings.Replace(text, guard, instead, 1))
+	if err := pgtest.Exec(address, strings.Replace(text, guard, instead, 1)); err != nil {
+		return err
+	}
+	if err := db.QueryRow(`select pg_get_functiondef('motcua.batch_v1'::regproc)`).Scan(&text); err != nil {
+		return err
+	}
+	return pgtest.Exec(address, strings.Replace(text, "with locked as (", "raise sqlstate 'MC002'; with locked as (", 1))
 }
 
 // The same short storm notices a store with one guard removed, and names the right

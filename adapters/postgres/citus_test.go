@@ -1,0 +1,312 @@
+package postgres
+
+import (
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jmoiron/sqlx"
+
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The tests in this file run on a real cluster, under ./test.sh citus.
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// win commits changes that must all win.
+func win(t testing.TB, s *Store, changes ...store.Change) []store.Outcome {
+	t.Helper()
+	out, err := s.Commit(ctx, changes)
+	if err != nil || slices.ContainsFunc(out, func(o store.Outcome) bool { return o.Kind != store.Won }) {
+		t.Fatalf("commit: %v, %v", out, err)
+	}
+	return out
+}
+
+// opening returns a change that opens a case with a number, a private value and a timer.
+func opening(district string) store.Change {
+	c := move(district, uuid.Must(uuid.NewV7()), 0)
+	c.Row.Number.Series, c.Row.Wake = "s-", c.Row.At.Add(time.Hour)
+	c.Private = []store.PrivateValue{{Seq: 1, Name: "n", Value: []byte("v")}}
+	return c
+}
+
+func TestCitusPassesTheSuite(t *testing.T) {
+	s := connectTo(t, pgtest.CitusDatabase(t), false)
+	var version string
+	must(t, s.db.Get(&version, "select 'Citus ' || split_part(citus_version(), ' ', 2) || ', PostgreSQL ' || current_setting('server_version')"))
+	t.Log(version)
+	if !s.distributed {
+		t.Fatal("a new schema is not distributed")
+	}
+	runSuite(t, address(s), func(*Store) {})
+}
+
+func TestCitusDistributesADatabaseThatHasCases(t *testing.T) {
+	owner := pgtest.CitusDatabase(t)
+	must(t, migrate(ctx, Config{URL: owner}.withDefaults())) // as if Citus had come later
+	local := connectTo(t, owner, false)
+	if warned, err := local.Warnings(ctx); local.distributed || !slices.Contains(warned, notDistributed) {
+		t.Fatalf("distributed without being asked: %v; warnings %v, %v", local.distributed, warned, err)
+	}
+	var openings []store.Change
+	for i := range 12 {
+		district := fmt.Sprint("d", i)
+		enrol(t, local, district)
+		openings = append(openings, opening(district), opening(district))
+	}
+	win(t, local, openings...)
+	must(t, local.Close())
+
+	for range 2 {
+		must(t, try(Config{URL: owner, Mode: Migrate}))
+	}
+	s := connectTo(t, owner, false)
+	var rest []undistributed
+	var left int64
+	must(t, s.db.Select(&rest, sqlUndistributed))
+	must(t, s.db.Get(&left, "select pg_relation_size('motcua.private')"))
+	if !s.distributed || len(rest) > 0 || left > 0 {
+		t.Fatalf("not distributed: %v; %d bytes of private values stay on the coordinator", rest, left)
+	}
+	listed, err := s.Directory(ctx)
+	must(t, err)
+	if len(listed) != 12 || !slices.ContainsFunc(listed, func(l store.Listing) bool { return l.Host != listed[0].Host }) {
+		t.Errorf("the directory: %v", listed)
+	}
+	for i := 0; i < len(openings); i += 2 {
+		r := openings[i].Row
+		if out := win(t, s, move(r.District, r.Case, 1), opening(r.District)); out[0].Position != 3 || out[1].Count != 3 {
+			t.Errorf("%s does not go on where it stood: %v", r.District, out)
+		}
+	}
+	must(t, s.Check(ctx))
+}
+
+func TestCitusTakesAnUpgrade(t *testing.T) {
+	s := connectTo(t, pgtest.CitusDatabase(t), false)
+	checkUpgrade(t, s)
+	var rest []undistributed
+	if err := s.db.Select(&rest, sqlUndistributed); err != nil || len(rest) > 0 {
+		t.Errorf("the upgrade did not distribute %v (%v)", rest, err)
+	}
+}
+
+// remoteCommands returns the commands that any server sent to another for do.
+func remoteCommands(t *testing.T, c *pgtest.Citus, do func() error) []string {
+	t.Helper()
+	commands, err := c.RemoteCommands(do)
+	must(t, err)
+	return commands
+}
+
+func TestCitusSendsOneCommandToOneShard(t *testing.T) {
+	c := pgtest.OwnCitus(t)
+	must(t, try(Config{URL: c.Address("motcua"), Mode: Migrate}))
+	s := connectTo(t, c.Address("motcua_node"), false)
+	const d = "d1"
+	first, second := opening(d), opening(d)
+	id, far := first.Row.Case, start.Add(1000*time.Hour)
+	commit := func(changes ...store.Change) func() error {
+		return func() error { win(t, s, changes...); return nil }
+	}
+	record := func(position int64) []store.RegisterRecord {
+		return []store.RegisterRecord{{Position: position, At: start, Kind: "unit", Bytes: []byte("r")}}
+	}
+	summary := store.Summary{Case: id, Seq: 1, Edition: 1, Procedure: "p", Opened: start, Changed: start}
+	batch := []store.Change{move(d, id, 2), move(d, second.Row.Case, 1)}
+	for range 62 {
+		batch = append(batch, opening(d))
+	}
+	for _, write := range []struct {
+		name string
+		do   func() error
+	}{
+		{"the first record", func() error { return s.Append(ctx, d, 0, record(1)) }},
+		{"a secret", func() error { return s.SetSecret(ctx, d, make([]byte, 32)) }},
+		{"two openings", commit(first, second)},
+		{"a move", commit(move(d, id, 1))},
+		{"64 changes", commit(batch...)},
+		{"a conflict", func() error { return failure(s.Commit(ctx, []store.Change{move(d, id, 1)})) }},
+		{"a record", func() error { r := record(2); r[0].At = far; return s.Append(ctx, d, 1, r) }},
+		{"a sweep", func() error {
+			return failure(call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(d), one(id), oneInt(3)))
+		}},
+		{"a cursor", func() error { return s.SetCursor(ctx, d, "r", 0, 1) }},
+		{"summaries", func() error { return s.Summarise(ctx, d, "r", 1, 2, []store.Summary{summary}) }},
+		{"notes", func() error {
+			return s.PutNotes(ctx, d, []store.Note{{Kind: "k", Name: "a", Value: []byte("v")}, {Kind: "k", Name: "b"}})
+		}},
+		{"a lease", func() error { return failure(s.Lease(ctx, d, uuid.New(), time.Minute)) }},
+		{"an erasure", func() error { return failure(s.Erase(ctx, d, id)) }},
+	} {
+		commands := remoteCommands(t, c, write.do)
+		t.Logf("%s: %d remote command(s)", write.name, len(commands))
+		if len(commands) != 1 || !regexp.MustCompile(`^SELECT motcua\.\w+_v1\(`).MatchString(commands[0]) {
+			t.Errorf("%s is not one call: %.200q", write.name, commands)
+		}
+	}
+
+	query := store.SummaryQuery{District: d, Limit: 5}
+	open, search := query, query
+	open.Status, search.Search.Prefixes[0] = store.Open, "v"
+	reads := map[string]func() error{
+		"Districts":        func() error { return failure(s.Districts(ctx, d)) },
+		"Rows":             func() error { return failure(s.Rows(ctx, []store.Key{{District: d, Case: id}, {District: d}})) },
+		"List":             func() error { return failure(s.List(ctx, store.Query{District: d, Unit: "u", Limit: 5})) },
+		"Followers":        func() error { return failure(s.Followers(ctx, d, id)) },
+		"CaseByNumber":     func() error { return failure(s.CaseByNumber(ctx, d, store.Number{Series: "s-", Count: 1})) },
+		"CasesByNumberEnd": func() error { return failure(s.CasesByNumberEnd(ctx, d, store.Number{Count: 1}, 5)) },
+		"Journal":          func() error { return firstError(s.Journal(ctx, d, id, 0)) },
+		"Log":              func() error { return firstError(s.Log(ctx, d, 0)) },
+		"Register":         func() error { return firstError(s.Register(ctx, d, 0)) },
+		"Command":          func() error { return failure(s.Command(ctx, d, first.Command())) },
+		"Due":              func() error { _, _, _, err := s.Due(ctx, d, store.PageKey{}, start, 5); return err },
+		"NextSweeps":       func() error { return failure(s.NextSweeps(ctx, []store.Sweep{{District: d}})) },
+		"Private":          func() error { return failure(s.Private(ctx, d, id)) },
+		"Search":           func() error { return failure(s.Search(ctx, d, "v", 5)) },
+		"CasesByHandle":    func() error { return failure(s.CasesByHandle(ctx, d, []byte("h"), 5)) },
+		"Secret":           func() error { return failure(s.Secret(ctx, d)) },
+		"Note":             func() error { return failure(s.Note(ctx, "k", d, "a")) },
+		"Notes":            func() error { return failure(s.Notes(ctx, "k", d)) },
+		"Cursor":           func() error { return failure(s.Cursor(ctx, d, "r")) },
+		"Cursors":          func() error { return failure(s.Cursors(ctx, d)) },
+		"Summaries":        func() error { return failure(s.Summaries(ctx, query)) },
+		"open summaries":   func() error { return failure(s.Summaries(ctx, open)) },
+		"sought summaries": func() error { return failure(s.Summaries(ctx, search)) },
+		"Outdated":         func() error { return failure(s.Outdated(ctx, d, 2, far, 5)) },
+		"AwaitingAnswer":   func() error { return failure(s.AwaitingAnswer(ctx, d)) },
+		"Count":            func() error { return failure(s.Count(ctx, []string{d}, far, store.Grouping{})) },
+	}
+	for _, name := range slices.Sorted(maps.Keys(reads)) {
+		if commands := remoteCommands(t, c, reads[name]); len(commands) != 1 {
+			t.Errorf("%s takes %d remote commands: %.200q", name, len(commands), commands)
+		}
+	}
+	local := func() error {
+		_, _, err := s.Now(ctx)
+		return errors.Join(err, failure(s.Directory(ctx)), failure(s.ListDefinitions(ctx, 0)), failure(s.WallTime(ctx)))
+	}
+	if commands := remoteCommands(t, c, local); len(commands) > 0 {
+		t.Errorf("what belongs to no district asks workers: %.200q", commands)
+	}
+	if commands := remoteCommands(t, c, func() error { return failure(s.Districts(ctx)) }); len(commands) != 8 {
+		t.Errorf("%d commands seen for a read of all 8 shards", len(commands))
+	}
+}
+
+// The engine asks the districts of each worker in one call, which must not need another worker.
+func TestCitusAsksOnlyTheWorkersOfTheDistrictsNamed(t *testing.T) {
+	c := pgtest.OwnCitus(t)
+	s := connectTo(t, c.Address("motcua"), false)
+	for i := range 24 {
+		enrol(t, s, fmt.Sprint("d", i))
+		win(t, s, opening(fmt.Sprint("d", i)))
+		must(t, s.SetCursor(ctx, fmt.Sprint("d", i), "r", 0, 1))
+	}
+	must(t, c.Workers[0].Crash())
+	listed, err := s.Directory(ctx)
+	must(t, err)
+	var names []string
+	var sweeps []store.Sweep
+	for _, l := range listed {
+		if l.Host == c.Workers[1].Host() {
+			names, sweeps = append(names, l.Name), append(sweeps, store.Sweep{District: l.Name})
+		} else if _, err := s.Commit(ctx, []store.Change{opening(l.Name)}); !errors.Is(err, store.ErrUnavailable) {
+			t.Errorf("%s, on the worker that is down: %v, want unavailable", l.Name, err)
+		}
+	}
+	if len(listed) != 24 || len(names) < 5 || len(names) == 24 {
+		t.Fatalf("the directory: %v", listed)
+	}
+	if found, err := s.Districts(ctx, names...); len(found) != len(names) {
+		t.Errorf("Districts: %v, %v", found, err)
+	}
+	if found, err := s.Cursors(ctx, names...); len(found) != len(names) {
+		t.Errorf("Cursors: %v, %v", found, err)
+	}
+	if found, err := s.NextSweeps(ctx, sweeps); err != nil || slices.ContainsFunc(found, time.Time.IsZero) {
+		t.Errorf("NextSweeps: %v, %v", found, err)
+	}
+	must(t, failure(s.Count(ctx, names, start, store.Grouping{})))
+}
+
+// See sqlPlanEachTime: without it, this takes some 60 MB.
+func TestCitusWorkersDoNotGrowWithEachCommit(t *testing.T) {
+	c := pgtest.OwnCitus(t)
+	s := connectTo(t, c.Address("motcua"), false)
+	enrol(t, s, "d1")
+	listed, err := s.Directory(ctx)
+	must(t, err)
+	db := sqlx.MustOpen("postgres", "postgres://postgres@"+listed[0].Host+"/motcua?sslmode=disable&binary_parameters=yes")
+	defer db.Close()
+	db.SetMaxOpenConns(1)
+	var used [2]int64
+	for i := range used {
+		for range 300 {
+			db.MustExec(sqlCommit, commitArgs([]pending{{Change: new(opening("d1")), district: sqlstore.DistrictID("d1")}})...)
+		}
+		must(t, db.Get(&used[i], "select sum(total_bytes) from pg_backend_memory_contexts"))
+	}
+	if grown := used[1] - used[0]; grown > 1<<20 {
+		t.Errorf("300 commits have cost the session %d bytes", grown)
+	}
+}
+
+func failure[T any](_ T, err error) error { return err }
+
+func firstError[T any](stream iter.Seq2[T, error]) error {
+	for _, err := range stream {
+		return err
+	}
+	return nil
+}
+
+func TestCitusChecksEveryWorker(t *testing.T) {
+	c := pgtest.OwnCitus(t)
+	s := connectTo(t, c.Address("motcua"), false)
+	alarms := func(s *Store) (names []string) {
+		found, err := s.Health(ctx)
+		must(t, err)
+		for _, f := range found {
+			if f.Alarm {
+				names = append(names, f.Name)
+			}
+		}
+		return names
+	}
+	if names := alarms(s); len(names) > 0 {
+		t.Fatalf("a fit cluster has alarms: %v", names)
+	}
+	for _, w := range c.Workers {
+		restartWith := func(setting string) {
+			must(t, errors.Join(pgtest.Exec(w.Address("postgres"), "alter system "+setting), w.Stop(), w.Start()))
+		}
+		restartWith("set fsync = off")
+		refusal(t, Config{URL: c.Address("motcua_node")}, w.Host()+" fsync", "off")
+		if names := alarms(s); !slices.Equal(names, []string{w.Host() + " fsync"}) {
+			t.Errorf("a store that was open has the alarms %v", names)
+		}
+		restartWith("reset fsync")
+	}
+
+	// A worker that is down is named, and keeps no node from starting.
+	must(t, c.Workers[0].Crash())
+	if names := alarms(connectTo(t, c.Address("motcua_node"), false)); !slices.Equal(names, []string{c.Workers[0].Host()}) {
+		t.Errorf("with a worker down the alarms are %v", names)
+	}
+}
