@@ -49,6 +49,8 @@ type casePage struct {
 	Prompts                  []promptNote
 	Reviews                  []reviewNote
 	Reminders                []reminderRow
+	AwaitsAnswer             bool   // a note has a form for the user's explanation
+	explained                string // what the user last told a leader, unless it was returned
 	System, SystemURL        string // set for a watched dossier
 	Snapshots                []snapshotRow
 }
@@ -212,8 +214,13 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		}
 		m := newMoveButton(c, option)
 		if option.Event == engine.AnswerFinding && len(p.Signs) > 0 {
-			p.Signs[0].Answer = &m
+			if !p.AwaitsAnswer { // else the user answers the leader first, and then has the same words offered here
+				m.Reason, p.Signs[0].Answer, p.AwaitsAnswer = p.explained, &m, true
+			}
 			continue
+		}
+		if option.Event == engine.Assign && p.Officer != "" {
+			m.Title = req.say("Giao người khác", "Give it to somebody else")
 		}
 		if len(option.Fields) > 0 || len(option.Ends) > 0 {
 			m.FormURL = formURL(c.Number, option.Event)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -87,7 +88,7 @@ func (req *request) postCorrect() error {
 	form := req.r.PostForm
 	option, err := req.tryCorrection(&c, form.Get("do"), form)
 	switch err = cmp.Or(req.withheld, err); {
-	case req.withheld != nil || isRefusal(err):
+	case req.withheld != nil || isWrongCorrection(err):
 		_, status := web.Classify(err)
 		return req.renderCorrect(status, &c, &banner{Text: req.explain(err), IsError: true}, form)
 	case err != nil:
@@ -96,6 +97,21 @@ func (req *request) postCorrect() error {
 		return req.renderCorrect(http.StatusOK, &c, nil, form)
 	}
 	return req.postCommand() // without a preview it is refused, with the reason
+}
+
+// isWrongCorrection is isRefusal for a correction, which may also name a twin that does not exist.
+func isWrongCorrection(err error) bool { return isRefusal(err) || errors.Is(err, engine.ErrNotFound) }
+
+// effectRow is a line of a preview, with what is replaced and what is said beside it set apart.
+type effectRow struct{ Title, Old, Text, Aside string }
+
+func newEffectRow(e view.Effect) effectRow {
+	text, aside, _ := strings.Cut(e.Text, "; ")
+	row := effectRow{Title: e.Title, Text: text, Aside: view.Capitalise(aside)}
+	if old, now, isChange := strings.Cut(text, " → "); isChange {
+		row.Old, row.Text = old, now
+	}
+	return row
 }
 
 func oneLine(p *view.Preview) string { return fmt.Sprint(p.Effects) }
@@ -170,7 +186,7 @@ func (req *request) newCorrectionForm(c *view.CaseDetail, kind mistakeKind, opti
 		given = nil
 	} else if tried, err := req.tryCorrection(c, kind.event, given); tried != nil {
 		option = *tried
-	} else if !isRefusal(err) { // the banner has the refusal
+	} else if !isWrongCorrection(err) { // the banner has the refusal
 		return f, err
 	}
 	if f.Field != "" {
@@ -268,7 +284,7 @@ func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
 	if confirm := findOption(c.Next, engine.Confirm); confirm != nil {
 		if note.Preview = confirm.Preview; confirm.Possible {
 			m := newMoveButton(&c.Case, confirm)
-			m.Primary = true
+			m.Title, m.Primary = req.say("Xác nhận", "Confirm"), true
 			note.Moves = append(note.Moves, m)
 		} else if confirm.Refusal.Code != casefile.CodeNotYours {
 			note.Refusal = sentence(confirm.Refusal.Reason)
@@ -276,6 +292,7 @@ func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
 	}
 	if decline := findOption(c.Next, engine.Decline); decline != nil && decline.Possible {
 		m := newMoveButton(&c.Case, decline)
+		m.Title = req.say("Không chấp nhận", "Decline")
 		if m.FormURL = formURL(c.Number, engine.Decline); c.Pending.AskedBy.ID == req.user.Officer {
 			m.Title = req.say("Rút đề nghị", "Withdraw the request")
 		}

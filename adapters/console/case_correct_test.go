@@ -66,11 +66,13 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 	p.expect(page, http.StatusOK, ">Gửi để xác nhận</button>", "Nguyễn Văn An")
 	refused := p.correct("binh", page, number, engine.Void, url.Values{})
 	p.expect(refused, http.StatusUnprocessableEntity, `class="notice fault"`, " open><summary>Tiếp nhận nhầm hoặc trùng")
+	mistyped := p.correct("binh", page, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}, "value." + engine.Twin: {"0099"}})
+	p.expect(mistyped, http.StatusNotFound, `class="notice fault"`, `value="0099"`, ">Nhầm thủ tục</textarea>")
 	page = p.correct("binh", refused, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}})
 	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", ">Rút đề nghị</a>")
 
 	for range 2 { // before and after the summary is written
-		p.expect(p.get("an", "/"), http.StatusOK, "Chờ tôi xác nhận sửa sai sót", "Lê Thị Bình: đề nghị: hủy", `href="/cases/`+number+`#pending"`)
+		p.expect(p.get("an", "/"), http.StatusOK, "Chờ tôi xác nhận sửa sai sót", "Lê Thị Bình: đề nghị hủy", `href="/cases/`+number+`#pending"`)
 		p.expect(p.get("chi", "/"), http.StatusOK, "Không có hồ sơ nào phải xử lý")
 		p.check(p.Settle(t.Context()))
 	}
@@ -102,5 +104,5 @@ func TestDossierIsEnteredAfterAnOutage(t *testing.T) {
 	p.expect(p.post("binh", "/reception", form), http.StatusUnprocessableEntity, `name="received" value="2026-11-16T15:30"`)
 	form.Set("value.reason", "Mất điện")
 	form.Set("later", "1")
-	p.expect(p.submit("binh", "/reception", form), http.StatusOK, "Chờ Nguyễn Văn An xác nhận", "<q>Mất điện</q>", "25/11/2026 17:00 → 23/11/2026 17:00")
+	p.expect(p.submit("binh", "/reception", form), http.StatusOK, "Chờ Nguyễn Văn An xác nhận", "<q>Mất điện</q>", "<s>25/11/2026 17:00</s> → 23/11/2026 17:00")
 }

@@ -49,11 +49,16 @@ func (req *request) pastReminders(c *view.CaseDetail) (rows []reminderRow) {
 // addSupervision adds what leaders have asked, and the answers that the user can review.
 func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 	p.Reminders = req.pastReminders(c)
+	for i := range c.Journal {
+		if e := &c.Journal[i]; e.Event == engine.Explain && e.Actor == req.user.Officer && (e.Review == nil || e.Review.Accepted) {
+			p.explained = e.ReasonText
+		}
+	}
 	explain := findOption(c.Next, engine.Explain)
 	for _, x := range c.Prompts {
 		note := promptNote{Title: view.Capitalise(x.Message), When: req.formatMoment(c, x.Seq), Words: c.Journal[x.Seq-1].ReasonText}
 		if x.Kind == casefile.Asked && explain != nil && explain.Possible && x.Officer == cmp.Or(deref(explain.For), req.user.Officer) {
-			note.Answer, explain = new(newMoveButton(&c.Case, explain)), nil // one explanation answers all who ask
+			note.Answer, explain, p.AwaitsAnswer = new(newMoveButton(&c.Case, explain)), nil, true // one explanation answers all who ask
 		}
 		p.Prompts = append(p.Prompts, note)
 	}
@@ -65,10 +70,11 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
 		e := &c.Journal[seq-1]
 		yes := newMoveButton(&c.Case, accept)
-		yes.Answer, yes.Primary = seq, !p.hasDecision()
+		yes.Title, yes.Answer, yes.Primary = req.say("Chấp nhận giải trình", "Accept it"), seq, !p.hasDecision()
 		note := reviewNote{By: e.By, When: req.formatMoment(c, seq), Words: e.ReasonText, Question: questionOf(c, e), Moves: []moveButton{yes}}
 		if back := findOption(c.Next, engine.ReturnAnswer); back != nil && back.Possible {
 			no := newMoveButton(&c.Case, back)
+			no.Title = req.say("Yêu cầu làm rõ", "Ask for more")
 			no.FormURL = strings.Replace(formURL(c.Number, back.Event), "#", "&answer="+choice.Value+"#", 1)
 			note.Moves = append(note.Moves, no)
 		}

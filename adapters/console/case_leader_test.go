@@ -64,3 +64,20 @@ func TestLeaderReassignsALateCase(t *testing.T) {
 	p.expect(p.post("an", address, nil), http.StatusOK, "không giữ hồ sơ nào")
 	p.expect(p.get("binh", "/"), http.StatusOK, explain)
 }
+
+// An officer whom both a leader and a finding ask has one form, and types the explanation once.
+func TestAnExplanationIsTypedOnce(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	address := "/cases/" + number
+	p.press("an", p.get("an", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao trễ?"}})
+	p.expect(p.get("binh", "/"), http.StatusOK, `href="`+address+`#signs">Giải trình</a>`)
+	page := p.get("binh", address)
+	if _, signs, _ := strings.Cut(page.text, `id="signs"`); strings.Count(signs, "<textarea") != 1 {
+		t.Errorf("the link does not lead to one form:\n%s", signs)
+	}
+	page = p.press("binh", page, number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	p.expect(page, http.StatusOK, `value="`+engine.AnswerFinding+`"`, "required>Tôi đi tập huấn</textarea>")
+}

@@ -20,7 +20,7 @@ type moveButton struct {
 	Event, Title string
 	For          string
 	Answer       int64  // the entry that the move reviews, or 0
-	Reason       string // is sent with a move that has no form
+	Reason       string // is sent with a move that has no form, or begins the text of an explanation
 	From         string // the page that it is on: "desk", "correct", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
 	Primary      bool   // the first move that leads towards the result
@@ -50,6 +50,7 @@ type moveForm struct {
 type formField struct {
 	Name, Title string
 	Input       string // text, long, number, date, instant, file, one, many
+	Unit        string // of a number, or ""
 	Optional    bool
 	Given       []string
 	Choices     []view.Choice
@@ -167,6 +168,9 @@ func (req *request) newField(f *view.FormField) formField {
 		switch procedure.Type(*f.Type) {
 		case procedure.Integer, procedure.Money, procedure.Decimal:
 			field.Name, field.Input = numberPrefix+f.Name, "number"
+			if unit := req.say("đồng", "VND"); procedure.Type(*f.Type) == procedure.Money && !strings.Contains(f.Title, "("+unit+")") {
+				field.Unit = unit
+			}
 		case procedure.Date:
 			field.Input = "date"
 		case procedure.Instant:

@@ -44,6 +44,7 @@ func lazyTemplates(l i18n.Lang) func() *template.Template {
 		all := template.Must(template.New("").Funcs(template.FuncMap{
 			"say":        func(vi, en string, args ...any) string { return say(l, vi, en, args...) },
 			"lang":       func() i18n.Lang { return l },
+			"effect":     newEffectRow,
 			"inlineHead": inlineHead,
 			"linkedHead": linkedHead,
 		}).ParseFS(templateFiles, "*.html"))

@@ -74,7 +74,7 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 	what += inParentheses(details, "; ")
 	switch {
 	case e.Kind == casefile.CorrectionRequested:
-		return c.say("Đề nghị: ", "Request: ") + view.Uncapitalise(what)
+		return c.say("Đề nghị ", "Request to ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined && e.Actor == x.AskedBy.ID:
 		return c.say("Rút đề nghị: ", "Request withdrawn: ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined:
