@@ -25,7 +25,7 @@ import (
 
 var update = flag.Bool("update", false, "write examples.json and descriptions.json anew")
 
-// tour calls every operation once, in the order of a case's life.
+// tour calls every operation, in the order of a case's life.
 var tour = []struct{ operation, who, method, path, body string }{
 	{"district-list", "an", http.MethodGet, "/districts", ""},
 	{"district-show", "an", http.MethodGet, "/districts/xa-a", ""},
@@ -41,6 +41,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"mine", "an", http.MethodGet, "/mine", ""},
 	{"find", "an", http.MethodGet, "/find?text=do+minh", ""},
 	{"case-options", "an", http.MethodPost, "/cases/xa-a-261116-0001/options", `{"event": "refuse"}`},
+	{"case-do", "an", http.MethodPost, "/cases/xa-a-261116-0001/commands", `{"event": "claim"}`}, // so that there is a case to reassign
 	{"case-reassign", "an", http.MethodPost, "/cases/reassign", `{"from": "an", "to": "binh", "dry_run": true}`},
 	{"case-do", "an", http.MethodPost, "/cases/xa-a-261116-0001/commands", `{"event": "submit"}`},
 	{"case-show", "an", http.MethodGet, "/cases/xa-a-261116-0001", ""},
