@@ -99,7 +99,7 @@ func TestCitusDistributesADatabaseThatHasCases(t *testing.T) {
 
 func TestCitusTakesAnUpgrade(t *testing.T) {
 	s := connectTo(t, pgtest.CitusDatabase(t), false)
-	checkUpgrade(t, s)
+	checkUpgrade(t, address(s))
 	var rest []undistributed
 	if err := s.db.Select(&rest, sqlUndistributed); err != nil || len(rest) > 0 {
 		t.Errorf("the upgrade did not distribute %v (%v)", rest, err)

@@ -75,7 +75,8 @@ const (
 // Open opens a database. It returns
 //
 //   - ErrMissing if there is no database, or no schema and it may not create one;
-//   - ErrForeign if the schema belongs to another program, and ErrNewer if to a newer motcua;
+//   - ErrForeign if the schema belongs to another program, and ErrNewer if to a newer motcua that
+//     does not allow this one;
 //   - ErrOlder if migrations are pending that the role or Mode does not allow;
 //   - ErrUnavailable if the server cannot be reached;
 //   - a *SettingsError if the server's settings are unsafe.
@@ -260,10 +261,10 @@ const versionTable = "motcua.goose_db_version"
 
 // edition is the schema's comment, set by the first migration. It counts changes to existing
 // migrations, which stop with the first release.
-const edition = "motcua, edition 11"
+const edition = "motcua, edition 12"
 
-// isUpToDate reports whether all migrations are applied. It returns ErrNewer if the database has
-// more than this program knows, and ErrEdition if it has different ones.
+// isUpToDate reports whether all migrations are applied. It returns ErrNewer if later ones no longer
+// allow this program, and ErrEdition if the database has different ones.
 func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
 	var done struct {
 		Steps   int64
@@ -275,7 +276,7 @@ func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bo
 	if done.Steps > 0 && done.Edition != edition {
 		return false, fmt.Errorf("%w (the schema is %q, this program needs %q)", store.ErrEdition, done.Edition, edition)
 	}
-	return steps.IsComplete(done.Steps)
+	return steps.IsComplete(ctx, done.Steps, db.GetContext)
 }
 
 // migrate applies the pending migrations. A lock lets only one node do so at a time.

@@ -105,22 +105,18 @@ func TestOpenSaysWhatIsThere(t *testing.T) {
 	}
 }
 
-func TestTheNextReleaseBringsADatabaseUpToDate(t *testing.T) { checkUpgrade(t, fresh(t, false)) }
+func TestNeighbouringReleasesShareADatabase(t *testing.T) { checkUpgrade(t, address(fresh(t, false))) }
 
-// checkUpgrade migrates the database of s while s works.
-func checkUpgrade(t *testing.T, s *Store) {
-	enrol(t, s, "d1")
+// checkUpgrade takes a database through later releases, the first of which adds a column and a table.
+func checkUpgrade(t *testing.T, owner string) {
 	const step = `alter table motcua.cases add column weight integer not null default 1;
 		create table motcua.scale (district_id bigint primary key);`
-	storetest.Upgrade(t, migrations, step, func() error {
-		_, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)})
-		return err
-	}, func(files fs.FS, reading bool) error {
-		c := Config{URL: address(s), migrations: sqlstore.Migrations{FS: files}}
+	storetest.Upgrade(t, migrations, "motcua.", step, func(files fs.FS, reading bool) (store.Store, error) {
+		c := Config{URL: owner, migrations: sqlstore.Migrations{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}
-		return try(c)
+		return Open(ctx, c)
 	})
 }
 

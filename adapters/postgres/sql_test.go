@@ -23,7 +23,7 @@ import (
 )
 
 // reference are the tables that belong to no district.
-var reference = []string{"directory", "definition", "catalogue", "clock", "server", "goose_db_version"}
+var reference = []string{"compatibility", "directory", "definition", "catalogue", "clock", "server", "goose_db_version"}
 
 func isReference(statement string) bool {
 	return regexp.MustCompile(`\b(from|into|update) (motcua\.)?(` + strings.Join(reference, "|") + `)\b`).MatchString(statement)

@@ -76,7 +76,7 @@ func (c Config) withDefaults() Config {
 // existing migrations, which stop with the first release.
 const (
 	applicationID = 0x6d746375
-	edition       = 11
+	edition       = 12
 )
 
 // readConns is the size of the pool of reading connections.
@@ -85,7 +85,8 @@ const readConns = 4
 // Open opens a database file. It returns
 //
 //   - ErrMissing if there is none and Mode is not Create;
-//   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua;
+//   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua that does not
+//     allow this one;
 //   - ErrCorrupt if it is damaged or not a database;
 //   - ErrUnavailable if it cannot be opened.
 func Open(ctx context.Context, c Config) (*Store, error) {
@@ -210,7 +211,10 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	if err := db.GetContext(ctx, &steps, sqlVersion); err != nil {
 		return false, err
 	}
-	if upToDate, err = c.migrations.IsComplete(steps); err == nil && !upToDate && steps > 0 && c.Mode == ReadOnly {
+	get := func(ctx context.Context, dest any, statement string, args ...any) error {
+		return db.GetContext(ctx, dest, fromPostgres.Replace(statement), args...)
+	}
+	if upToDate, err = c.migrations.IsComplete(ctx, steps, get); err == nil && !upToDate && steps > 0 && c.Mode == ReadOnly {
 		err = store.ErrOlder
 	}
 	if err != nil || !upToDate || c.Mode == ReadOnly {

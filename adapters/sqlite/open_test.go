@@ -215,23 +215,15 @@ func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 	}
 }
 
-func TestTheNextReleaseBringsAFileUpToDate(t *testing.T) {
-	s := create(t, false)
-	defer s.Close()
-	enrol(t, s)
-	storetest.Upgrade(t, migrations, "alter table cases add column weight integer not null default 1;", func() error {
-		_, err := s.Commit(ctx, []store.Change{change(uuid.New(), 0, uuid.Nil)})
-		return err
-	}, func(files fs.FS, reading bool) error {
-		c := Config{Path: s.path, migrations: sqlstore.Migrations{FS: files}}
+func TestNeighbouringReleasesShareAFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "ward.db")
+	const step = "alter table cases add column weight integer not null default 1;"
+	storetest.Upgrade(t, migrations, "", step, func(files fs.FS, reading bool) (store.Store, error) {
+		c := Config{Path: path, Mode: Create, migrations: sqlstore.Migrations{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}
-		s, err := Open(ctx, c)
-		if err == nil {
-			err = s.Close()
-		}
-		return err
+		return Open(ctx, c)
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 )
 
 // reference are the tables that belong to no district.
-var reference = []string{"definition", "clock", "copy", "goose_db_version", "sqlite_schema", "sqlite_sequence"}
+var reference = []string{"compatibility", "definition", "clock", "copy", "goose_db_version", "sqlite_schema", "sqlite_sequence"}
 
 // statements returns the statements of this store, including the shared ones, as SQLite gets them.
 func statements(t *testing.T) map[string]string {

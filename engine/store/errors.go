@@ -41,7 +41,7 @@ var (
 	ErrForeign = errors.New("not a database of this program")
 	// ErrEdition is the ErrForeign for a pre-release motcua database that cannot be migrated.
 	ErrEdition = fmt.Errorf("%w: created by an incompatible edition; create a new one", ErrForeign)
-	// ErrNewer means that a newer motcua has migrated the database.
+	// ErrNewer means that a newer motcua has migrated the database, and no longer allows this one.
 	ErrNewer = errors.New("the database is from a newer motcua")
 	// ErrOlder means that the database needs a migration, which this role or a read-only store
 	// cannot apply.

@@ -13,7 +13,10 @@ import (
 
 // Migrations are a store's SQL files in the folder migration, numbered from 1. A released migration
 // never changes. A later one keeps whatever the previous release uses, because nodes of that
-// release may keep working while it is applied.
+// release keep working while it is applied, and may start again afterwards.
+//
+// Each migration enters in the table compatibility the oldest program that it allows, by the number
+// of migrations that this program knows. One that enters nothing allows no program that lacks it.
 type Migrations struct{ fs.FS }
 
 // Count returns the number of migrations.
@@ -22,14 +25,22 @@ func (m Migrations) Count() (int64, error) {
 	return int64(len(files)), err
 }
 
-// IsComplete reports whether a database with done migrations applied is up to date. It returns
-// ErrNewer if the database has more than this program knows.
-func (m Migrations) IsComplete(done int64) (bool, error) {
+// IsComplete reports whether a database with done migrations applied has all that this program
+// knows. If it has more, get reads whether they allow this program, and otherwise the error is
+// ErrNewer.
+func (m Migrations) IsComplete(ctx context.Context, done int64, get Query) (bool, error) {
 	known, err := m.Count()
-	if err == nil && done > known {
-		err = fmt.Errorf("%w: its schema has %d migrations, this program knows %d", store.ErrNewer, done, known)
+	if err != nil || done <= known {
+		return done == known, err
 	}
-	return done == known, err
+	var oldest int64
+	if err := get(ctx, &oldest, sqlOldestProgram, done); err != nil {
+		return false, err
+	}
+	if known < oldest {
+		return false, fmt.Errorf("%w: its schema needs a program that knows %d migrations, this one knows %d", store.ErrNewer, oldest, known)
+	}
+	return true, nil
 }
 
 // Apply applies the pending migrations, each in its own transaction, so that the next call finishes

@@ -19,6 +19,8 @@ const (
 	sqlDirectory   = `select name from motcua.district order by name`
 	sqlOneDistrict = `select name, log_size, register_size, last_at from motcua.district where district_id = $1`
 
+	sqlOldestProgram = `select coalesce(max(oldest), $1) from motcua.compatibility where version = $1`
+
 	sqlRegisterPage = `select position, at, kind, hash, bytes from motcua.register
 		where district_id = $1 and position > $2 order by position limit $3`
 

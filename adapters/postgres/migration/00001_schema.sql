@@ -30,7 +30,16 @@ $$;
 -- +goose StatementEnd
 grant usage on schema motcua to motcua_app;
 -- The edition counts changes to existing migrations.
-comment on schema motcua is 'motcua, edition 11';
+comment on schema motcua is 'motcua, edition 12';
+
+-- Each migration states the oldest program that it allows, by the number of migrations that the
+-- program knows.
+create table motcua.compatibility (
+    version bigint not null primary key,
+    oldest  bigint not null
+);
+
+insert into motcua.compatibility (version, oldest) values (1, 1);
 
 create table motcua.district (
     district_id   bigint not null primary key,

@@ -624,3 +624,5 @@ $$;
 
 revoke all on all functions in schema motcua from public;
 grant execute on all functions in schema motcua to motcua_app;
+
+insert into motcua.compatibility (version, oldest) values (2, 2);

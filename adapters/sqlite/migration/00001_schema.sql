@@ -4,7 +4,16 @@
 
 -- +goose Up
 PRAGMA application_id = 0x6d746375;
-PRAGMA user_version = 11;
+PRAGMA user_version = 12;
+
+-- Each migration states the oldest program that it allows, by the number of migrations that the
+-- program knows.
+CREATE TABLE compatibility (
+    version INTEGER PRIMARY KEY,
+    oldest  INTEGER NOT NULL
+) STRICT;
+
+INSERT INTO compatibility (version, oldest) VALUES (1, 1);
 
 CREATE TABLE district (
     district_id   INTEGER PRIMARY KEY, -- derived from the name

@@ -7,6 +7,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -14,52 +15,89 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Upgrade checks a rolling upgrade of an SQL store. The next release, whose migrations are files
-// plus step, migrates the database while a node of this release keeps working. work commits a
-// change on that node. open opens the database with the given migrations and closes it again.
-func Upgrade(t *testing.T, files fs.FS, step string, work func() error, open func(steps fs.FS, reading bool) error) {
+// Upgrade checks rolling upgrades of an empty SQL store whose migrations are files. The next release
+// adds step, and migrates while a node of this release works. Both then write side by side, and this
+// release can start again, until a later migration no longer allows it.
+//
+// schema is what precedes the names of tables. open opens the database with the given migrations.
+func Upgrade(t *testing.T, files fs.FS, schema, step string, open func(steps fs.FS, reading bool) (store.Store, error)) {
 	t.Helper()
-	next := fstest.MapFS{}
-	names, err := fs.Glob(files, "migration/*.sql")
-	for _, name := range names {
-		text, unread := fs.ReadFile(files, name)
-		next[name], err = &fstest.MapFile{Data: text}, errors.Join(err, unread)
+	this := readMigrations(t, files)
+	allowing := func(release fstest.MapFS) string { // what the migration after a release says to allow it
+		return fmt.Sprintf("insert into %scompatibility (version, oldest) values (%d, %d);", schema, len(release)+1, len(release))
 	}
-	if err != nil || len(names) == 0 {
-		t.Fatalf("%d steps, %v", len(names), err)
-	}
-	next[fmt.Sprintf("migration/%05d_next.sql", len(names)+1)] = &fstest.MapFile{Data: []byte("-- +goose Up\n" + step)}
-	opens := func(steps fs.FS, reading bool, want error) {
+	next := withMigration(this, step+allowing(this))
+	third := withMigration(next, allowing(next))
+	silent := withMigration(third, "select 1;")
+	opens := func(release fstest.MapFS, reading bool, want error) store.Store {
 		t.Helper()
-		known, _ := fs.Glob(steps, "migration/*.sql") // it was read above
-		if err := open(steps, reading); !errors.Is(err, want) {
-			t.Errorf("whoever knows %d steps, reading %v: %v, want %v", len(known), reading, err, want)
+		s, err := open(release, reading)
+		if err == nil {
+			t.Cleanup(func() { _ = s.Close() })
 		}
+		if !errors.Is(err, want) {
+			t.Fatalf("a program that knows %d migrations, reading %v: %v, want %v", len(release), reading, err, want)
+		}
+		return s
 	}
 
+	running := opens(this, false, nil)
+	enrol(t, running, "d1")
 	opens(next, true, store.ErrOlder) // reading changes nothing
-	stop, done := make(chan struct{}), make(chan error)
+	migrated, worked := make(chan struct{}), make(chan error, 1)
 	go func() {
-		var err error
-		for err == nil {
+		for n := 100; ; n++ {
+			_, err := running.Commit(ctx, []store.Change{change("d1", id(n), 0, 1, cmd(n))})
 			select {
-			case <-stop:
-				done <- nil
-				return
+			case <-migrated:
 			default:
-				err = work()
+				if err == nil {
+					continue
+				}
 			}
+			worked <- err
+			return
 		}
-		done <- err
 	}()
-	opens(next, false, nil)
-	close(stop)
-	if err := errors.Join(<-done, work()); err != nil {
-		t.Errorf("a node of the release before: %v", err)
+	newer := opens(next, false, nil)
+	close(migrated)
+	ok(t, <-worked)
+	for seq, s := range []store.Store{running, newer, opens(this, false, nil), newer} {
+		win(t, s, change("d1", id(1), int64(seq), 1, cmd(seq+1)))
 	}
-	opens(next, true, nil)
-	opens(files, true, store.ErrNewer)
-	opens(files, false, store.ErrNewer)
+	same(t, "entries", len(journal(t, opens(this, true, nil), "d1", id(1))), 4)
+
+	opens(third, false, nil)
+	opens(next, false, nil)
+	opens(this, false, store.ErrNewer)
+	opens(this, true, store.ErrNewer)
+	opens(silent, false, nil)
+	opens(third, false, store.ErrNewer)
+}
+
+// readMigrations returns the migrations of a store, each of which must state the oldest program
+// that it allows.
+func readMigrations(t *testing.T, files fs.FS) fstest.MapFS {
+	t.Helper()
+	names, err := fs.Glob(files, "migration/*.sql")
+	ok(t, err)
+	all := fstest.MapFS{}
+	for i, name := range names {
+		text, err := fs.ReadFile(files, name)
+		ok(t, err)
+		if !strings.Contains(strings.ToLower(string(text)), fmt.Sprintf("compatibility (version, oldest) values (%d, ", i+1)) {
+			t.Errorf("%s does not state the oldest program that it allows", name)
+		}
+		all[name] = &fstest.MapFile{Data: text}
+	}
+	return all
+}
+
+// withMigration returns a release's migrations and one more.
+func withMigration(release fstest.MapFS, statements string) fstest.MapFS {
+	next := maps.Clone(release)
+	next[fmt.Sprintf("migration/%05d_next.sql", len(release)+1)] = &fstest.MapFile{Data: []byte("-- +goose Up\n" + statements)}
+	return next
 }
 
 // Statements returns the SQL statements of a store by name, with white space collapsed. They are
