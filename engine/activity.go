@@ -32,13 +32,15 @@ func (c *call) activity(ctx context.Context, ward string) (*describe.Activity, e
 	if err != nil {
 		return nil, err
 	}
-	ends, err := c.logEnds(ctx)
+	found, err := c.node.Logs(ctx, logs...)
 	if err != nil {
-		return nil, err
+		return nil, wrap(err)
 	}
 	fresh := &cachedActivity{Activity: describe.NewActivity(), readAt: c.now}
-	for _, log := range logs {
-		fresh.entries += ends[log]
+	ends := map[string]int64{}
+	for _, log := range found {
+		ends[log.Name] = log.Log
+		fresh.entries += log.Log
 	}
 	if cached, ok := c.recent.Load(ward); ok && c.mayReuse(cached.(*cachedActivity), fresh.entries) {
 		return cached.(*cachedActivity).Activity, nil

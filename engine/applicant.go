@@ -56,7 +56,7 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil || len(keys) == 0 {
 		return err
 	}
-	rows, err := c.store.Rows(ctx, keys)
+	rows, err := c.node.Rows(ctx, keys)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (c *call) voidedCases(ctx context.Context, r *request) (found []store.Key, 
 	if len(keys) == 0 {
 		return nil, nil
 	}
-	rows, err := c.store.Rows(ctx, keys)
+	rows, err := c.node.Rows(ctx, keys)
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 
 // addChildren adds the child cases, and says which relatives the caller may see.
 func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) error {
-	if parent := d.File.Parent; parent.Case != "" {
+	if parent := d.File.Parent; parent.Case != "" && c.answers(ctx, parent.District) {
 		reach, err := c.reach(ctx, OpCaseShow, parent.District)
 		if doc.IsParentVisible = reach > ReachNothing; err != nil {
 			return err
@@ -82,6 +82,11 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 	}
 	for i := range d.File.Children {
 		child := d.Child(i)
+		if !c.answers(ctx, child.District) {
+			child.DistrictTitle = c.lastTitle(child.District).In(d.Lang)
+			doc.Children = append(doc.Children, child)
+			continue
+		}
 		child.DistrictTitle = c.districtTitle(ctx, child.District).In(d.Lang)
 		reach, err := c.reach(ctx, OpCaseShow, child.District)
 		if child.IsVisible = reach > ReachNothing; err == nil && child.Outcome == nil {

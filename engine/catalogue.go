@@ -30,7 +30,7 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 
 func (c *call) catalogue(ctx context.Context) (view.Catalogue, error) {
 	published, wards, err := c.publishedAndWards(ctx)
-	doc := view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published))}
+	doc := view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.missingWards()}
 	for i, p := range published {
 		v := &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
@@ -55,9 +55,13 @@ func adopted(d *describe.District, procedure string) time.Time {
 }
 
 // publishedAndWards returns all published versions, sorted by procedure and version, and all
-// wards, sorted by id.
+// wards that answer, sorted by id.
 func (c *call) publishedAndWards(ctx context.Context) (published []node.Published, wards []*describe.District, err error) {
-	names, err := c.wards(ctx)
+	logs, err := c.answeringLogs(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	names, err := c.wardsAmong(ctx, c.existingDistricts(ctx, namesOf(logs)))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -128,6 +132,7 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		return view.Coverage{}, err
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
+	doc.Missing = q.missingWards()
 	for _, d := range wards {
 		doc.Districts, doc.Titles[d.Register.District] = append(doc.Districts, d.Register.District), d.Title()
 	}

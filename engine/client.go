@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -40,6 +41,9 @@ type Identity struct {
 // Whatever fell due but is not written yet is projected in memory, so no answer depends on
 // whether [Engine.Run] has come by. Only a child case that is requested and not opened yet has
 // to be named by its number, which leads to its parent. Asking writes nothing.
+//
+// An answer about several wards leaves out those whose database does not answer within a second,
+// and names them in its [view.Missing].
 type Client struct {
 	engine     *Engine
 	who        Identity
@@ -125,6 +129,8 @@ type call struct {
 	posts     map[string]post
 	described map[string]*describe.District
 	copyInfo  *store.Copy
+	scoped    []store.District // see scope
+	missing   map[string]bool  // by district; false for one that is known to answer
 }
 
 // begin starts a call in the present, without projecting anything.
@@ -132,7 +138,9 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 	if !c.isOperator && (c.who.District == "" || c.who.Officer == "") {
 		return ctx, nil, newError(ErrUnauthenticated, "chưa biết ai đang hỏi", "the caller is not known").withHint("đăng nhập", "sign in")
 	}
-	return WithRegisterCache(ctx), &call{Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}}, nil
+	return WithRegisterCache(ctx), &call{
+		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
+	}, nil
 }
 
 // beginChange starts a call that writes.
@@ -185,13 +193,11 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 	if isPast {
 		q.now = c.at
 	}
-	overlay, err := node.NewOverlay(ctx, below, q.now, isPast)
-	if err != nil {
-		return ctx, nil, wrap(err)
-	}
-	q.Engine = c.engine.over(overlay, isPast)
+	q.Engine = c.engine.over(node.NewOverlay(below, q.now, isPast), isPast)
 	q.projector = node.NewProjector(q.node, q.now, isPast)
-	_, err = c.engine.node.Districts.All(ctx, overlay) // so that registers which have not grown are not read
+	if district := cmp.Or(c.district, c.who.District); district != "" {
+		_, err = q.node.Logs(ctx, district) // so that its register is not read unless it has grown
+	}
 	return ctx, q, wrap(err)
 }
 
@@ -205,10 +211,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	if err != nil {
 		return err
 	}
-	projected, err := node.NewOverlay(ctx, below, now, false) // the entry may have fallen due, and not be written yet
-	if err != nil {
-		return wrap(err)
-	}
+	projected := node.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
 	present := c.over(projected, false).node
 	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
 		return wrap(err)
@@ -221,10 +224,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	if err != nil {
 		return wrap(err)
 	}
-	overlay, err := node.NewOverlay(ctx, projected, then.Case.At, true)
-	if err != nil {
-		return wrap(err)
-	}
+	overlay := node.NewOverlay(projected, then.Case.At, true)
 	overlay.EndAt(k, entry.seq)
 	c.Engine, c.now = c.over(overlay, true), then.Case.At
 	clear(c.described)
@@ -234,8 +234,8 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 // over returns a copy of the engine over an overlay of its store.
 func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
 	n := node.Config{
-		Store: overlay, Machines: e.node.Machines, Log: e.config.Log, LocalNow: e.config.Now, Virtual: true, InstantDelivery: true,
-		Lease: e.config.Lease,
+		Store: overlay, Machines: e.node.Machines, Directory: e.node.Directory, Log: e.config.Log, LocalNow: e.config.Now,
+		Virtual: true, InstantDelivery: true, Lease: e.config.Lease,
 	}
 	if !isPast {
 		n.Districts = e.node.Districts
@@ -274,14 +274,14 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 	if doc.Hold, err = c.client.engine.Hold(ctx); err != nil {
 		return doc, err
 	}
-	all, err := c.store.Districts(ctx)
-	if err != nil {
-		return doc, wrap(err)
+	var all []store.District
+	if district == "" {
+		all, err = c.scope(ctx)
+	} else {
+		all, err = c.store.Districts(ctx, district)
 	}
-	for _, d := range all {
-		if d.Name == district {
-			all = []store.District{d}
-		}
+	if doc.Missing = c.missingWards(); err != nil {
+		return doc, wrap(err)
 	}
 	for _, d := range all {
 		reach, err := c.reach(ctx, OpDistrictShow, d.Name)

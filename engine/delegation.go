@@ -46,6 +46,36 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 	return all
 }
 
+// delegatedPost returns the post that an officer of the ward home, whose organisation is org, has
+// in another ward.
+func delegatedPost(officer, home string, org, other *organisation.View) post {
+	p := post{id: officer}
+	all := delegates(delegatedUnits(other, append(org.Continues(), home)), org, nil)
+	_, p.isAuditor = all[delegate{officer, organisation.Auditor}]
+	_, p.isAdministrator = all[delegate{officer, organisation.Administrator}]
+	return p
+}
+
+// mayBeDelegate reports whether an officer has a role that can be delegated. Anybody else has no
+// post in another ward, whatever its register says.
+func mayBeDelegate(org *organisation.View, officer string) bool {
+	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
+		return slices.Contains(u.OfficersInRole(organisation.Auditor), officer) || slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
+	})
+}
+
+// onlyLogsOf returns the logs of an officer's ward, or nil if they may have a post in others too.
+func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
+	home, org, err := e.wardOf(ctx, who.District)
+	switch {
+	case errors.Is(err, ErrNotFound):
+		return []string{who.District}, nil
+	case err != nil || mayBeDelegate(org, who.Officer):
+		return nil, err
+	}
+	return append([]string{home}, org.Continues()...), nil
+}
+
 // delegatingDistricts returns the other wards in which an officer of a district is auditor or
 // administrator, sorted. Whoever resets the officer's password or erases their login needs
 // that right in these wards too.
@@ -56,6 +86,9 @@ func (e *Engine) delegatingDistricts(ctx context.Context, district, officer stri
 	}
 	if err != nil {
 		return nil, err
+	}
+	if !mayBeDelegate(org, officer) {
+		return nil, nil
 	}
 	orgs := &organisations{engine: e, ctx: ctx}
 	return orgs.delegating(append(org.Continues(), ward), func(units map[string][]string) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -165,6 +166,12 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 		if name == "" || titles[name] != "" || !isUnit && !slices.Contains(districts, name) {
 			continue
 		}
+		if !c.answers(ctx, district) {
+			if titles[name] = c.lastTitle(district).In(c.client.lang); isUnit {
+				titles[name] = unit + " (" + titles[name] + ")"
+			}
+			continue
+		}
 		names, err := c.displayNames(ctx, district)
 		if err != nil {
 			return nil, err
@@ -284,11 +291,16 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
 }
 
-// Officers returns the roster of a district, or of all wards for "". An unknown district has none.
+// Officers returns the roster of a district, or of all wards that answer for "". An unknown district
+// has none.
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
-		if districts, err = e.wards(ctx); err != nil {
+		logs, err := e.node.Logs(ctx)
+		if _, err := node.Missing(err); err != nil {
+			return nil, wrap(err)
+		}
+		if districts, err = e.wardsAmong(ctx, namesOf(logs)); err != nil {
 			return nil, err
 		}
 	}

@@ -72,7 +72,7 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err
 func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := c.client.district
 	k.Case, err = uuid.Parse(ref)
-	if err != nil || district == "" || c.check(ctx, OpCaseDo, district, "") != nil || c.isContinued(ctx, district) {
+	if err != nil || district == "" || c.check(ctx, OpCaseDo, district, "") != nil || c.continuedBy(ctx, district) != "" {
 		return c.findOwnCase(ctx, ref, OpCaseDo)
 	}
 	k.District, err = c.home(ctx, district, k.Case)

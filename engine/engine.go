@@ -97,8 +97,9 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 // cases and writes summaries. It returns nil once all its work has stopped.
 //
 // Engines that share a store divide the districts by leases, and take over from a dead engine
-// once its leases have run out. An error in one district or case is logged and stops no other.
-// While it lasts, it is logged again every quarter of an hour.
+// once its leases have run out. An error in one district or case is logged and stops no other, and
+// no district waits for one that is slow. While an error lasts, it is logged again every quarter of
+// an hour.
 func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
@@ -149,10 +150,14 @@ type Health struct {
 	IsVirtual bool
 	// Hold is [Engine.Hold].
 	Hold *view.ClockHold
-	// Positions are the ends of the logs, by district.
-	Positions map[string]int64
-	Lags      []Lag
-	// Planned are the dates of the district files that are not recorded yet, of all districts.
+	// Missing are the districts that [Engine.Run] could not read when it last tried, sorted.
+	// OldestTimer is the earliest timer that was due and not yet fired then, or zero.
+	Missing     []string
+	OldestTimer time.Time
+	// Failures counts the failures of the background work of Run.
+	Failures int64
+	// Planned are the dates of the district files that are not recorded yet, of all districts. They
+	// are read only on a virtual clock, where they tell when Advance is needed.
 	Planned []calendar.Date
 	// Backup describes the store if it is a backup that nobody has written to since.
 	Backup store.Copy
@@ -166,9 +171,11 @@ type Lag struct {
 	Position, Behind int64
 }
 
-// Health returns the state of the store. It reads no case.
+// Health returns the state of the store. It asks no district, so it fails only if the store does
+// as a whole.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
-	h = Health{IsVirtual: e.virtual, Positions: map[string]int64{}}
+	status := e.node.Status()
+	h = Health{IsVirtual: e.virtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
@@ -178,21 +185,34 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	if h.Backup, err = copyInfo(ctx, e.store); err != nil {
 		return h, wrap(err)
 	}
-	districts, err := e.store.Districts(ctx)
-	if err != nil {
-		return h, wrap(err)
-	}
-	for _, d := range districts {
-		h.Positions[d.Name] = d.Log
-	}
-	if h.Planned, err = e.plannedDates(ctx, ""); err != nil {
+	if e.virtual {
+		h.Planned, err = e.plannedDates(ctx, "")
 		return h, err
 	}
-	lags, err := e.node.Lags(ctx)
-	for _, lag := range lags {
-		h.Lags = append(h.Lags, Lag(lag))
-	}
+	_, err = e.node.Directory.Names(ctx) // the clock may have been read a while ago
 	return h, wrap(err)
+}
+
+// Progress says where the logs of districts end, and how far their readers have come.
+type Progress struct {
+	// Positions are the ends of the logs, by district.
+	Positions map[string]int64
+	Lags      []Lag
+	// Missing are the districts that failed, or did not answer within a second, sorted.
+	Missing []string
+}
+
+// Progress returns the progress of the named districts, or of all if none is named. It reads no
+// case, and fails only if none of them answers.
+func (e *Engine) Progress(ctx context.Context, districts ...string) (p Progress, err error) {
+	logs, err := e.node.Progress(ctx, districts...)
+	p.Positions = make(map[string]int64, len(logs))
+	for _, l := range logs {
+		p.Positions[l.District] = l.End
+		p.Lags = append(p.Lags, Lag{l.District, "deliver", l.Delivered, l.End - l.Delivered}, Lag{l.District, "summary", l.Summarised, l.End - l.Summarised})
+	}
+	p.Missing, err = node.Missing(err)
+	return p, wrap(err)
 }
 
 // Notes gives other packages access to the notes of districts, for their own data under

@@ -179,6 +179,9 @@ func wrap(err error) error {
 		return newError(ErrInvalid, "cơ sở dữ liệu không nhận", "the database rejected the data").
 			withCause(err)
 	}
+	if missing, _ := node.Missing(err); missing != nil {
+		return errMissing(missing).withCause(err)
+	}
 	return newError(ErrUnavailable, "cơ sở dữ liệu không trả lời", "the database did not respond").
 		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").withCause(err)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -31,13 +32,18 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 	if !c.client.isConfined {
 		scopes = slices.Compact(append(scopes, ""))
 	}
-	finders := []caseFinder{c.casesByID, c.casesByNumber, c.dossiersByCode, c.casesByNumberEnd}
+	finders := []caseFinder{c.casesByID, c.casesByNumber, c.childrenByNumber, c.dossiersByCode}
+	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing ward
+	finders = append(finders, c.casesByNumberEnd)
 	if c.client.isOperator {
 		finders = append(finders, c.casesByPartialID)
 	}
-	for _, find := range finders {
+	for i, find := range finders {
 		for _, scope := range scopes {
 			matches, err := c.visibleMatches(ctx, find, ref, scope)
+			if err == nil && i >= whole && scope == "" {
+				err = c.unlessMissing()
+			}
 			switch {
 			case err != nil:
 				return foundCase{}, err
@@ -71,7 +77,7 @@ type caseFinder func(ctx context.Context, ref string, logs func() ([]string, err
 
 // visibleMatches returns what a finder finds in a ward, or in all for "", and the caller may see.
 func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward string) (visible []foundCase, err error) {
-	matches, err := find(ctx, ref, func() ([]string, error) { return c.today().logs(ctx, ward) })
+	matches, err := find(ctx, ref, func() ([]string, error) { return c.logsInScope(ctx, c.today(), ward) })
 	if err != nil {
 		return nil, err
 	}
@@ -106,14 +112,17 @@ func (c *call) casesByID(ctx context.Context, ref string, logs func() ([]string,
 	if err != nil {
 		return nil, err
 	}
-	keys := make([]store.Key, len(names))
-	for i, name := range names {
-		keys[i] = store.Key{District: name, Case: id}
-	}
-	rows, err := c.today().store.Rows(ctx, keys)
-	for i := range rows {
-		if rows[i].Seq > 0 {
-			found = append(found, foundCase{Key: keys[i]})
+	today := c.today()
+	parts, err := node.Gather(ctx, today.node.Directory, names, func(ctx context.Context, names []string) ([]store.Row, error) {
+		keys := make([]store.Key, len(names))
+		for i, name := range names {
+			keys[i] = store.Key{District: name, Case: id}
+		}
+		return today.node.Rows(ctx, keys)
+	})
+	for _, row := range slices.Concat(parts...) {
+		if row.Seq > 0 {
+			found = append(found, foundCase{Key: store.Key{District: row.District, Case: id}})
 		}
 	}
 	return found, wrap(err)
@@ -141,6 +150,34 @@ var epochMark = regexp.MustCompile(`-r(\d{6}-\d{4})`)
 
 // lowerNumber writes a case number as a district without an office code has it.
 func lowerNumber(ref string) string { return epochMark.ReplaceAllString(strings.ToLower(ref), "-R$1") }
+
+// childrenByNumber finds a child case whose parent is in a ward that the caller may not see, or
+// that does not answer.
+func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	n, _ := store.ParseNumber(ref)
+	if _, _, isChild := n.Parent(); !isChild || c.client.isConfined {
+		return nil, nil
+	}
+	found, err = c.casesByNumber(ctx, ref, func() ([]string, error) {
+		all, err := c.answeringLogs(ctx)
+		return namesOf(all), err
+	})
+	if err != nil || len(found) > 0 || c.unlessMissing() == nil {
+		return found, err
+	}
+	names, err := c.visibleLogs(ctx, logs)
+	for _, log := range names {
+		for row, err := range store.All(ctx, c.today().store, store.Query{District: log, Status: store.Open}) {
+			if err != nil {
+				return nil, wrap(err)
+			}
+			if row.Number == n {
+				found = append(found, foundCase{Key: store.Key{District: log, Case: row.Case}})
+			}
+		}
+	}
+	return found, err
+}
 
 // casesNumbered returns the cases with a number. Districts that share an office code may each
 // have one. A child case is found through its parent, and may be in another log.
@@ -272,7 +309,7 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 
 // unknownCase returns the error for a ref that fits no case, with the nearest codes of dossiers.
 func (c *call) unknownCase(ctx context.Context, ref string) error {
-	dossiers, err := c.visibleDossiers(ctx, func() ([]string, error) { return c.logs(ctx, c.client.district) })
+	dossiers, err := c.visibleDossiers(ctx, func() ([]string, error) { return c.logsInScope(ctx, c.Engine, c.client.district) })
 	if err != nil {
 		return err
 	}

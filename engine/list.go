@@ -92,7 +92,7 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		return err
 	}
 	q := l.q
-	logs, err := l.logs(ctx, district)
+	logs, err := l.logsInScope(ctx, l.Engine, district)
 	if err == nil {
 		logs, err = l.allowed(ctx, OpCaseList, logs)
 	}
@@ -385,7 +385,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 
 // loadItems loads cases. The item of a missing or hidden case has a nil view.
 func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
-	rows, err := l.store.Rows(ctx, keys)
+	rows, err := l.node.Rows(ctx, keys)
 	if err != nil {
 		return nil, wrap(err)
 	}

@@ -42,7 +42,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Fields) == 0 {
 		t.Errorf("to open: %+v, %v", list, err)
 	}
-	if s, err := c.Health(t.Context()); err != nil || s.Positions["ward"] != 0 {
+	if s, err := c.Progress(t.Context()); err != nil || s.Positions["ward"] != 0 {
 		t.Errorf("asking wrote: %+v, %v", s, err)
 	}
 }

@@ -3,10 +3,12 @@ package engine
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -53,6 +55,7 @@ func (c *Client) Overview(ctx context.Context) (view.City, error) {
 			return view.City{}, err
 		}
 	}
+	o.doc.Missing = q.missingWards()
 	return o.doc, nil
 }
 
@@ -68,45 +71,38 @@ type overview struct {
 // catchUp recounts the logs that are short or past, unless their summaries are current. It notes
 // how far those of the others are behind.
 func (o *overview) catchUp(ctx context.Context) error {
-	summarised, err := o.node.Summarised(ctx)
+	logs, err := o.logsOfEach(ctx, o.wards)
+	if err != nil || len(logs) == 0 {
+		return err
+	}
+	progress, err := o.node.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
 		return wrap(err)
 	}
-	ends, err := o.logEnds(ctx)
-	if err != nil {
-		return err
-	}
 	budget := int64(maxRecounted)
-	for _, ward := range o.wards {
-		logs, err := o.logs(ctx, ward)
-		if err != nil {
-			return err
+	for _, log := range progress {
+		isRecounted := false
+		if log.End > 0 && (log.End <= budget || o.present != nil) {
+			budget -= log.End
+			if isRecounted, err = o.recount(ctx, log.District); err != nil {
+				return err
+			}
 		}
-		for _, log := range logs {
-			end, isRecounted := ends[log], false
-			if end > 0 && (end <= budget || o.present != nil) {
-				budget -= end
-				if isRecounted, err = o.recount(ctx, log); err != nil {
-					return err
-				}
-			}
-			if !isRecounted {
-				o.doc.Entries += int(summarised[log])
-				o.doc.Behind += int(max(0, end-summarised[log])) // the cursor was read later than the end
-			}
+		if !isRecounted {
+			o.doc.Entries += int(log.Summarised)
+			o.doc.Behind += int(max(0, log.End-log.Summarised)) // the cursor was read later than the end
 		}
 	}
 	return nil
 }
 
-// logEnds returns the position of the last written entry of each log.
-func (e *Engine) logEnds(ctx context.Context) (map[string]int64, error) {
-	all, err := e.store.Districts(ctx)
-	ends := make(map[string]int64, len(all))
-	for _, d := range all {
-		ends[d.Name] = d.Log
+// logsOfEach returns the logs of each of some wards.
+func (e *Engine) logsOfEach(ctx context.Context, wards []string) (logs [][]string, err error) {
+	logs = make([][]string, len(wards))
+	for i := 0; err == nil && i < len(wards); i++ {
+		logs[i], err = e.logs(ctx, wards[i])
 	}
-	return ends, wrap(err)
+	return logs, err
 }
 
 // recount counts the cases of a log from their journals, and reports whether that was needed.
@@ -141,15 +137,17 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 // of some logs, and may be nil.
 // Findings that only the passing of time causes may be a quarter of an hour old; Late is exact.
 func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
-	logs := make([][]string, len(wards))
-	for i, ward := range wards {
-		var err error
-		if logs[i], err = c.logs(ctx, ward); err != nil {
-			return nil, err
-		}
+	logs, err := c.logsOfEach(ctx, wards)
+	if err != nil {
+		return nil, err
 	}
-	byLog, err := c.store.Count(ctx, slices.Concat(logs...), c.now, by)
-	byWard := map[string][]store.Count{}
+	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
+		return c.store.Count(ctx, logs, c.now, by)
+	})
+	byLog, byWard := map[string][]store.Count{}, map[string][]store.Count{}
+	for _, part := range parts {
+		maps.Copy(byLog, part)
+	}
 	for i, ward := range wards {
 		for _, log := range logs[i] {
 			counts, ok := recounted[log]

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -66,6 +68,7 @@ func (e *Engine) planFile(ctx context.Context, on calendar.Date, by string, f *F
 		if err == nil {
 			err = e.store.PutNotes(ctx, district, []store.Note{{Kind: planKind, Name: on.String(), Value: value}})
 		}
+		e.plans.known.Store(nil)
 		e.plans.next.Store(math.MinInt64) // check at the next opportunity
 		return wrap(err)
 	}}, f.Name, f.Text, recording)
@@ -96,6 +99,19 @@ func (e *Engine) tryApplyPlans(ctx context.Context, now time.Time) bool {
 type planSchedule struct {
 	next atomic.Int64 // in Unix microseconds
 	mu   sync.Mutex
+	// known are the plans as last read, or nil. While isWatched is set, they are kept current.
+	known     atomic.Pointer[[]plan]
+	isWatched atomic.Bool
+}
+
+// applyPlansOf is tryApplyPlans before a change in a district, or in any for "". While the engine
+// runs, the change waits only for a file that names its district.
+func (e *Engine) applyPlansOf(ctx context.Context, district string, now time.Time) bool {
+	concerns := func(p plan) bool { return !p.At.After(now) && bytes.Contains(p.File, []byte(district)) }
+	if known := e.plans.known.Load(); known != nil && e.plans.isWatched.Load() && !slices.ContainsFunc(*known, concerns) {
+		return false
+	}
+	return e.tryApplyPlans(ctx, now)
 }
 
 // applyPlans records the planned files whose date has come by now, and reports whether
@@ -110,15 +126,16 @@ func (e *Engine) applyPlans(ctx context.Context, now time.Time) (applied bool, e
 	if now.UnixMicro() < e.plans.next.Load() {
 		return false, nil // another caller has done it
 	}
-	plans, err := e.loadPlans(ctx, "")
-	if err != nil {
-		return false, err
+	plans, readErr := e.loadPlans(ctx, "")
+	if _, err := node.Missing(readErr); err != nil {
+		return false, wrap(err)
 	}
+	e.plans.known.Store(&plans)
 	next := now.Add(planPollInterval).UnixMicro()
 	if e.virtual {
 		next = math.MaxInt64 // only this engine stores plans
 	}
-	var errs []error
+	errs := []error{wrap(readErr)}
 	for i := range plans {
 		p := &plans[i]
 		if p.At.After(now) {
@@ -135,10 +152,37 @@ func (e *Engine) applyPlans(ctx context.Context, now time.Time) (applied bool, e
 	return applied, errors.Join(errs...)
 }
 
-// loadPlans returns the plans of a district, or of all districts for "", sorted by date.
-func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error) {
-	notes, err := e.store.Notes(ctx, planKind, district)
+// planNotes returns the notes of the plans of a district, or of all districts for "". If it has to
+// ask them one by one, its errors are those of [node.Gather], and it misses districts that are
+// themselves only planned.
+func (e *Engine) planNotes(ctx context.Context, district string) ([]store.Note, error) {
+	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
+		for i := 0; err == nil && i < len(districts); i++ {
+			var notes []store.Note
+			notes, err = e.store.Notes(ctx, planKind, districts[i])
+			all = append(all, notes...)
+		}
+		return all, err
+	}
+	if district != "" || e.virtual {
+		return read(ctx, []string{district})
+	}
+	if notes, err := node.Ask(ctx, e.node.Directory, "", read); err == nil {
+		return notes, nil
+	}
+	names, err := e.node.Directory.Names(ctx)
 	if err != nil {
+		return nil, err
+	}
+	parts, err := node.Gather(ctx, e.node.Directory, names, read)
+	return slices.Concat(parts...), err
+}
+
+// loadPlans returns the plans of a district, or of all districts for "", sorted by date. With a
+// *node.MissingError it returns those of the others.
+func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error) {
+	notes, readErr := e.planNotes(ctx, district)
+	if _, err := node.Missing(readErr); err != nil {
 		return nil, wrap(err)
 	}
 	plans := make([]plan, len(notes))
@@ -149,7 +193,7 @@ func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error)
 		plans[i].note = n
 	}
 	slices.SortStableFunc(plans, func(a, b plan) int { return a.At.Compare(b.At) })
-	return plans, nil
+	return plans, readErr
 }
 
 // applyPlan records a planned file whose date has come.
@@ -225,6 +269,8 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 func (e *Engine) watchPlans(ctx context.Context) {
 	ticker := time.NewTicker(cmp.Or(min(e.config.Poll, planPollInterval), planPollInterval))
 	defer ticker.Stop()
+	e.plans.isWatched.Store(!e.virtual)
+	defer e.plans.isWatched.Store(false)
 	for ctx.Err() == nil {
 		if now, err := e.node.Now(ctx); err == nil { // the node's loop logs a failing clock
 			e.tryApplyPlans(ctx, now)

@@ -195,7 +195,7 @@ func (c *call) findAndRead(ctx context.Context, ref string, op Operation) (*desc
 func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]string, error) {
 	numbers := map[string]string{}
 	for page := range slices.Chunk(keys, pageSize) {
-		rows, err := e.store.Rows(ctx, page)
+		rows, err := e.node.Rows(ctx, page)
 		if err != nil {
 			return nil, wrap(err)
 		}

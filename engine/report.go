@@ -78,8 +78,8 @@ func (c *call) wardsToReport(ctx context.Context) ([]string, error) {
 	if err != nil || logs[0] == c.client.district {
 		return wards, err
 	}
-	all, err := c.wards(ctx)
-	return slices.DeleteFunc(all, func(name string) bool { return !slices.Contains(logs, name) }), err
+	slices.Sort(logs)
+	return c.wardsAmong(ctx, logs)
 }
 
 // ownerIn finds an id in a ward, as a unit or else as an officer.

@@ -59,7 +59,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	}
 	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
 	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, OpCaseDo, "") == nil
-	if isTrusted && c.tryApplyPlans(ctx, r.now) && cmd.At.IsZero() { // the command must come after the new records
+	if isTrusted && c.applyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
 		if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}

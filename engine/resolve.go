@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
 )
 
 // Noun is a kind of thing that people refer to by name.
@@ -112,16 +113,24 @@ func (c *call) impliedDistrict(ctx context.Context, in Scope) (district string, 
 // resolveDistrict resolves a district. People use today's names for the past, too.
 func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error) {
 	e := c.today()
-	logs, err := e.logs(ctx, "")
-	if err != nil || slices.Contains(logs, typed) {
-		return typed, err
+	names, err := e.node.Directory.Names(ctx)
+	if err != nil || slices.Contains(names, typed) {
+		return typed, wrap(err)
+	}
+	logs, err := e.node.Logs(ctx)
+	missing, err := node.Missing(err)
+	if err != nil {
+		return "", wrap(err)
 	}
 	var all candidates
-	for _, name := range logs {
-		all.add(name, e.isContinued(ctx, name), e.districtTitle(ctx, name))
+	for _, name := range missing {
+		all.add(name, false, e.lastTitle(name))
 	}
-	plans, err := e.store.Notes(ctx, planKind, "")
-	if err != nil {
+	for _, name := range namesOf(logs) {
+		all.add(name, e.continuedBy(ctx, name) != "", e.districtTitle(ctx, name))
+	}
+	plans, err := e.planNotes(ctx, "")
+	if _, err := node.Missing(err); err != nil {
 		return "", wrap(err)
 	}
 	for _, n := range plans { // the command that names a planned district may be the one that creates it
@@ -151,7 +160,7 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 	if isID, err := c.isID(ctx, noun, district, typed); err != nil || isID {
 		return typed, err
 	}
-	logs, err := c.logs(ctx, district)
+	logs, err := c.logsInScope(ctx, c.Engine, district)
 	if err == nil {
 		logs, err = c.allowed(ctx, OpDistrictShow, logs)
 	}

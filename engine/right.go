@@ -184,7 +184,10 @@ func (c *call) districtsConcerned(ctx context.Context, r *Right, district, offic
 	case r.Officer == ReachEverywhere:
 		return []string{home}, nil
 	case district == "" || r.Administrator == ReachAllDistricts:
-		all, err := c.client.engine.wards(ctx)
+		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other ward is asked
+			return []string{home}, err
+		}
+		all, err := c.client.engine.logs(ctx, "")
 		return append(all, home), err // never none, in which anybody would have every right
 	case (r.Operation == OpPasswordReset || r.Operation == OpDistrictErase) && officer != "": // their sign-in is good in these too
 		others, err := c.client.engine.delegatingDistricts(ctx, district, officer)
@@ -222,9 +225,12 @@ func (c *call) wardsFor(ctx context.Context, op Operation) ([]string, error) {
 	if district := c.client.district; district != "" {
 		return []string{district}, c.check(ctx, op, district, "")
 	}
-	all, err := c.wards(ctx)
+	all, err := c.wardsInScope(ctx)
 	if err == nil {
 		all, err = c.allowed(ctx, op, all)
+	}
+	if err == nil && len(all) == 0 {
+		err = c.unlessMissing()
 	}
 	if err == nil && len(all) == 0 {
 		err = c.check(ctx, op, c.client.who.District, "") // for the reason
@@ -341,16 +347,16 @@ func (e *Engine) postOf(ctx context.Context, who Identity, district string) (pos
 	if err != nil {
 		return post{}, err
 	}
+	p := post{id: who.Officer}
+	if district != home && district != who.District && !slices.Contains(org.Continues(), district) && !mayBeDelegate(org, who.Officer) {
+		return p, nil
+	}
 	ward, wardOrg, err := e.wardOf(ctx, district)
 	if err != nil {
 		return post{}, err
 	}
-	p := post{id: who.Officer}
 	if ward != home {
-		all := delegates(delegatedUnits(wardOrg, append(org.Continues(), home)), org, nil)
-		_, p.isAuditor = all[delegate{who.Officer, organisation.Auditor}]
-		_, p.isAdministrator = all[delegate{who.Officer, organisation.Administrator}]
-		return p, nil
+		return delegatedPost(who.Officer, home, org, wardOrg), nil
 	}
 	p.org = org
 	for _, u := range org.Units() {

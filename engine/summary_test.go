@@ -133,10 +133,12 @@ func (c *city) summaries() (o summarised, cases, late int64) {
 	c.t.Helper()
 	h, err := c.Health(c.t.Context())
 	must(c.t, err)
+	p, err := c.Progress(c.t.Context(), "ward")
+	must(c.t, err)
 	counts, err := c.store.Count(c.t.Context(), []string{"ward"}, h.Now, store.Grouping{Procedure: true, Month: true, Unit: true, Found: true})
 	must(c.t, err)
-	i := slices.IndexFunc(h.Lags, func(l engine.Lag) bool { return l.District == "ward" && l.Reader == "summary" })
-	o = summarised{counts["ward"], h.Lags[i].Behind}
+	i := slices.IndexFunc(p.Lags, func(l engine.Lag) bool { return l.District == "ward" && l.Reader == "summary" })
+	o = summarised{counts["ward"], p.Lags[i].Behind}
 	for _, g := range o.Groups {
 		cases, late = cases+g.Cases, late+g.Late
 	}

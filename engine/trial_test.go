@@ -17,6 +17,12 @@ import (
 func TestTrialLeavesNothingBehind(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
+	end := func() int64 {
+		p, err := c.Progress(t.Context(), "ward")
+		must(t, err)
+		return p.Positions["ward"]
+	}
+	entries := end()
 	before, err := c.Health(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -53,7 +59,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		t.Errorf("the same walk gives %s, then %s", a, b)
 	}
 	after, err := c.Health(t.Context())
-	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || after.Positions["ward"] != before.Positions["ward"] || string(m.File) != files["permit"] {
+	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || end() != entries || string(m.File) != files["permit"] {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}
 	draft.Text = []byte(strings.Replace(string(draft.Text), "to: sign}", "to: nowhere}", 1))

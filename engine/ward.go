@@ -24,10 +24,19 @@ func (e *Engine) register(ctx context.Context, district string) (*register.State
 	return state, nil
 }
 
-// wards returns the sorted names of the districts that no other district continues.
+// wards returns the sorted names of the districts that no other district continues. It fails if any
+// district does.
 func (e *Engine) wards(ctx context.Context) ([]string, error) {
 	all, err := e.logs(ctx, "")
-	return slices.DeleteFunc(all, func(name string) bool {
+	if err != nil {
+		return nil, err
+	}
+	return e.wardsAmong(ctx, all)
+}
+
+// wardsAmong removes the districts that another continues.
+func (e *Engine) wardsAmong(ctx context.Context, districts []string) (_ []string, err error) {
+	return slices.DeleteFunc(districts, func(name string) bool {
 		state, readErr := e.node.Districts.Get(ctx, name)
 		if readErr != nil && !errors.Is(readErr, node.ErrNoDistrict) {
 			err = errors.Join(err, wrap(readErr))
@@ -36,18 +45,23 @@ func (e *Engine) wards(ctx context.Context) ([]string, error) {
 	}), err
 }
 
+// wardsInScope returns the wards of [call.scope].
+func (c *call) wardsInScope(ctx context.Context) ([]string, error) {
+	all, err := c.logsInScope(ctx, c.Engine, "")
+	if err != nil {
+		return nil, err
+	}
+	return c.wardsAmong(ctx, all)
+}
+
 // logs returns the districts whose logs hold the cases of a ward: the district itself,
 // then those that it continues. For "" it returns all districts. A case never changes its
 // log, because its opening names the district. As of an instant before a district existed,
 // its logs are those of the districts that it has continued since.
 func (e *Engine) logs(ctx context.Context, district string) ([]string, error) {
 	if district == "" {
-		all, err := e.node.Districts.All(ctx, e.store)
-		names := make([]string, len(all))
-		for i := range all {
-			names[i] = all[i].Name
-		}
-		return e.existingDistricts(ctx, names), wrap(err)
+		all, err := e.node.Logs(ctx)
+		return e.existingDistricts(ctx, namesOf(all)), wrap(err)
 	}
 	state, err := e.node.Districts.Recent(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
@@ -76,10 +90,13 @@ func (e *Engine) existingDistricts(ctx context.Context, districts []string) []st
 	})
 }
 
-// isContinued reports whether another district has taken over a district's cases.
-func (e *Engine) isContinued(ctx context.Context, district string) bool {
+// continuedBy returns the district that has taken over a district's cases, or "".
+func (e *Engine) continuedBy(ctx context.Context, district string) string {
 	state, err := e.node.Districts.Get(ctx, district)
-	return err == nil && state.Timeline.Latest().ContinuedBy() != ""
+	if err != nil {
+		return ""
+	}
+	return state.Timeline.Latest().ContinuedBy()
 }
 
 // wardLogs returns the logs of the ward that a district is part of now.
@@ -108,7 +125,7 @@ func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (strin
 	for _, name := range continued {
 		keys = append(keys, store.Key{District: name, Case: id})
 	}
-	rows, err := e.store.Rows(ctx, keys)
+	rows, err := e.node.Rows(ctx, keys)
 	if err != nil {
 		return "", wrap(err)
 	}

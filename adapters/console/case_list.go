@@ -34,7 +34,7 @@ func (req *request) search() error {
 		if err != nil {
 			return err
 		}
-		if page = req.newListPage(district, &found); len(page.Rows) == 1 && !params.Has("after") {
+		if page = req.newListPage(district, &found); len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
 			return req.redirect(page.Rows[0].URL)
 		}
 	}
@@ -80,7 +80,9 @@ func (req *request) showCaseList() error {
 // listCases returns the page of a query that the URL names, in a district or in all for "".
 func (req *request) listCases(district string, q engine.Query) (view.Cases, error) {
 	q.After, q.Limit, q.Applicants = req.r.URL.Query().Get("after"), listPageSize, true
-	return req.client.Within(district).Cases(req.ctx(), q)
+	found, err := req.client.Within(district).Cases(req.ctx(), q)
+	req.missing = found.AsOf.Missing
+	return found, err
 }
 
 // newListPage returns the rows of what listCases found, and the link to the next page.

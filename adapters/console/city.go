@@ -65,6 +65,7 @@ func (req *request) showCity() error {
 	if err != nil {
 		return err
 	}
+	req.missing = city.Missing
 	page := cityPage{
 		layout: req.newLayout(req.say("Điều hành", "Overview"), "/city"), Wall: req.r.URL.Query().Has("wall"),
 		Total: city.Total(), Behind: city.Behind, OmitsWatched: city.OmitsWatched, Rows: req.progressRows(&city),

@@ -28,6 +28,7 @@ type layout struct {
 	Hold             string // says that the clock is in doubt
 	MayConfirmClock  bool
 	Epoch            string // says that work was lost lately, or that the district has moved away
+	Missing          string // names the districts that the page lacks
 	Demo             bool   // users have no passwords
 }
 
@@ -89,7 +90,7 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 // "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
-		Title: title, Demo: req.Demo, Scenario: req.currentHint(),
+		Title: title, Demo: req.Demo, Scenario: req.currentHint(), Missing: req.missing.Text(req.lang),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
 	if req.hold != nil {

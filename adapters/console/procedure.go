@@ -32,6 +32,7 @@ func (req *request) showCatalogue() error {
 	if err != nil {
 		return err
 	}
+	req.missing = doc.Missing
 	p := cataloguePage{layout: req.newLayout(req.say("Thủ tục", "Procedures"), "/procedures")}
 	for i, v := range doc.Procedures {
 		if isSuperseded(doc.Procedures, i) && len(v.Districts) == 0 {

@@ -26,11 +26,12 @@ type request struct {
 	lang i18n.Lang
 	user engine.Identity
 	// client asks as the user, in their language. In a trial run it is the trial's operator.
-	client *engine.Client
-	now    time.Time
-	hold   *view.ClockHold    // nil unless the clock is in doubt
-	home   view.District      // the user's district
-	cal    *calendar.Calendar // of home
+	client  *engine.Client
+	now     time.Time
+	hold    *view.ClockHold    // nil unless the clock is in doubt
+	home    view.District      // the user's district
+	cal     *calendar.Calendar // of home
+	missing view.Missing       // the districts that the page lacks
 	// withheld, if not nil, is why the posted form is shown again instead of being executed.
 	withheld error
 }

@@ -139,7 +139,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 	for _, path := range []string{"", "/due", "/values"} {
 		sound = append(sound, request{method: http.MethodGet, path: at + path + "?"})
 	}
-	before, err := w.Health(t.Context())
+	before, err := w.Progress(t.Context())
 	check(t, err)
 	r, refused := rand.New(rand.NewPCG(1, 2)), 0
 	for refused < 5000 {
@@ -178,7 +178,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		}
 		refused++
 	}
-	after, err := w.Health(t.Context())
+	after, err := w.Progress(t.Context())
 	check(t, err)
 	if before.Positions["xa-a"] != after.Positions["xa-a"] || before.Positions["xa-b"] != after.Positions["xa-b"] {
 		t.Errorf("entries were written: %v, then %v", before, after)

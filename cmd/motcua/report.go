@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -95,6 +96,7 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 	}
 	defer s.warnUnsettled(doc.AsOf.Unsettled)
 	if r.format == "csv" {
+		fmt.Fprint(a.Err, doc.AsOf.Missing.Text(a.Lang))
 		err = doc.WriteCSV(a.Out)
 	} else {
 		err = a.Print(doc)

@@ -98,12 +98,12 @@ func (a *Access) FindByLogin(ctx context.Context, district, login string) (engin
 
 // findOfficer returns the only serving officer that matches, or ErrUnauthenticated.
 func (a *Access) findOfficer(ctx context.Context, district string, match func(id string, p organisation.Person) bool) (who engine.Identity, err error) {
-	all, err := a.engine.Officers(ctx, "")
+	all, err := a.engine.Officers(ctx, district)
 	if err != nil {
 		return who, err
 	}
 	for d, roster := range all {
-		if district != "" && d != district {
+		if roster.Organisation.ContinuedBy() != "" {
 			continue
 		}
 		for _, id := range roster.Organisation.People() {

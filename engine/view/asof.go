@@ -18,6 +18,8 @@ type AsOf struct {
 	// Hold is set while the machine's clock is not believed. At is then no later than its trusted
 	// instant, and no command is accepted.
 	Hold *ClockHold `json:"clock_hold,omitempty"`
+	// Missing are the districts that the document covers or mentions, but that could not be read.
+	Missing Missing `json:"missing,omitempty"`
 	// Unsettled is the error of the cases that could not be brought up to At, or nil. The
 	// document shows them as they were written.
 	Unsettled error `json:"-"`

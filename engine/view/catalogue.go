@@ -13,7 +13,8 @@ import (
 
 // Catalogue lists every procedure version in the store.
 type Catalogue struct {
-	Procedures []CatalogueVersion `json:"procedures"` // one element for each version of each procedure
+	Procedures []CatalogueVersion `json:"procedures"`        // one element for each version of each procedure
+	Missing    Missing            `json:"missing,omitempty"` // the districts that could not be read, and so stand under no version
 	// Warnings are the faults of files that were published all the same.
 	Warnings []string `json:"-"`
 }
@@ -40,6 +41,7 @@ type Adoption struct {
 // Text returns one row per version.
 func (c Catalogue) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
+	p.WriteString(c.Missing.Text(lang))
 	rows := Table{{
 		p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"),
 		p.Say("phiên bản", "version"), p.Say("địa phương", "districts"),
@@ -53,10 +55,11 @@ func (c Catalogue) Text(lang i18n.Lang) string {
 
 // Coverage reports which districts run which procedures, and how well.
 type Coverage struct {
-	Districts  []string            `json:"districts"`       // the ids of all districts that are compared
-	Titles     map[string]string   `json:"district_titles"` // their names, by id
-	Procedures []ProcedureCoverage `json:"procedures"`      // one element for each published procedure
-	Common     []string            `json:"common"`          // the procedures that all districts run in the same version
+	Districts  []string            `json:"districts"`         // the ids of all districts that are compared
+	Titles     map[string]string   `json:"district_titles"`   // their names, by id
+	Procedures []ProcedureCoverage `json:"procedures"`        // one element for each published procedure
+	Common     []string            `json:"common"`            // the procedures that all districts run in the same version
+	Missing    Missing             `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
 }
 
 // ProcedureCoverage is one procedure across all districts.
@@ -99,6 +102,7 @@ func (c CaseCounts) Plus(o CaseCounts) CaseCounts {
 // allowances.
 func (c Coverage) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
+	p.WriteString(c.Missing.Text(lang))
 	if len(c.Districts) == 0 {
 		p.Line("%s", p.Say("Chưa nạp địa phương nào.", "No district is loaded."))
 		return p.String()

@@ -26,6 +26,8 @@ type City struct {
 	// official systems.
 	OmitsWatched bool            `json:"omits_watched"`
 	Districts    []DistrictCount `json:"districts"` // sorted by id
+	// Missing are the wards that could not be read. No figure or list includes them.
+	Missing Missing `json:"missing,omitempty"`
 	// States are sorted by district, procedure and state. They are null without a census.
 	States []StateCount `json:"states"`
 	// Overdue are the five cases that have been overdue longest or, with a census, all. The
@@ -184,6 +186,7 @@ const (
 // has the counts by state and the journals of the most travelled cases too.
 func (v City) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
+	p.WriteString(v.Missing.Text(lang))
 	v.writeDistricts(&p)
 	if v.States != nil {
 		v.writeStates(&p)

@@ -120,6 +120,7 @@ func (l Districts) Text(lang i18n.Lang) string {
 	if len(l.Districts) == 0 {
 		return p.Say("Chưa nạp địa phương nào.\n", "No district is loaded.\n")
 	}
+	p.WriteString(l.AsOf.Missing.Text(lang))
 	for i := range l.Districts {
 		l.Districts[i].write(&p)
 	}

@@ -67,12 +67,13 @@ const (
 // Text returns the page as a table.
 func (l Cases) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
+	p.WriteString(l.AsOf.Missing.Text(lang))
 	var rows [][]string
 	switch {
 	case len(l.Cases) == 0 && l.IsWorklist:
 		return p.Say("Không có việc nào.\n", "There is nothing to do.\n")
 	case len(l.Cases) == 0:
-		return p.Say("Không có hồ sơ nào.\n", "There are no cases.\n")
+		return p.String() + p.Say("Không có hồ sơ nào.\n", "There are no cases.\n")
 	case l.IsWorklist:
 		rows = p.taskRows(l.Cases)
 	default:

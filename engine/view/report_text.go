@@ -29,7 +29,7 @@ func (r Report) IsAbridged() bool { return r.print(i18n.EN).isAbridged }
 
 func (r *Report) print(lang i18n.Lang) *reportPrinter {
 	p := &reportPrinter{Printer: Printer{Lang: lang}, ReportQuery: r.Query}
-	p.WriteString(r.AsOf.Text(lang))
+	p.WriteString(r.AsOf.Text(lang) + r.AsOf.Missing.Text(lang))
 	if len(r.Districts) == 0 {
 		p.Line("%s", p.Say("Chưa có địa phương nào.", "There are no districts."))
 	}

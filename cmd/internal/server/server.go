@@ -196,8 +196,11 @@ var errStoreDown = errors.New("the store is unavailable; see the log")
 // readiness queries the store, as a request would.
 func (s *Server) readiness(ctx context.Context) (r Readiness) {
 	health, err := s.Engine.Health(ctx)
-	for _, l := range health.Lags {
-		r.Behind = max(r.Behind, l.Behind)
+	if err == nil {
+		progress, _ := s.Engine.Progress(ctx) // districts that do not answer leave the node ready
+		for _, l := range progress.Lags {
+			r.Behind = max(r.Behind, l.Behind)
+		}
 	}
 	if last := s.backups.lastTime(); !last.IsZero() {
 		r.Backup = &last

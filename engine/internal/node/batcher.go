@@ -1,10 +1,12 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,22 +18,38 @@ import (
 // callTimeout bounds one call of the store. Stores time out sooner; this is for one that does not.
 const callTimeout = 30 * time.Second
 
+// slowCall is how long a call may hold up the districts that are not in it.
+const slowCall = 100 * time.Millisecond
+
 // batcher serves the requests of concurrent callers with one call of the store. It takes the
 // requests that are queued and never waits for more, so a lone caller pays nothing for batching.
+//
+// Requests queue in lanes, and lanes do not wait for each other. If the store mixes districts, they
+// share one lane. A district leaves it when a call that it is in is slow or fails, and returns after
+// a call that went well. Otherwise each district has its own.
 type batcher[Q, A any] struct {
-	maxBatch   int // requests in one call
-	maxWorkers int // concurrent calls; more than one only under a backlog
-	minBacklog int // queued requests that justify another concurrent call
+	maxBatch   int  // requests in one call
+	maxWorkers int  // concurrent calls of a lane; more than one only under a backlog
+	minBacklog int  // queued requests that justify another concurrent call
+	mixes      bool // see store.Committer.MixesDistricts
 	// keys returns the keys that a request holds while its call runs. A second request with
 	// the same key waits for the first. If keys is nil, requests are independent.
 	keys func(*Q) []batchKey
-	// call sets the result or error of every job. Its context ends when no caller waits any more.
-	call func(ctx context.Context, jobs []*job[Q, A])
+	// call sets the result or error of every job, or returns the error of all. Jobs of several
+	// districts are then sent again, each district alone. Its context ends when no caller waits any more.
+	call func(ctx context.Context, jobs []*job[Q, A], isMixed bool) error
 
-	mu      sync.Mutex
-	queue   []*job[Q, A]
-	running int
-	busy    map[batchKey]struct{}
+	mu     sync.Mutex
+	shared lane[Q, A]
+	own    map[string]*lane[Q, A] // by district
+	busy   map[batchKey]struct{}
+}
+
+// lane is a queue of jobs.
+type lane[Q, A any] struct {
+	queue      []*job[Q, A]
+	running    int  // calls
+	isTroubled bool // the last call of its one district did not go well
 }
 
 // batchKey identifies a case or a command within a district.
@@ -43,29 +61,38 @@ type batchKey struct {
 
 // job is one caller's request and, once done is closed, its result.
 type job[Q, A any] struct {
+	district  string
 	request   Q
 	result    A
 	err       error
 	done      chan struct{}
-	batch     *batch // nil while the job is queued
-	abandoned bool   // its caller no longer waits
+	batch     *batch[Q, A] // nil while the job is queued
+	abandoned bool         // its caller no longer waits
 }
 
 // batch is a running call.
-type batch struct {
+type batch[Q, A any] struct {
+	jobs     []*job[Q, A]
+	lanes    []*lane[Q, A] // in which it counts as running
 	keys     []batchKey
+	isMixed  bool
+	isSlow   bool
 	waiting  int // callers
 	finished bool
 	cancel   context.CancelFunc
 }
 
 // do queues a request and waits for its result. When ctx ends, the wait stops but the
-// request is still carried out, so its outcome is unknown.
-func (b *batcher[Q, A]) do(ctx context.Context, q Q) (A, error) {
-	j := &job[Q, A]{request: q, done: make(chan struct{})}
+// request may still be carried out, so its outcome is unknown.
+func (b *batcher[Q, A]) do(ctx context.Context, district string, q Q) (A, error) {
+	j := &job[Q, A]{district: district, request: q, done: make(chan struct{})}
 	b.mu.Lock()
-	b.queue = append(b.queue, j)
-	b.startWorker()
+	l := &b.shared
+	if !b.mixes || b.own[district] != nil {
+		l = b.ownLane(district)
+	}
+	l.queue = append(l.queue, j)
+	b.startWorker(l)
 	b.mu.Unlock()
 	select {
 	case <-j.done:
@@ -73,16 +100,27 @@ func (b *batcher[Q, A]) do(ctx context.Context, q Q) (A, error) {
 	case <-ctx.Done():
 		b.abandon(j)
 		var none A
-		return none, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
+		return none, unavailable(ctx)
 	}
 }
 
-// startWorker starts a worker if none runs, or if the backlog justifies another. The
+// ownLane returns the lane of a district, and makes it if there is none. The caller holds b.mu.
+func (b *batcher[Q, A]) ownLane(district string) *lane[Q, A] {
+	if b.own == nil {
+		b.own = map[string]*lane[Q, A]{}
+	}
+	if b.own[district] == nil {
+		b.own[district] = &lane[Q, A]{}
+	}
+	return b.own[district]
+}
+
+// startWorker starts a worker in a lane if none runs, or if the backlog justifies another. The
 // caller holds b.mu.
-func (b *batcher[Q, A]) startWorker() {
-	if len(b.queue) > 0 && (b.running == 0 || b.running < b.maxWorkers && len(b.queue) >= b.minBacklog) {
-		b.running++
-		go b.work()
+func (b *batcher[Q, A]) startWorker(l *lane[Q, A]) {
+	if len(l.queue) > 0 && (l.running == 0 || l.running < b.maxWorkers && len(l.queue) >= b.minBacklog) {
+		l.running++
+		go b.work(l)
 	}
 }
 
@@ -94,86 +132,138 @@ func (b *batcher[Q, A]) abandon(j *job[Q, A]) {
 	j.abandoned = true
 	if bt := j.batch; bt != nil {
 		if bt.waiting--; bt.waiting == 0 {
-			b.finish(bt)
-			b.startWorker()
+			b.finish(bt, !bt.isSlow)
 		}
 	}
 }
 
-// finish releases the keys and the worker slot of a batch, once. The caller holds b.mu.
-func (b *batcher[Q, A]) finish(bt *batch) {
+// work runs one batch of a lane, if a queued job is ready.
+func (b *batcher[Q, A]) work(l *lane[Q, A]) {
+	runtime.Gosched() // let callers that are about to queue join this batch
+	b.mu.Lock()
+	ctx, bt := b.nextBatch(l)
+	if bt == nil {
+		l.running--
+		b.mu.Unlock()
+		return
+	}
+	b.mu.Unlock()
+	slow := time.AfterFunc(slowCall, func() { b.setAside(bt) })
+	err := b.call(ctx, bt.jobs, bt.isMixed)
+	slow.Stop()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err != nil && bt.isMixed {
+		b.sendApart(bt)
+	} else {
+		for _, j := range bt.jobs {
+			j.err = cmp.Or(err, j.err)
+			close(j.done)
+		}
+	}
+	// A slow call of several districts has shown that none of them is stuck.
+	b.finish(bt, err == nil && (bt.isMixed || !bt.isSlow))
+}
+
+// setAside moves a slow call out of the shared lane, into those of its districts.
+func (b *batcher[Q, A]) setAside(bt *batch[Q, A]) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if bt.isSlow = true; bt.finished || bt.lanes[0] != &b.shared {
+		return
+	}
+	b.shared.running--
+	bt.lanes = nil
+	for _, j := range bt.jobs {
+		if l := b.ownLane(j.district); !slices.Contains(bt.lanes, l) {
+			l.running++
+			bt.lanes = append(bt.lanes, l)
+		}
+	}
+	b.leaveSharedLane()
+	b.startWorker(&b.shared)
+}
+
+// sendApart queues the jobs of a failed call again, first in the lanes of their districts. The
+// caller holds b.mu.
+func (b *batcher[Q, A]) sendApart(bt *batch[Q, A]) {
+	for _, j := range slices.Backward(bt.jobs) {
+		l := b.ownLane(j.district)
+		j.batch, l.queue, l.isTroubled = nil, slices.Insert(l.queue, 0, j), true
+	}
+	b.leaveSharedLane()
+	for _, j := range bt.jobs {
+		b.startWorker(b.own[j.district])
+	}
+}
+
+// leaveSharedLane moves the queued jobs of districts that have a lane of their own into it. The
+// caller holds b.mu.
+func (b *batcher[Q, A]) leaveSharedLane() {
+	b.shared.queue = slices.DeleteFunc(b.shared.queue, func(j *job[Q, A]) bool {
+		l := b.own[j.district]
+		if l != nil {
+			l.queue = append(l.queue, j)
+		}
+		return l != nil
+	})
+}
+
+// finish releases the keys and the lanes of a batch, once, and starts the work that waited for
+// them. The caller holds b.mu.
+func (b *batcher[Q, A]) finish(bt *batch[Q, A], wentWell bool) {
 	if bt.finished {
 		return
 	}
 	bt.finished = true
-	b.running--
+	bt.cancel()
 	for _, k := range bt.keys {
 		delete(b.busy, k)
 	}
-	bt.cancel()
-}
-
-// work runs batches until no queued job is ready.
-func (b *batcher[Q, A]) work() {
-	for {
-		runtime.Gosched() // let callers that are about to queue join this batch
-		b.mu.Lock()
-		ctx, bt, jobs := b.nextBatch()
-		if bt == nil {
-			b.running--
-			b.mu.Unlock()
-			return
-		}
-		b.mu.Unlock()
-		b.call(ctx, jobs)
-		b.mu.Lock()
-		replaced := bt.finished // the batch was abandoned, and another worker has this slot
-		b.finish(bt)
-		if !replaced {
-			b.running++
-		}
-		b.mu.Unlock()
-		for _, j := range jobs {
-			close(j.done)
-		}
-		if replaced {
-			return
+	for _, l := range bt.lanes {
+		l.running--
+		l.isTroubled = !wentWell && l != &b.shared
+	}
+	for _, j := range bt.jobs {
+		switch l := b.own[j.district]; {
+		case l == nil:
+		case l.running == 0 && !l.isTroubled && (b.mixes || len(l.queue) == 0):
+			b.shared.queue = append(b.shared.queue, l.queue...)
+			delete(b.own, j.district)
+		default:
+			b.startWorker(l)
 		}
 	}
+	b.startWorker(&b.shared)
 }
 
-// nextBatch takes the jobs whose keys are free from the queue, in order. The caller holds b.mu.
-func (b *batcher[Q, A]) nextBatch() (context.Context, *batch, []*job[Q, A]) {
-	bt := &batch{}
-	var jobs []*job[Q, A]
-	rest := b.queue[:0]
-	for i, j := range b.queue {
-		if len(jobs) == b.maxBatch {
-			rest = append(rest, b.queue[i:]...)
-			break
+// nextBatch takes the jobs whose keys are free from a lane, in order. A troubled lane drops those
+// for which nobody waits, so that they cannot pile up. The caller holds b.mu.
+func (b *batcher[Q, A]) nextBatch(l *lane[Q, A]) (ctx context.Context, bt *batch[Q, A]) {
+	bt = &batch[Q, A]{lanes: []*lane[Q, A]{l}}
+	l.queue = slices.DeleteFunc(l.queue, func(j *job[Q, A]) bool {
+		if j.abandoned && l.isTroubled {
+			return true
 		}
-		if !b.claim(bt, &j.request) {
-			rest = append(rest, j)
-			continue
+		if len(bt.jobs) == b.maxBatch || !b.claim(bt, &j.request) {
+			return false
 		}
-		j.batch = bt
-		if !j.abandoned {
+		if j.batch = bt; !j.abandoned {
 			bt.waiting++
 		}
-		jobs = append(jobs, j)
+		bt.jobs = append(bt.jobs, j)
+		bt.isMixed = bt.isMixed || j.district != bt.jobs[0].district
+		return true
+	})
+	if len(bt.jobs) == 0 {
+		return nil, nil
 	}
-	clear(b.queue[len(rest):])
-	b.queue = rest
-	if len(jobs) == 0 {
-		return nil, nil, nil
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-	bt.cancel = cancel
-	return ctx, bt, jobs
+	ctx, bt.cancel = context.WithTimeout(context.Background(), callTimeout)
+	return ctx, bt
 }
 
 // claim takes all keys of a request, or none.
-func (b *batcher[Q, A]) claim(bt *batch, q *Q) bool {
+func (b *batcher[Q, A]) claim(bt *batch[Q, A], q *Q) bool {
 	if b.keys == nil {
 		return true
 	}
@@ -217,7 +307,8 @@ type committer struct {
 func newCommitter(s store.Committer, workers int) *committer {
 	c := &committer{store: s}
 	c.batcher = batcher[store.Change, store.Outcome]{
-		maxBatch: maxBatchChanges, maxWorkers: workers, minBacklog: minBacklog, keys: changeKeys, call: c.commitBatch,
+		maxBatch: maxBatchChanges, maxWorkers: workers, minBacklog: minBacklog, mixes: s.MixesDistricts(),
+		keys: changeKeys, call: c.commitBatch,
 	}
 	return c
 }
@@ -235,38 +326,41 @@ func changeKeys(c *store.Change) []batchKey {
 // commit makes a change durable. After store.ErrUnavailable the outcome is unknown; any other
 // error means that the change can never succeed. When ctx ends, the change may still be committed.
 func (c *committer) commit(ctx context.Context, change store.Change) (store.Outcome, error) {
-	out, err := c.do(ctx, change)
+	out, err := c.do(ctx, change.Row.District, change)
 	if err == nil {
 		err = out.Err
 	}
 	return out, err
 }
 
-// commitBatch commits the changes of jobs. If a reachable store rejects the batch, one
+// commitBatch commits the changes of jobs. If a reachable store rejects those of one district, one
 // change may be the cause, so each is sent alone.
-func (c *committer) commitBatch(ctx context.Context, jobs []*job[store.Change, store.Outcome]) {
+func (c *committer) commitBatch(ctx context.Context, jobs []*job[store.Change, store.Outcome], isMixed bool) error {
 	changes := make([]store.Change, len(jobs))
 	for i, j := range jobs {
 		changes[i] = j.request
 	}
-	outs, err := c.commitWithRetry(ctx, changes)
-	if err != nil && len(jobs) > 1 && !errors.Is(err, store.ErrUnavailable) {
-		for i := range jobs {
-			c.commitBatch(ctx, jobs[i:i+1])
-		}
-		return
+	delays := retryDelays
+	if isMixed {
+		delays = nil
 	}
-	for i, j := range jobs {
-		if j.err = err; err == nil {
-			j.result = outs[i]
+	outs, err := c.commitWithRetry(ctx, changes, delays)
+	if err != nil && !isMixed && len(jobs) > 1 && !errors.Is(err, store.ErrUnavailable) {
+		for i, j := range jobs {
+			j.err = c.commitBatch(ctx, jobs[i:i+1], false)
 		}
+		return nil
 	}
+	for i := 0; err == nil && i < len(jobs); i++ {
+		jobs[i].result = outs[i]
+	}
+	return err
 }
 
 // commitWithRetry sends the same batch again when the store's answer is lost, as long as a
 // caller waits. Nothing is done twice: a change that had won comes back as a replay, or as
 // a conflict if it has no command id.
-func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change, delays []time.Duration) ([]store.Outcome, error) {
 	for try := 0; ; try++ {
 		// Callers that give up must not interrupt a commit that has started.
 		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
@@ -275,7 +369,7 @@ func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change)
 		if err == nil && len(outs) != len(changes) {
 			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
 		}
-		if err == nil || !errors.Is(err, store.ErrUnavailable) || try == len(retryDelays) || !sleep(ctx, retryDelays[try]) {
+		if err == nil || !errors.Is(err, store.ErrUnavailable) || try == len(delays) || !sleep(ctx, delays[try]) {
 			return outs, err
 		}
 	}

@@ -17,12 +17,15 @@ import (
 
 // gate is a store that records its commits, and holds each until it is let through.
 type gate struct {
-	open chan struct{} // one element lets one call through; nil lets all
-	fail func(batch []store.Change) error
+	open    chan struct{} // one element lets one call through; nil lets all
+	isApart bool
+	fail    func(batch []store.Change) error
 
 	mu      sync.Mutex
 	batches [][]uuid.UUID // the cases of each call, in order
 }
+
+func (g *gate) MixesDistricts() bool { return !g.isApart }
 
 func (g *gate) Commit(_ context.Context, changes []store.Change) ([]store.Outcome, error) {
 	var cases []uuid.UUID
@@ -184,8 +187,8 @@ func TestACallThatHangsHoldsUpNobody(t *testing.T) {
 			t.Error(err)
 		}
 		synctest.Wait()
-		if c.running != 0 || len(c.busy) != 0 {
-			t.Errorf("%d workers, keys %v left", c.running, c.busy)
+		if c.shared.running != 0 || len(c.own) != 0 || len(c.busy) != 0 {
+			t.Errorf("%d workers, lanes %v, keys %v left", c.shared.running, c.own, c.busy)
 		}
 	})
 }
@@ -264,5 +267,78 @@ func TestACaseLockIsExclusiveAndForgotten(t *testing.T) {
 	unlock()
 	if len(locks.held) != 0 {
 		t.Errorf("%v left", locks.held)
+	}
+}
+
+// lockedGate is a store in which one district is locked until unlock is closed. A call that mixes it
+// with others fails after 200 ms, as the contract demands.
+type lockedGate struct {
+	gate
+	unlock chan struct{}
+}
+
+func (g *lockedGate) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	isLocked := func(c store.Change) bool { return c.Row.District == "locked" }
+	select {
+	case <-g.unlock:
+	default:
+		if !slices.ContainsFunc(changes, isLocked) {
+			break
+		}
+		if slices.ContainsFunc(changes, func(c store.Change) bool { return !isLocked(c) }) {
+			time.Sleep(200 * time.Millisecond)
+			return nil, fmt.Errorf("%w: locked", store.ErrUnavailable)
+		}
+		<-g.unlock
+	}
+	time.Sleep(time.Millisecond)
+	return g.gate.Commit(ctx, changes)
+}
+
+func TestALockedDistrictHoldsUpTheOthersOnlyOnce(t *testing.T) {
+	for name, c := range map[string]struct {
+		isApart, isAlone bool
+		atMost           time.Duration
+	}{
+		"a store that does not mix": {true, false, 2 * time.Millisecond},
+		"alone in its call":         {false, true, slowCall + 2*time.Millisecond},
+		"in a mixed call":           {false, false, 205 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g := &lockedGate{gate: gate{isApart: c.isApart}, unlock: make(chan struct{})}
+				queue, n := newCommitter(g, 1), byte(0)
+				send := func(district string) func() (store.Outcome, error) {
+					n++
+					change := changeOf(n, 1)
+					change.Row.District = district
+					defer synctest.Wait()
+					return commit(t.Context(), queue, change)
+				}
+				if !c.isAlone {
+					send("c") // so that the next ones queue together
+				}
+				var stuck []func() (store.Outcome, error)
+				for _, atMost := range []time.Duration{c.atMost, 2 * time.Millisecond, 2 * time.Millisecond} {
+					start := time.Now()
+					stuck = append(stuck, send("locked"))
+					for _, answer := range []func() (store.Outcome, error){send("a"), send("b")} {
+						if _, err := answer(); err != nil || time.Since(start) > atMost {
+							t.Errorf("after %s: %v", time.Since(start), err)
+						}
+					}
+				}
+				close(g.unlock)
+				for _, answer := range stuck {
+					if _, err := answer(); err != nil {
+						t.Errorf("once it is unlocked: %v", err)
+					}
+				}
+				synctest.Wait()
+				if len(queue.own) != 0 || queue.shared.running != 0 {
+					t.Errorf("lanes are left: %v", queue.own)
+				}
+			})
+		})
 	}
 }

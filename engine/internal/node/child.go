@@ -120,7 +120,7 @@ func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err er
 	default:
 		return false, nil
 	}
-	return true, n.send(ctx, parent, cmd, e.At, private)
+	return true, n.to(ctx, m, parent.District, func(ctx context.Context) error { return n.send(ctx, parent, cmd, e.At, private) })
 }
 
 // passOn gives the values that m corrects to the relatives that have the wrong ones, and reports

@@ -20,6 +20,13 @@ import (
 // After a restart the entries in between are delivered again, with no effect.
 const cursorSaveInterval = time.Second
 
+// A message to another district may hold up the work of its own for abroadTimeout. It is then tried
+// again after abroadPause.
+const (
+	abroadTimeout = 2 * time.Second
+	abroadPause   = 10 * time.Second
+)
+
 // message is an entry that affects other cases: it requests children, notifies them,
 // reports to a parent, or corrects or erases values that relatives hold, too.
 //
@@ -93,7 +100,9 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 	})
 	for i, err := range failures {
 		if err != nil {
-			r.fail(page[i].Position)
+			if r.fail(page[i].Position); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+				r.retryAt = time.Now().Add(abroadPause)
+			}
 			errs.add(fmt.Errorf("position %d: %w", page[i].Position, err))
 		}
 	}
@@ -110,13 +119,15 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 		return n.passOn(ctx, m)
 	}
 	for i := range e.ChildRequests {
-		if err := n.openChild(ctx, m, &e.ChildRequests[i]); err != nil {
+		req := &e.ChildRequests[i]
+		if err := n.to(ctx, m, req.District, func(ctx context.Context) error { return n.openChild(ctx, m, req) }); err != nil {
 			return acted, err
 		}
 		acted = true
 	}
 	for i := range e.Notices {
-		if err := n.notifyChild(ctx, m, &e.Notices[i]); err != nil {
+		notice := &e.Notices[i]
+		if err := n.to(ctx, m, notice.District, func(ctx context.Context) error { return n.notifyChild(ctx, m, notice) }); err != nil {
 			return acted, err
 		}
 		acted = true
@@ -126,6 +137,25 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 	}
 	notified, err := n.notifyParent(ctx, m)
 	return acted || notified, err
+}
+
+// to does the part of a message that concerns a district. If that is not the sender's, it must
+// answer, and soon.
+func (n *Node) to(ctx context.Context, m *message, district string, part func(context.Context) error) error {
+	if district == m.from.District {
+		return part(ctx)
+	}
+	if n.InstantDelivery {
+		if err := n.Reach(ctx, district); err != nil {
+			return err
+		}
+	}
+	if !n.Virtual {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, abroadTimeout)
+		defer cancel()
+	}
+	return part(ctx)
 }
 
 // send executes the command of a message on its recipient, not before the instant sentAt. It

@@ -148,13 +148,12 @@ func (d *Districts) Recent(ctx context.Context, name string) (*register.State, e
 	return state, err
 }
 
-// All returns the districts of a store. It notes for Recent which cached registers are
-// complete, so that the same query need not read them.
-func (d *Districts) All(ctx context.Context, s store.Store) ([]store.District, error) {
-	all, err := s.Districts(ctx)
+// noteCurrent notes for Recent which cached registers are complete, so that the same query need
+// not read them.
+func (d *Districts) noteCurrent(ctx context.Context, all []store.District) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
-	if err != nil || !ok {
-		return all, err
+	if !ok {
+		return
 	}
 	now := time.Now()
 	d.mu.RLock()
@@ -164,7 +163,13 @@ func (d *Districts) All(ctx context.Context, s store.Store) ([]store.District, e
 			cache.readAt.Store(registerKey{d, district.Name}, now)
 		}
 	}
-	return all, nil
+}
+
+// Cached returns the cached register of a district, or nil. It asks no store.
+func (d *Districts) Cached(name string) *register.State {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.known[name]
 }
 
 // Records reads the records of a register after a position. An unknown district has none.

@@ -166,17 +166,26 @@ func (n *Node) judge(ctx context.Context, seen time.Time) error {
 // district that was written to last. Every entry and record was made at a trusted instant, so a
 // later one replaces the note.
 func (n *Node) readTrust(ctx context.Context) (note trustNote, last store.District, err error) {
-	value, err := n.Store.Note(ctx, trustKind, trustDistrict, "")
-	if err == nil {
-		if err := json.Unmarshal(value, &note); err != nil {
-			return note, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
-		}
-	} else if !errors.Is(err, store.ErrNotFound) {
-		return note, last, err
-	}
-	districts, err := n.Store.Districts(ctx)
+	districts, err := n.Logs(ctx)
+	missing, err := Missing(err)
 	if err != nil || len(districts) == 0 {
 		return trustNote{}, last, err
+	}
+	read := func(ctx context.Context, _ []string) ([]byte, error) {
+		return n.Store.Note(ctx, trustKind, trustDistrict, "")
+	}
+	var r reply[[]byte]
+	if len(missing) == 0 {
+		r.value, r.err = read(ctx, nil)
+	} else if r = readPatiently(ctx, trustDistrict, read); errors.Is(r.err, store.ErrUnavailable) {
+		r.err = store.ErrNotFound // it is kept on a host that is down, so the entries must do
+	}
+	if r.err == nil {
+		if err := json.Unmarshal(r.value, &note); err != nil {
+			return note, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
+		}
+	} else if !errors.Is(r.err, store.ErrNotFound) {
+		return note, last, r.err
 	}
 	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(note.At) {
 		note = trustNote{At: last.Last}

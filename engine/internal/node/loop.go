@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,8 +17,10 @@ import (
 const (
 	// roundPause is the least time between two rounds. Commits made meanwhile are handled together.
 	roundPause = 20 * time.Millisecond
-	// maxBusyDistricts is how many districts are worked on at a time.
+	// maxBusyDistricts is how many districts are worked on at a time. Work that takes long makes
+	// room for more, up to maxSlowDistricts.
 	maxBusyDistricts = 8
+	maxSlowDistricts = 64
 	// logRepeatInterval is how often a failure that lasts is logged. It is retried in every round.
 	logRepeatInterval = 15 * time.Minute
 )
@@ -27,45 +30,96 @@ const (
 // returns once its work has stopped and its leases are released.
 func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 	defer n.releaseLeases(context.WithoutCancel(ctx))
-	for ctx.Err() == nil {
+	l := loop{
+		Node: n, slots: n.semaphore(maxSlowDistricts), turns: n.semaphore(maxBusyDistricts),
+		worked: make(chan struct{}, 1), loggedAt: loggedAt{},
+	}
+	defer l.running.Wait()
+	for _, chore := range []func(context.Context){n.Directory.probe, n.sweepPapers} {
+		l.running.Go(func() {
+			for chore(ctx); sleep(ctx, poll); {
+				chore(ctx)
+			}
+		})
+	}
+	var pollAt time.Time
+	for isFollowUp := false; ctx.Err() == nil; {
 		n.wakeAt.Store(math.MaxInt64) // any timer committed during the round wakes the loop again
-		next := n.round(ctx)
-		n.sweepPapers(ctx)
-		if sleep(ctx, roundPause) {
-			n.waitForWork(ctx, next, poll)
+		next := l.round(ctx, isFollowUp)
+		if !sleep(ctx, roundPause) {
+			return
 		}
+		if !isFollowUp {
+			pollAt = time.Now().Add(poll)
+		}
+		isFollowUp = l.wait(ctx, next, time.Until(pollAt))
 	}
 }
 
-// round works in every district that has work, under its lease, until none makes progress.
-// It returns when the next timer falls due, or zero if none is set. An error in one
-// district is logged and stops no other.
-func (n *Node) round(ctx context.Context) time.Time {
-	for progressed := true; ctx.Err() == nil; {
-		todo, next, err := n.plan(ctx, summaryPause)
-		if err != nil && !isHold(err) { // WatchClock logs that
-			n.logError(ctx, "cannot read the pending background work", "", err)
+// loop is the state of [Node.Loop].
+type loop struct {
+	*Node
+	running  sync.WaitGroup
+	slots    chan struct{}
+	turns    turns
+	queued   atomic.Int64  // districts that wait for a turn
+	worked   chan struct{} // signals that work has ended, so that its district's next timer is not known
+	loggedAt loggedAt
+}
+
+// round starts work in every district that has some, and waits for none. It returns when the next
+// timer of the others falls due, or zero if none is set. A round that only follows up on ended work
+// leaves out the districts in which that achieved nothing; they are tried again in the next.
+func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
+	todo, next, err := l.plan(ctx, summaryPause)
+	if err != nil && !isHold(err) && ctx.Err() == nil { // WatchClock logs a hold
+		if l.status.failures.Add(1); l.loggedAt.add(err) {
+			l.logError(ctx, "cannot read the pending background work", "", err)
 		}
-		if err != nil || len(todo) == 0 || !progressed {
-			return next // whatever cannot be done now is tried again after the poll interval
-		}
-		var again atomic.Bool
-		n.parallel(len(todo), maxBusyDistricts, func(i int) {
-			if n.workUnderLease(ctx, todo[i]) {
-				again.Store(true)
-			}
-		})
-		progressed = again.Load()
 	}
-	return time.Time{}
+	for _, w := range todo {
+		if !isFollowUp {
+			w.isSpent.Store(false)
+		}
+		if !w.isSpent.Load() && !w.isBusy.Swap(true) {
+			w.isSpent.Store(true)
+			l.queued.Add(1)
+			l.running.Go(func() { l.takeTurn(ctx, w) })
+		}
+	}
+	return next
+}
+
+// takeTurn works in a district when its turn comes, and then has the loop plan again.
+func (l *loop) takeTurn(ctx context.Context, w *districtWorker) {
+	l.slots <- struct{}{}
+	endTurn := l.turns.take()
+	l.queued.Add(-1)
+	again := ctx.Err() == nil && l.workUnderLease(ctx, w)
+	endTurn()
+	<-l.slots
+	w.isBusy.Store(false)
+	if again {
+		signal(l.wakeup)
+	} else if l.queued.Load() == 0 {
+		signal(l.worked)
+	}
+}
+
+// signal sends to a channel with room for one value, unless it is full.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }
 
 // Settle works once in every district that has work, without leases. again reports whether
 // that may have caused more work. An error in one district stops no other; all errors are
 // returned together. Summaries may be left as old as summaryLag.
 func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
-	todo, _, err := n.plan(ctx, summaryLag)
-	if err != nil {
+	todo, _, planErr := n.plan(ctx, summaryLag)
+	if _, err := Missing(planErr); err != nil {
 		return false, err
 	}
 	progressed, errs := make([]bool, len(todo)), make([]error, len(todo))
@@ -77,41 +131,107 @@ func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) (again bool
 		progressed[i], errs[i] = n.work(ctx, w, summaryLag)
 	})
 	n.sweepPapers(ctx)
-	return slices.Contains(progressed, true), errors.Join(errs...)
+	return slices.Contains(progressed, true), errors.Join(append(errs, planErr)...)
 }
 
-// plan returns the districts that have work, and the next instant at which a timer falls
-// due in any other. It makes a few store calls, however many districts there are.
+// plan returns the districts that have work, sorted, and the next instant at which a timer falls
+// due in any other. As a rule it makes a few store calls, however many districts there are. With a
+// *MissingError it returns the plan of the districts that answer.
 func (n *Node) plan(ctx context.Context, summaryLag time.Duration) (todo []*districtWorker, next time.Time, err error) {
 	now, err := n.Now(ctx)
 	if err != nil {
 		return nil, next, err
 	}
-	districts, err := n.Store.Districts(ctx)
+	names, err := n.Directory.Names(ctx)
 	if err != nil {
 		return nil, next, err
 	}
-	workers := make([]*districtWorker, len(districts))
-	sweeps := make([]store.Sweep, len(districts))
-	for i, d := range districts {
-		workers[i] = n.workers.get(d.Name)
-		sweeps[i] = store.Sweep{District: d.Name, After: n.sweepStart(workers[i], now)}
+	parts, err := Gather(ctx, n.Directory, names, func(ctx context.Context, names []string) ([]outlook, error) {
+		return n.lookAt(ctx, names, now)
+	})
+	var oldest time.Time
+	for _, o := range slices.Concat(parts...) {
+		isDue := !o.timer.IsZero() && !o.timer.After(now)
+		if isDue {
+			oldest = earlier(oldest, o.timer)
+		}
+		if o.worker.observe(o.District, now, summaryLag) || isDue {
+			todo = append(todo, o.worker)
+		} else {
+			next = earlier(next, o.timer)
+		}
 	}
-	if err := n.startWorkers(ctx, districts, workers); err != nil {
-		return nil, next, err
+	slices.SortFunc(todo, func(a, b *districtWorker) int { return strings.Compare(a.district, b.district) })
+	if missing, failure := Missing(err); failure == nil {
+		n.status.planned.Store(&Status{Missing: missing, OldestTimer: oldest})
+	} else {
+		n.status.planned.Store(&Status{Missing: names})
+	}
+	return todo, next, err
+}
+
+// earlier returns the earlier of two instants, of which zero means never.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// outlook is what planning reads of a district.
+type outlook struct {
+	store.District
+	worker *districtWorker
+	timer  time.Time // the earliest sweep bound, or zero
+}
+
+// lookAt reads the outlooks of districts.
+func (n *Node) lookAt(ctx context.Context, names []string, now time.Time) ([]outlook, error) {
+	districts, err := n.Store.Districts(ctx, names...)
+	if err != nil {
+		return nil, err
+	}
+	all, sweeps := make([]outlook, len(districts)), make([]store.Sweep, len(districts))
+	for i, d := range districts {
+		all[i] = outlook{District: d, worker: n.workers.get(d.Name)}
+		sweeps[i] = store.Sweep{District: d.Name, After: n.sweepStart(all[i].worker, now)}
+	}
+	if err := n.startWorkers(ctx, all); err != nil {
+		return nil, err
 	}
 	timers, err := n.Store.NextSweeps(ctx, sweeps)
 	if err != nil {
-		return nil, next, err
+		return nil, err
 	}
-	for i, at := range timers {
-		if workers[i].observe(districts[i], now, summaryLag) || !at.IsZero() && !at.After(now) {
-			todo = append(todo, workers[i])
-		} else if !at.IsZero() && (next.IsZero() || at.Before(next)) {
-			next = at
-		}
+	for i := range all {
+		all[i].timer = timers[i]
 	}
-	return todo, next, nil
+	return all, nil
+}
+
+// Status describes the background work of a node.
+type Status struct {
+	// Missing are the districts that the last round could not read, sorted.
+	Missing []string
+	// OldestTimer is the earliest timer that was due in the last round, or zero.
+	OldestTimer time.Time
+	// Failures counts the rounds, and the passes over a district, that have failed.
+	Failures int64
+}
+
+// status is where the loop keeps its Status.
+type status struct {
+	planned  atomic.Pointer[Status]
+	failures atomic.Int64
+}
+
+// Status returns what the loop saw last. It asks no store.
+func (n *Node) Status() (s Status) {
+	if planned := n.status.planned.Load(); planned != nil {
+		s = *planned
+	}
+	s.Failures = n.status.failures.Load()
+	return s
 }
 
 // workUnderLease works in a district if it can get the lease.
@@ -125,19 +245,24 @@ func (n *Node) workUnderLease(ctx context.Context, w *districtWorker) (again boo
 	switch {
 	case errors.Is(err, store.ErrFenced): // another node holds the lease now
 		w.fence = 0
-	case err != nil && w.shouldLog(err):
-		n.logError(ctx, "background work failed", w.district, err)
+	case err != nil && ctx.Err() == nil:
+		if n.status.failures.Add(1); w.loggedAt.add(err) {
+			n.logError(ctx, "background work failed", w.district, err)
+		}
 	}
 	return again
 }
 
-// shouldLog reports whether err holds a failure that was not logged lately, and counts it
-// as logged. Joined errors have a line each, in any order.
-func (w *districtWorker) shouldLog(err error) (isNew bool) {
-	maps.DeleteFunc(w.loggedAt, func(_ string, at time.Time) bool { return time.Since(at) >= logRepeatInterval })
+// loggedAt says when failures were logged, by their text.
+type loggedAt map[string]time.Time
+
+// add reports whether err holds a failure that was not logged lately, and counts it as logged.
+// Joined errors have a line each, in any order.
+func (l loggedAt) add(err error) (isNew bool) {
+	maps.DeleteFunc(l, func(_ string, at time.Time) bool { return time.Since(at) >= logRepeatInterval })
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		if w.loggedAt[line].IsZero() {
-			w.loggedAt[line], isNew = time.Now(), true
+		if l[line].IsZero() {
+			l[line], isNew = time.Now(), true
 		}
 	}
 	return isNew
@@ -163,21 +288,27 @@ func (n *Node) work(ctx context.Context, w *districtWorker, summaryLag time.Dura
 	return again, errors.Join(correctErr, sweepErr, deliverErr, summaryErr)
 }
 
-// waitForWork sleeps until the next timer, a wakeup, the end of the poll interval or the end of ctx.
-func (n *Node) waitForWork(ctx context.Context, next time.Time, poll time.Duration) {
-	wait := poll
+// wait sleeps until the next timer, a wakeup, the end of some work or the end of ctx, and no longer
+// than limit. It reports whether the end of some work was the reason.
+func (l *loop) wait(ctx context.Context, next time.Time, limit time.Duration) (isFollowUp bool) {
 	// Sleeping does not bring a timer of a virtual clock any nearer.
-	if now, err := n.Now(ctx); err == nil && !n.Virtual {
+	if now, err := l.Now(ctx); err == nil && !l.Virtual {
 		if !next.IsZero() {
-			wait = min(wait, max(0, next.Sub(now)))
+			limit = min(limit, next.Sub(now))
 		}
-		n.wakeAt.Store(now.Add(wait).UnixMicro())
+		l.wakeAt.Store(now.Add(limit).UnixMicro())
+	}
+	if limit <= 0 {
+		return false
 	}
 	select {
 	case <-ctx.Done():
-	case <-n.wakeup:
-	case <-time.After(wait):
+	case <-l.wakeup:
+	case <-time.After(limit):
+	case <-l.worked:
+		return true
 	}
+	return false
 }
 
 // wakeLoop wakes the loop if a commit holds a message, or sets a timer that falls due
@@ -186,8 +317,5 @@ func (n *Node) wakeLoop(timer time.Time, hasMessage bool) {
 	if !hasMessage && (timer.IsZero() || timer.UnixMicro() >= n.wakeAt.Load()) {
 		return
 	}
-	select {
-	case n.wakeup <- struct{}{}:
-	default:
-	}
+	signal(n.wakeup)
 }

@@ -14,6 +14,10 @@
 // and all nodes use the store's clock. A node that does not believe the clock holds: see
 // [HoldError]. One that finds its store gone back in time begins an epoch: see [Node.Guard].
 //
+// One district's trouble stays its own. A district whose calls are slow or fail is batched apart,
+// no round of background work waits for a district, and whatever reads many districts goes
+// through [Gather].
+//
 // A [Projector] over an [Overlay] does the same work in memory, to answer as of an instant.
 //
 // The package holds no rules of procedures, which are in package casefile, and presents
@@ -42,9 +46,10 @@ type Config struct {
 	Store store.Store
 	// Papers stores uploaded files. It is nil if there are none or they must not be touched.
 	Papers store.Papers
-	// Machines and Districts are caches that another node may share. Nil creates new ones.
+	// Machines, Districts and Directory are caches that another node may share. Nil creates new ones.
 	Machines  *Machines
 	Districts *Districts
+	Directory *Directory
 	Log       *slog.Logger
 	// LocalNow is this machine's clock. Skew is how far the store's clock may differ from
 	// it; with a negative Skew the store's clock is ignored.
@@ -72,7 +77,8 @@ type Node struct {
 	cache         cache
 	caseLocks     caseLocks
 	workers       districtWorkers
-	sweepSlots    chan struct{} // semaphore: one slot for each case that a sweep is settling
+	sweepTurns    turns // one for each case that a sweep is settling
+	status        status
 	wakeup        chan struct{}
 	wakeAt        atomic.Int64              // when the loop wakes by itself, in Unix microseconds
 	papersSweptAt atomic.Pointer[time.Time] // when unattached papers were last removed
@@ -87,6 +93,9 @@ func New(config Config) *Node {
 	if n.Districts == nil {
 		n.Districts = newDistricts(n.Store)
 	}
+	if n.Directory == nil {
+		n.Directory = newDirectory(n.Store)
+	}
 	n.id = uuid.New()
 	n.clock = newClock(n.Store, n.LocalNow, n.Skew)
 	n.committer = newCommitter(n.Store, maxCommitters)
@@ -94,7 +103,7 @@ func New(config Config) *Node {
 	n.caseLocks.held = map[store.Key]*caseLock{}
 	n.workers = districtWorkers{store: n.Store, byName: map[string]*districtWorker{}}
 	n.wakeup = make(chan struct{}, 1)
-	n.sweepSlots = n.semaphore(maxSettling)
+	n.sweepTurns = n.semaphore(maxSettling)
 	return n
 }
 
@@ -149,6 +158,21 @@ func (n *Node) semaphore(slots int) chan struct{} {
 		slots = 1
 	}
 	return make(chan struct{}, slots)
+}
+
+// turns is a semaphore for work that districts share. A turn passes to the next once patience has
+// run out, so a district that hangs cannot keep the others from theirs.
+type turns chan struct{}
+
+// take waits for a turn, and returns the function that ends it.
+func (t turns) take() (end func()) {
+	t <- struct{}{}
+	overdue := time.AfterFunc(patience, func() { <-t })
+	return func() {
+		if overdue.Stop() {
+			<-t
+		}
+	}
 }
 
 // parallel calls f for 0 to count-1, at most limit at a time, and waits for all calls.

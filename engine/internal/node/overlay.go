@@ -29,7 +29,7 @@ type Overlay struct {
 	lastSeq map[store.Key]int64 // later entries of these cases are hidden
 
 	mu        sync.Mutex
-	districts []store.District // as they were when the overlay was made
+	districts map[string]store.District // as they were when first used; zero for one that did not exist
 	cases     map[store.Key]*overlayCase
 	log       map[string][]store.Record
 	commands  map[uuid.UUID]store.Record
@@ -46,13 +46,12 @@ type overlayCase struct {
 
 // NewOverlay returns an overlay that hides everything later than at. If past is false, at
 // is now, and only concurrent commits of others are later.
-func NewOverlay(ctx context.Context, below store.Store, at time.Time, past bool) (*Overlay, error) {
-	districts, err := below.Districts(ctx)
+func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 	return &Overlay{
-		Store: below, at: at, past: past, lastSeq: map[store.Key]int64{}, districts: districts,
+		Store: below, at: at, past: past, lastSeq: map[store.Key]int64{}, districts: map[string]store.District{},
 		cases: map[store.Key]*overlayCase{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{},
 		folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
-	}, err
+	}
 }
 
 // EndAt hides the entries of a case after seq. Call it before using the overlay.
@@ -64,21 +63,58 @@ func (s *Overlay) Close() error { return nil }
 // Now returns the overlay's instant, as a virtual clock.
 func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, true, nil }
 
-// Districts returns the districts as they were when the overlay was made.
-func (s *Overlay) Districts(_ context.Context, names ...string) ([]store.District, error) {
-	return slices.DeleteFunc(slices.Clone(s.districts), func(d store.District) bool {
-		return len(names) > 0 && !slices.Contains(names, d.Name)
-	}), nil
-}
-
-// logEnd returns where the log of a district ended in the store below.
-func (s *Overlay) logEnd(district string) int64 {
-	for _, d := range s.districts {
-		if d.Name == district {
-			return d.Log
+// Districts returns the districts as they were when the overlay first used them.
+func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.District, err error) {
+	if len(names) == 0 {
+		listings, err := s.Directory(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, l := range listings {
+			names = append(names, l.Name)
 		}
 	}
-	return 0
+	if err := s.use(ctx, names...); err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if d := s.districts[name]; d.Name != "" {
+			all = append(all, d)
+		}
+	}
+	return all, nil
+}
+
+// use fixes where the logs of districts end, unless that is done. It must precede the reading of
+// their cases: an entry that is written later would otherwise be both in the log and projected.
+func (s *Overlay) use(ctx context.Context, names ...string) error {
+	s.mu.Lock()
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		_, isUsed := s.districts[name]
+		return isUsed
+	})
+	s.mu.Unlock()
+	if len(names) == 0 {
+		return nil
+	}
+	found, err := s.Store.Districts(ctx, names...)
+	if err != nil {
+		return err
+	}
+	byName := make(map[string]store.District, len(found))
+	for _, d := range found {
+		byName[d.Name] = d
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range names {
+		if _, isUsed := s.districts[name]; !isUsed {
+			s.districts[name] = byName[name]
+		}
+	}
+	return nil
 }
 
 // Commit keeps changes in memory.
@@ -113,7 +149,7 @@ func (s *Overlay) commit(c *store.Change, current *store.Row) store.Outcome {
 	if changed.row.Seq != c.Expect || !changed.row.At.Equal(c.Since) {
 		return store.Outcome{Kind: store.Conflict, Seq: changed.row.Seq, Register: c.Register}
 	}
-	first := s.logEnd(k.District) + int64(len(s.log[k.District])) + 1
+	first := s.districts[k.District].Log + int64(len(s.log[k.District])) + 1
 	for i, e := range c.Entries {
 		e.Case, e.Position, e.Bytes = k.Case, first+int64(i), bytes.Clone(e.Bytes)
 		changed.entries = append(changed.entries, e)
@@ -141,6 +177,13 @@ func (s *Overlay) changed(k store.Key) *overlayCase {
 
 // Rows implements [store.Cases].
 func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	names := make([]string, len(keys))
+	for i, k := range keys {
+		names[i] = k.District
+	}
+	if err := s.use(ctx, slices.Compact(names)...); err != nil {
+		return nil, err
+	}
 	rows, err := s.Store.Rows(ctx, keys)
 	if err != nil {
 		return nil, err
@@ -196,6 +239,9 @@ func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
 func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if q.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, q.Limit)
+	}
+	if err := s.use(ctx, q.District); err != nil {
+		return nil, err
 	}
 	var found []store.Row
 	below := store.Query{District: q.District, After: q.After, Limit: q.Limit}
@@ -308,7 +354,13 @@ func (s *Overlay) isLater(rec store.Record) (bool, error) {
 // Log implements [store.Cases]. Hidden entries leave gaps in the positions.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
-		end := s.logEnd(district)
+		if err := s.use(ctx, district); err != nil {
+			yield(store.Record{}, err)
+			return
+		}
+		s.mu.Lock()
+		end := s.districts[district].Log
+		s.mu.Unlock()
 		for rec, err := range s.Store.Log(ctx, district, after) {
 			if err == nil && rec.Position > end {
 				break

@@ -26,7 +26,7 @@ type Projector struct {
 	done         map[store.Key]bool
 	districtDone map[string]bool
 	delivered    map[string]int64 // the delivery cursor, by district
-	registerEnds map[string]int64 // by district
+	missing      []string
 	errs         errorList
 }
 
@@ -42,6 +42,14 @@ func NewProjector(n *Node, until time.Time, isPast bool) *Projector {
 // Err returns the errors of the cases that could not be projected. Those cases are shown
 // as they were written.
 func (p *Projector) Err() error { return p.errs.join() }
+
+// Missing returns the districts that were the reason for such an error because they did not answer.
+// They may repeat.
+func (p *Projector) Missing() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.missing)
+}
 
 // Case brings a case and its relatives up to the instant.
 func (p *Projector) Case(ctx context.Context, k store.Key) error {
@@ -105,19 +113,12 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 // projectUncorrected projects the cases that a new record of the register concerns and has
 // not reached yet.
 func (p *Projector) projectUncorrected(ctx context.Context, district string) error {
-	if p.registerEnds == nil {
-		all, err := p.node.Store.Districts(ctx)
-		if err != nil {
-			return err
-		}
-		p.registerEnds = map[string]int64{}
-		for _, d := range all {
-			p.registerEnds[d.Name] = d.Register
-		}
+	found, err := p.node.Store.Districts(ctx, district)
+	if err != nil {
+		return err
 	}
-	end, exists := p.registerEnds[district]
 	done, err := p.node.Store.Cursor(ctx, district, correctionReader)
-	if err != nil || exists && done >= end {
+	if err != nil || len(found) > 0 && done >= found[0].Register {
 		return err
 	}
 	state, err := p.node.Districts.Refresh(ctx, district)
@@ -153,7 +154,8 @@ func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, 
 }
 
 // project brings a case and its relatives up to the instant, once. Only a failure of the
-// store is an error; a case that cannot be decided stays as it is.
+// store is an error; a case that cannot be decided stays as it is, and so does one with a
+// relative in a district that does not answer.
 func (p *Projector) project(ctx context.Context, k store.Key) error {
 	if p.done[k] {
 		return nil
@@ -164,9 +166,11 @@ func (p *Projector) project(ctx context.Context, k store.Key) error {
 		p.done[f.members[i].key] = true
 	}
 	p.done[k] = true
-	if errors.Is(err, store.ErrUnavailable) || ctx.Err() != nil {
+	missing, failure := Missing(err)
+	if errors.Is(failure, store.ErrUnavailable) || ctx.Err() != nil {
 		return err
 	}
+	p.missing = append(p.missing, missing...)
 	if err != nil {
 		p.errs.add(fmt.Errorf("case %s: %w", k.Case, err))
 	}
@@ -238,6 +242,9 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	f.members = append(f.members, m)
 	for _, ref := range c.Relatives() {
 		relative, err := relativeKey(k, ref.District, ref.Case)
+		if err == nil && relative.District != k.District {
+			err = f.node.Reach(ctx, relative.District)
+		}
 		if err == nil {
 			err = f.add(ctx, relative)
 		}

@@ -56,8 +56,8 @@ func (n *Node) Read(ctx context.Context, row *store.Row) (*casefile.Case, *proce
 }
 
 // newRowLoader returns a batcher that reads the case rows of concurrent callers in one call.
-func newRowLoader(s store.Cases) *batcher[store.Key, store.Row] {
-	read := func(ctx context.Context, jobs []*job[store.Key, store.Row]) {
+func newRowLoader(s store.Store) *batcher[store.Key, store.Row] {
+	read := func(ctx context.Context, jobs []*job[store.Key, store.Row], _ bool) error {
 		keys := make([]store.Key, len(jobs))
 		for i, j := range jobs {
 			keys[i] = j.request
@@ -66,18 +66,40 @@ func newRowLoader(s store.Cases) *batcher[store.Key, store.Row] {
 		if err == nil && len(found) != len(keys) {
 			err = fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
 		}
-		for i, j := range jobs {
-			if j.err = err; err == nil {
-				j.result = found[i]
-			}
+		for i := 0; err == nil && i < len(jobs); i++ {
+			jobs[i].result = found[i]
 		}
+		return err
 	}
-	return &batcher[store.Key, store.Row]{maxBatch: maxBatchRows, maxWorkers: 2, minBacklog: minBacklog, call: read}
+	return &batcher[store.Key, store.Row]{maxBatch: maxBatchRows, maxWorkers: 2, minBacklog: minBacklog, mixes: s.MixesDistricts(), call: read}
+}
+
+// Rows is [store.Cases.Rows]. Unless the store mixes districts, it asks for each in a call of its own.
+func (n *Node) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	if n.Store.MixesDistricts() {
+		return n.Store.Rows(ctx, keys)
+	}
+	byDistrict := map[string][]store.Key{}
+	for _, k := range keys {
+		byDistrict[k.District] = append(byDistrict[k.District], k)
+	}
+	rows, read := make([]store.Row, len(keys)), map[string][]store.Row{}
+	for i, k := range keys {
+		if read[k.District] == nil {
+			found, err := n.Store.Rows(ctx, byDistrict[k.District])
+			if err != nil {
+				return nil, err
+			}
+			read[k.District] = found
+		}
+		rows[i], read[k.District] = read[k.District][0], read[k.District][1:]
+	}
+	return rows, nil
 }
 
 // CaseRow returns the row of a case, or store.ErrNotFound.
 func (n *Node) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
-	row, err := n.rows.do(ctx, k)
+	row, err := n.rows.do(ctx, k.District, k)
 	if err == nil && row.Seq == 0 {
 		err = fmt.Errorf("case %s of district %q: %w", k.Case, k.District, store.ErrNotFound)
 	}

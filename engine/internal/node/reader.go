@@ -7,6 +7,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -90,8 +91,9 @@ type reader struct {
 	cursor
 	// wants selects the records of the log to handle.
 	wants    func(store.Record) bool
-	read     int64   // the last position that was passed
-	failed   []int64 // positions up to read that must be handled again
+	read     int64     // the last position that was passed
+	failed   []int64   // positions up to read that must be handled again
+	retryAt  time.Time // when they may be
 	progress progress
 }
 
@@ -137,6 +139,9 @@ func (r *reader) catchUp(ctx context.Context, end int64, handle func(page []stor
 
 // takeFailed reads the failed records again. Those that it cannot read stay failed.
 func (r *reader) takeFailed(ctx context.Context) (records []store.Record, err error) {
+	if time.Now().Before(r.retryAt) {
+		return nil, nil
+	}
 	var errs errorList
 	positions := r.failed
 	r.failed = nil
@@ -304,25 +309,33 @@ func (n *Node) feedReaders(change *store.Change, first int64, after *casefile.Ca
 	return len(messages) > 0
 }
 
-// Lag says how far a reader has come in a district's log.
-type Lag struct {
-	District, Reader string
-	// Position is the reader's stored cursor. Behind is the number of entries after it.
-	Position, Behind int64
+// Log says where a district's log ends, and how far its readers have come.
+type Log struct {
+	District string
+	// End is the position of the last entry. Delivered and Summarised are the stored cursors.
+	End, Delivered, Summarised int64
 }
 
-// Lags returns the lag of each log reader in each district.
-func (n *Node) Lags(ctx context.Context) (lags []Lag, err error) {
-	cursors, err := n.Store.Cursors(ctx) // first, so that no cursor is past the end of its log
-	if err != nil {
-		return nil, err
-	}
-	districts, err := n.Store.Districts(ctx)
-	for _, d := range districts {
-		for _, reader := range []string{deliveryReader, summaryReader} {
-			at := cursors[d.Name][reader]
-			lags = append(lags, Lag{District: d.Name, Reader: reader, Position: at, Behind: d.Log - at})
+// Progress returns the logs of the named districts that exist, sorted, or of all if none is named.
+// Its errors are those of [Gather].
+func (n *Node) Progress(ctx context.Context, names ...string) (logs []Log, err error) {
+	if len(names) == 0 {
+		if names, err = n.Directory.Names(ctx); err != nil {
+			return nil, err
 		}
 	}
-	return lags, err
+	parts, err := Gather(ctx, n.Directory, names, func(ctx context.Context, names []string) (logs []Log, err error) {
+		cursors, err := n.Store.Cursors(ctx, names...)
+		if err != nil {
+			return nil, err
+		}
+		districts, err := n.Store.Districts(ctx, names...)
+		for _, d := range districts {
+			logs = append(logs, Log{d.Name, d.Log, cursors[d.Name][deliveryReader], cursors[d.Name][summaryReader]})
+		}
+		return logs, err
+	})
+	logs = slices.Concat(parts...)
+	slices.SortFunc(logs, func(a, b Log) int { return strings.Compare(a.District, b.District) })
+	return logs, err
 }

@@ -287,13 +287,3 @@ func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
 	}
 	return first
 }
-
-// Summarised returns, by district, the log position up to which the summaries are current.
-func (n *Node) Summarised(ctx context.Context) (map[string]int64, error) {
-	cursors, err := n.Store.Cursors(ctx)
-	positions := make(map[string]int64, len(cursors))
-	for district, byReader := range cursors {
-		positions[district] = byReader[summaryReader]
-	}
-	return positions, err
-}

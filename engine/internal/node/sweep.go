@@ -53,8 +53,9 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 		changed, fenced atomic.Bool
 		errs            errorList
 	)
-	settle := func(row *store.Row, fence int64) {
-		defer func() { <-n.sweepSlots }()
+	slots := n.semaphore(maxSettling) // these do not pass on, as turns do
+	settle := func(row *store.Row, fence int64, endTurn func()) {
+		defer func() { endTurn(); <-slots }()
 		res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 		if len(res.Entries) > 0 {
 			changed.Store(true)
@@ -77,8 +78,9 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 		}
 		fence := w.fence // the next page may renew the lease while these cases are settled
 		for i := range due {
-			n.sweepSlots <- struct{}{}
-			settling.Go(func() { settle(&due[i], fence) })
+			slots <- struct{}{}
+			endTurn := n.sweepTurns.take()
+			settling.Go(func() { settle(&due[i], fence, endTurn) })
 		}
 	}
 	settling.Wait()

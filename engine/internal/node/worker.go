@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/store"
@@ -13,6 +14,9 @@ import (
 // districtWorker is the state of one district's background work on this node.
 type districtWorker struct {
 	district string
+	// isBusy is set while the loop works here or waits for a turn. isSpent is set when it starts to,
+	// and stays until a round that is no follow-up.
+	isBusy, isSpent atomic.Bool
 
 	// working is held while the work is done. It guards the fields up to mu.
 	working    sync.Mutex
@@ -21,7 +25,7 @@ type districtWorker struct {
 
 	delivery, summary, correction reader
 	renewalTime, renewalEdition   cursor
-	loggedAt                      map[string]time.Time // by the text of a failure
+	loggedAt                      loggedAt
 
 	// mu guards the rest, which the planning loop reads while the work is done.
 	mu           sync.Mutex
@@ -53,7 +57,7 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 			correction:     reader{cursor: named(correctionReader)},
 			renewalTime:    named(renewalTimeCursor),
 			renewalEdition: named(renewalEditionCursor),
-			loggedAt:       map[string]time.Time{},
+			loggedAt:       loggedAt{},
 		}
 		ws.byName[district] = w
 	}
@@ -72,25 +76,26 @@ func (ws *districtWorkers) all() []*districtWorker {
 	return slices.Collect(maps.Values(ws.byName))
 }
 
-// startWorkers gives new workers their stored cursors, with one call for all districts.
+// startWorkers gives new workers their stored cursors, with one call for all of them.
 // So a new process works only in districts where something was left undone.
-func (n *Node) startWorkers(ctx context.Context, districts []store.District, workers []*districtWorker) (err error) {
-	var cursors map[string]map[string]int64
-	for i, w := range workers {
-		w.mu.Lock()
-		hasCursors := w.hasCursors
-		w.mu.Unlock()
-		if hasCursors {
-			continue
+func (n *Node) startWorkers(ctx context.Context, all []outlook) error {
+	var fresh []outlook
+	var names []string
+	for _, o := range all {
+		o.worker.mu.Lock()
+		if !o.worker.hasCursors {
+			fresh, names = append(fresh, o), append(names, o.Name)
 		}
-		if cursors == nil {
-			if cursors, err = n.Store.Cursors(ctx); err != nil {
-				return err
-			}
-		}
-		w.start(districts[i], cursors[w.district])
+		o.worker.mu.Unlock()
 	}
-	return nil
+	if len(fresh) == 0 {
+		return nil
+	}
+	cursors, err := n.Store.Cursors(ctx, names...)
+	for i := 0; err == nil && i < len(fresh); i++ {
+		fresh[i].worker.start(fresh[i].District, cursors[names[i]])
+	}
+	return err
 }
 
 func (w *districtWorker) start(district store.District, cursors map[string]int64) {
@@ -175,7 +180,9 @@ func (n *Node) lease(ctx context.Context, w *districtWorker) error {
 func (n *Node) releaseLeases(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	for _, w := range n.workers.all() {
+	workers := n.workers.all()
+	n.parallel(len(workers), maxBusyDistricts, func(i int) {
+		w := workers[i]
 		w.working.Lock()
 		_ = w.delivery.save(ctx) // on failure messages are delivered again, with no effect
 		if w.fence != 0 && time.Now().Before(w.leaseUntil) {
@@ -183,5 +190,5 @@ func (n *Node) releaseLeases(ctx context.Context) {
 		}
 		w.fence = 0
 		w.working.Unlock()
-	}
+	})
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -28,6 +30,9 @@ type Fault struct {
 	Hang bool
 	// Persistent fails every later call too, like a store that is down.
 	Persistent bool
+	// District replaces Call and Op. It fails every call about that district, and every call about
+	// more than one, like a store of which one machine is down.
+	District string
 }
 
 // Faulty wraps a store, counts the calls made to it, and fails or hangs the nth of them, before
@@ -46,12 +51,13 @@ type Faulty struct {
 	fault Fault
 	seen  int // calls that count for the fault, since Inject
 	ops   []string
+	asked map[string]bool // districts
 	fired bool
 }
 
 // NewFaulty returns a store that passes every call on to inner.
 func NewFaulty(inner store.Store) *Faulty {
-	f := &Faulty{}
+	f := &Faulty{asked: map[string]bool{}}
 	f.Store = proxy{inner, f}
 	return f
 }
@@ -60,7 +66,7 @@ func NewFaulty(inner store.Store) *Faulty {
 func (s *Faulty) Inject(f Fault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.fault, s.seen, s.ops, s.fired = f, 0, nil, false
+	s.fault, s.seen, s.ops, s.asked, s.fired = f, 0, nil, map[string]bool{}, false
 }
 
 // Calls returns the names of the methods called since Inject, in order.
@@ -68,6 +74,14 @@ func (s *Faulty) Calls() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return append([]string(nil), s.ops...)
+}
+
+// Asked returns the districts that calls since Inject were about, sorted. The name "" stands for a
+// call about all.
+func (s *Faulty) Asked() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(maps.Keys(s.asked))
 }
 
 // Fired reports whether the fault has hit a call since Inject.
@@ -78,10 +92,21 @@ func (s *Faulty) Fired() bool {
 }
 
 // enter counts a call and returns the fault if it hits this call.
-func (s *Faulty) enter(op string) (Fault, bool) {
+func (t target) enter(op string) (Fault, bool) {
+	s := t.faulty
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ops = append(s.ops, op)
+	for _, name := range t.districts {
+		s.asked[name] = true
+	}
+	if s.fault.District != "" {
+		isHit := slices.ContainsFunc(t.districts, func(name string) bool {
+			return name == s.fault.District || name == "" || name != t.districts[0]
+		})
+		s.fired = s.fired || isHit
+		return s.fault, isHit
+	}
 	if s.fault.Call == 0 || s.fault.Op != "" && s.fault.Op != op {
 		return Fault{}, false
 	}
@@ -103,7 +128,7 @@ func (f Fault) fail(ctx context.Context, op string) error {
 }
 
 // do makes a call, unless a fault hits it before its effect.
-func do(ctx context.Context, s *Faulty, op string, call func() error) error {
+func do(ctx context.Context, s target, op string, call func() error) error {
 	f, hit := s.enter(op)
 	if !hit {
 		return call()
@@ -115,7 +140,7 @@ func do(ctx context.Context, s *Faulty, op string, call func() error) error {
 }
 
 // get is do for a call that returns a value.
-func get[T any](ctx context.Context, s *Faulty, op string, call func() (T, error)) (T, error) {
+func get[T any](ctx context.Context, s target, op string, call func() (T, error)) (T, error) {
 	var v, none T
 	err := do(ctx, s, op, func() (err error) { v, err = call(); return err })
 	if err != nil {
@@ -125,7 +150,7 @@ func get[T any](ctx context.Context, s *Faulty, op string, call func() (T, error
 }
 
 // stream is do for an iterator. The fault comes before the first element or after the last.
-func stream[T any](ctx context.Context, s *Faulty, op string, call iter.Seq2[T, error]) iter.Seq2[T, error] {
+func stream[T any](ctx context.Context, s target, op string, call iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		f, hit := s.enter(op)
 		if !hit || f.After {
@@ -149,44 +174,69 @@ type proxy struct {
 	faulty *Faulty
 }
 
+// target says which districts a call is about. The name "" stands for all.
+type target struct {
+	faulty    *Faulty
+	districts []string
+}
+
+func (s proxy) of(districts ...string) target { return target{s.faulty, districts} }
+
+// ofAll is of for a call in which no names mean all.
+func (s proxy) ofAll(districts []string) target {
+	if len(districts) == 0 {
+		return s.of("")
+	}
+	return s.of(districts...)
+}
+
+func districtsOf[T any](all []T, district func(T) string) (names []string) {
+	for _, v := range all {
+		names = append(names, district(v))
+	}
+	return names
+}
+
 func (s proxy) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	return get(ctx, s.faulty, "Commit", func() ([]store.Outcome, error) { return s.inner.Commit(ctx, changes) })
+	to := s.of(districtsOf(changes, func(c store.Change) string { return c.Row.District })...)
+	return get(ctx, to, "Commit", func() ([]store.Outcome, error) { return s.inner.Commit(ctx, changes) })
 }
 
 func (s proxy) MixesDistricts() bool { return s.inner.MixesDistricts() }
 
 func (s proxy) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	return get(ctx, s.faulty, "Rows", func() ([]store.Row, error) { return s.inner.Rows(ctx, keys) })
+	to := s.of(districtsOf(keys, func(k store.Key) string { return k.District })...)
+	return get(ctx, to, "Rows", func() ([]store.Row, error) { return s.inner.Rows(ctx, keys) })
 }
 
 func (s proxy) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	return get(ctx, s.faulty, "List", func() ([]store.Row, error) { return s.inner.List(ctx, q) })
+	return get(ctx, s.of(q.District), "List", func() ([]store.Row, error) { return s.inner.List(ctx, q) })
 }
 
 func (s proxy) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
-	return get(ctx, s.faulty, "CaseByNumber", func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) })
+	return get(ctx, s.of(district), "CaseByNumber", func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) })
 }
 
 func (s proxy) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
-	return get(ctx, s.faulty, "Followers", func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) })
+	return get(ctx, s.of(district), "Followers", func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) })
 }
 
 func (s proxy) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
-	return stream(ctx, s.faulty, "Journal", s.inner.Journal(ctx, district, id, after))
+	return stream(ctx, s.of(district), "Journal", s.inner.Journal(ctx, district, id, after))
 }
 
 func (s proxy) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
-	return stream(ctx, s.faulty, "Log", s.inner.Log(ctx, district, after))
+	return stream(ctx, s.of(district), "Log", s.inner.Log(ctx, district, after))
 }
 
 func (s proxy) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
-	return get(ctx, s.faulty, "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
+	return get(ctx, s.of(district), "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
 }
 
 func (s proxy) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
 	due []store.Row, next store.PageKey, more bool, err error,
 ) {
-	err = do(ctx, s.faulty, "Due", func() (err error) {
+	err = do(ctx, s.of(district), "Due", func() (err error) {
 		due, next, more, err = s.inner.Due(ctx, district, after, now, limit)
 		return err
 	})
@@ -197,83 +247,84 @@ func (s proxy) Due(ctx context.Context, district string, after store.PageKey, no
 }
 
 func (s proxy) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	return get(ctx, s.faulty, "NextSweeps", func() ([]time.Time, error) { return s.inner.NextSweeps(ctx, sweeps) })
+	to := s.of(districtsOf(sweeps, func(w store.Sweep) string { return w.District })...)
+	return get(ctx, to, "NextSweeps", func() ([]time.Time, error) { return s.inner.NextSweeps(ctx, sweeps) })
 }
 
 func (s proxy) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
-	return do(ctx, s.faulty, "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
+	return do(ctx, s.of(district), "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
 }
 
 func (s proxy) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
-	return stream(ctx, s.faulty, "Register", s.inner.Register(ctx, district, after))
+	return stream(ctx, s.of(district), "Register", s.inner.Register(ctx, district, after))
 }
 
 func (s proxy) PutDefinitions(ctx context.Context, ds []store.Definition) error {
-	return do(ctx, s.faulty, "PutDefinitions", func() error { return s.inner.PutDefinitions(ctx, ds) })
+	return do(ctx, s.of(), "PutDefinitions", func() error { return s.inner.PutDefinitions(ctx, ds) })
 }
 
 func (s proxy) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
-	return get(ctx, s.faulty, "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
+	return get(ctx, s.of(), "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
 }
 
 func (s proxy) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	return get(ctx, s.faulty, "Private", func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) })
+	return get(ctx, s.of(district), "Private", func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) })
 }
 
 func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
-	return get(ctx, s.faulty, "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
+	return get(ctx, s.of(district), "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
 }
 
 func (s proxy) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.faulty, "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
+	return get(ctx, s.of(district), "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
 }
 
 func (s proxy) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.faulty, "CasesByNumberEnd", func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) })
+	return get(ctx, s.of(district), "CasesByNumberEnd", func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) })
 }
 
 func (s proxy) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.faulty, "CasesByHandle", func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) })
+	return get(ctx, s.of(district), "CasesByHandle", func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) })
 }
 
 func (s proxy) Secret(ctx context.Context, district string) ([]byte, error) {
-	return get(ctx, s.faulty, "Secret", func() ([]byte, error) { return s.inner.Secret(ctx, district) })
+	return get(ctx, s.of(district), "Secret", func() ([]byte, error) { return s.inner.Secret(ctx, district) })
 }
 
 func (s proxy) SetSecret(ctx context.Context, district string, secret []byte) error {
-	return do(ctx, s.faulty, "SetSecret", func() error { return s.inner.SetSecret(ctx, district, secret) })
+	return do(ctx, s.of(district), "SetSecret", func() error { return s.inner.SetSecret(ctx, district, secret) })
 }
 
 func (s proxy) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	return do(ctx, s.faulty, "PutNotes", func() error { return s.inner.PutNotes(ctx, district, notes) })
+	return do(ctx, s.of(district), "PutNotes", func() error { return s.inner.PutNotes(ctx, district, notes) })
 }
 
 func (s proxy) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
-	return get(ctx, s.faulty, "Note", func() ([]byte, error) { return s.inner.Note(ctx, kind, district, name) })
+	return get(ctx, s.of(district), "Note", func() ([]byte, error) { return s.inner.Note(ctx, kind, district, name) })
 }
 
 func (s proxy) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
-	return get(ctx, s.faulty, "Notes", func() ([]store.Note, error) { return s.inner.Notes(ctx, kind, district) })
+	return get(ctx, s.of(district), "Notes", func() ([]store.Note, error) { return s.inner.Notes(ctx, kind, district) })
 }
 
 func (s proxy) Cursor(ctx context.Context, district, reader string) (int64, error) {
-	return get(ctx, s.faulty, "Cursor", func() (int64, error) { return s.inner.Cursor(ctx, district, reader) })
+	return get(ctx, s.of(district), "Cursor", func() (int64, error) { return s.inner.Cursor(ctx, district, reader) })
 }
 
 func (s proxy) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
-	return get(ctx, s.faulty, "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx, districts...) })
+	return get(ctx, s.ofAll(districts), "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx, districts...) })
 }
 
 func (s proxy) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
-	return do(ctx, s.faulty, "SetCursor", func() error { return s.inner.SetCursor(ctx, district, reader, from, to) })
+	return do(ctx, s.of(district), "SetCursor", func() error { return s.inner.SetCursor(ctx, district, reader, from, to) })
 }
 
 func (s proxy) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
-	return get(ctx, s.faulty, "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, life) })
+	return get(ctx, s.of(district), "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, life) })
 }
 
 func (s proxy) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
-	err = do(ctx, s.faulty, "Now", func() (err error) { now, virtual, err = s.inner.Now(ctx); return err })
+	err = do(ctx, s.of(), "Now", func() (err error) { now, virtual, err = s.inner.Now(ctx); return err })
 	if err != nil {
 		return time.Time{}, false, err
 	}
@@ -281,35 +332,35 @@ func (s proxy) Now(ctx context.Context) (now time.Time, virtual bool, err error)
 }
 
 func (s proxy) Advance(ctx context.Context, to time.Time) error {
-	return do(ctx, s.faulty, "Advance", func() error { return s.inner.Advance(ctx, to) })
+	return do(ctx, s.of(), "Advance", func() error { return s.inner.Advance(ctx, to) })
 }
 
 func (s proxy) Directory(ctx context.Context) ([]store.Listing, error) {
-	return get(ctx, s.faulty, "Directory", func() ([]store.Listing, error) { return s.inner.Directory(ctx) })
+	return get(ctx, s.of(), "Directory", func() ([]store.Listing, error) { return s.inner.Directory(ctx) })
 }
 
 func (s proxy) Districts(ctx context.Context, names ...string) ([]store.District, error) {
-	return get(ctx, s.faulty, "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx, names...) })
+	return get(ctx, s.ofAll(names), "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx, names...) })
 }
 
 func (s proxy) Close() error { return s.inner.Close() }
 
 func (s proxy) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
-	return do(ctx, s.faulty, "Summarise", func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) })
+	return do(ctx, s.of(district), "Summarise", func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) })
 }
 
 func (s proxy) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
-	return get(ctx, s.faulty, "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
+	return get(ctx, s.of(q.District), "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
 }
 
 func (s proxy) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
-	return get(ctx, s.faulty, "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district) })
+	return get(ctx, s.of(district), "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district) })
 }
 
 func (s proxy) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s.faulty, "Outdated", func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) })
+	return get(ctx, s.of(district), "Outdated", func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) })
 }
 
 func (s proxy) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
-	return get(ctx, s.faulty, "Count", func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) })
+	return get(ctx, s.of(districts...), "Count", func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) })
 }

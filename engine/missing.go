@@ -1,0 +1,156 @@
+package engine
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// One ward's trouble stays its own. A query about one ward asks the store about no other, except
+// for what its documents mention. A query about many leaves out the wards that do not answer, and
+// names them. A change that needs all wards fails.
+
+// scope returns the logs that a query about all districts covers, sorted: those in which the caller
+// may have a post, as far as their wards answer.
+func (c *call) scope(ctx context.Context) (_ []store.District, err error) {
+	if c.scoped != nil {
+		return c.scoped, nil
+	}
+	var own []string // nil for all
+	if !c.client.isOperator {
+		if own, err = c.client.engine.onlyLogsOf(ctx, c.client.who); err != nil {
+			return nil, err
+		}
+	}
+	if own != nil {
+		c.scoped, err = c.node.Logs(ctx, own...)
+		return c.scoped, wrap(err)
+	}
+	if c.scoped, err = c.answeringLogs(ctx); err != nil || c.client.isOperator {
+		return c.scoped, err
+	}
+	// A ward is not missed by someone who had no post in it when its register was last read.
+	home, org, err := c.client.engine.wardOf(ctx, c.client.who.District)
+	maps.DeleteFunc(c.missing, func(name string, isMissing bool) bool {
+		last := c.client.engine.node.Districts.Cached(name)
+		if !isMissing || last == nil || err != nil || name == home {
+			return false
+		}
+		p := delegatedPost(c.client.who.Officer, home, org, last.Timeline.Latest())
+		return !p.isAuditor && !p.isAdministrator
+	})
+	return c.scoped, err
+}
+
+// answeringLogs returns the logs of all wards that answer, sorted, and notes the others as missing.
+func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
+	all, err := c.node.Logs(ctx)
+	missing, err := node.Missing(err)
+	if err != nil || len(missing) == 0 {
+		return all, wrap(err)
+	}
+	c.noteMissing(missing...)
+	var incomplete []string // the logs of wards that lack another log
+	for _, d := range all {
+		logs, err := c.client.engine.logs(ctx, d.Name)
+		if err != nil {
+			return nil, err
+		}
+		if successor := c.client.engine.continuedBy(ctx, d.Name); successor != "" {
+			logs = append(logs, successor)
+		}
+		if slices.ContainsFunc(logs, func(log string) bool { _, found := slices.BinarySearch(missing, log); return found }) {
+			incomplete = append(incomplete, logs...)
+		}
+	}
+	c.noteMissing(incomplete...)
+	return slices.DeleteFunc(all, func(d store.District) bool { return c.missing[d.Name] }), nil
+}
+
+// logsInScope is [Engine.logs] of e for a query. For "" it returns those of [call.scope].
+func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]string, error) {
+	if district != "" {
+		return e.logs(ctx, district)
+	}
+	all, err := c.scope(ctx)
+	return e.existingDistricts(ctx, namesOf(all)), err
+}
+
+func namesOf(districts []store.District) []string {
+	names := make([]string, len(districts))
+	for i := range districts {
+		names[i] = districts[i].Name
+	}
+	return names
+}
+
+// answers reports whether a district that a document only mentions can be read now. If not, it is
+// noted as missing.
+func (c *call) answers(ctx context.Context, district string) bool {
+	if _, known := c.missing[district]; !known {
+		c.missing[district] = c.node.Reach(ctx, district) != nil
+	}
+	return !c.missing[district]
+}
+
+func (c *call) noteMissing(districts ...string) {
+	for _, name := range districts {
+		c.missing[name] = true
+	}
+}
+
+// missingWards returns the wards that the answer lacks.
+func (c *call) missingWards() (doc view.Missing) {
+	e := c.client.engine
+	if c.projector != nil {
+		c.noteMissing(c.projector.Missing()...)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.missing)) {
+		state := e.node.Districts.Cached(name)
+		if c.missing[name] && (state == nil || state.Timeline.Latest().ContinuedBy() == "") {
+			doc = append(doc, view.MissingDistrict{District: name, Title: e.lastTitle(name).In(c.client.lang)})
+		}
+	}
+	return doc
+}
+
+// lastTitle returns the title of a district as it was last read, or its id. It asks no store.
+func (e *Engine) lastTitle(district string) i18n.Text {
+	if cached, ok := e.names.Load(district); ok {
+		return cached.(*cachedNames).District
+	}
+	return i18n.Verbatim(district)
+}
+
+// errMissing is the error of a call that needs districts which do not answer.
+func errMissing(districts []string) *Error {
+	var names []i18n.Text
+	for _, name := range firstN(districts, maxSuggestions) {
+		names = append(names, i18n.Verbatim(name))
+	}
+	if len(districts) > len(names) {
+		names = append(names, i18n.Verbatim("…"))
+	}
+	return &Error{
+		Kind:    ErrUnavailable,
+		Message: i18n.Textf("lúc này không đọc được dữ liệu của %v", "the data of %v cannot be read right now", i18n.Join(names, ", ")),
+		Hint:    bilingual("thử lại sau, hoặc nêu một địa phương khác", "try again later, or name another district"),
+	}
+}
+
+// unlessMissing returns an error if the call has left out a district.
+func (c *call) unlessMissing() error {
+	var names []string
+	for _, m := range c.missingWards() {
+		names = append(names, m.District)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return errMissing(names)
+}

@@ -1,0 +1,257 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// spreadStore is a store on several machines.
+type spreadStore struct{ *storetest.Faulty }
+
+func (spreadStore) MixesDistricts() bool { return false }
+
+// wardNamed returns the file of another ward, which consults nobody and lets the auditor of the first
+// ward audit it.
+func wardNamed(name string) string {
+	return strings.NewReplacer("district: ward", "district: "+name, `police: ["police:hq"]`, `police: [desk]`+"\n  auditor: [\"ward:office\"]").Replace(ward)
+}
+
+// spreadCity has the ward, the police whom it consults, and the wards "east" and "west".
+func spreadCity(t *testing.T) (*city, spreadStore) {
+	time.Sleep(time.Until(monday))
+	s := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}
+	c := openCity(t, engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar})
+	c.load(strings.Replace(ward, "{chi: [boss]}", "{chi: [boss], em: [auditor]}", 1))
+	c.load(strings.Replace(police, "roles: {", `roles: {auditor: ["ward:office"], `, 1))
+	c.load(wardNamed("east"))
+	c.load(wardNamed("west"))
+	time.Sleep(time.Second) // a record counts only after its instant
+	return c, s
+}
+
+// clerkWorks does what a clerk of a ward does all day, and returns the case that it opens.
+func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
+	t.Helper()
+	ctx, clerk := t.Context(), e.As(engine.Identity{District: district, Officer: "an"})
+	sessions, err := access.New(e, access.Config{})
+	must(t, err)
+	_, _, err = sessions.StartSession(ctx, district, "an")
+	must(t, err)
+	o := opening("")
+	o.At = time.Time{}
+	opened, err := clerk.OpenCase(ctx, o)
+	must(t, err)
+	_, err = clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"})
+	must(t, err)
+	_, err = clerk.Case(ctx, opened.Case)
+	must(t, err)
+	if _, err = clerk.Case(ctx, "no-such-case"); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("%s: an unknown case: %v", district, err)
+	}
+	for _, q := range []engine.Query{{}, {Mine: "an"}, {Text: "tran thi"}} {
+		found, err := clerk.Within("").Cases(ctx, q)
+		if err != nil || found.AsOf.Missing != nil || !slices.ContainsFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == opened.Case }) {
+			t.Errorf("%s: %+v: %+v, %v", district, q, found, err)
+		}
+	}
+	_, err = clerk.Within("").Districts(ctx)
+	must(t, err)
+	_, err = clerk.Report(ctx, view.ReportQuery{})
+	must(t, err)
+	_, err = clerk.Within("").Overview(ctx)
+	must(t, err)
+	return opened.Case
+}
+
+func TestAClerkAsksAboutTheirWardOnly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := spreadCity(t)
+		defer running(t, c.Engine)()
+		time.Sleep(1500 * time.Millisecond) // between two rounds
+		s.Inject(storetest.Fault{})
+		clerkWorks(t, c.Engine, "east")
+		if got := s.Asked(); !slices.Equal(got, []string{"east"}) {
+			t.Errorf("the store was asked about %q", got)
+		}
+	})
+}
+
+// The police are down, and so is every call across districts.
+func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
+	for _, fault := range []storetest.Fault{{District: "police"}, {District: "police", Hang: true}} {
+		for _, isNewNode := range []bool{false, true} {
+			t.Run(fmt.Sprintf("hangs=%t/new node=%t", fault.Hang, isNewNode), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					c, s := spreadCity(t)
+					ctx := t.Context()
+					answered, waiting := now(c), now(c)
+					_, err := c.Do(ctx, answered, engine.Command{Event: "consult", Actor: "an"})
+					must(t, errors.Join(err, c.Settle(ctx)))
+					early := clerkWorks(t, c.Engine, "west")
+					due := c.row("west", early).Visit.Due
+					time.Sleep(time.Until(due) - time.Minute)
+					if s.Inject(fault); isNewNode {
+						c = openCity(t, engine.Config{Store: s})
+						_, err := c.Now(ctx) // judges the clock, under a mutex at which a bubble cannot wait
+						must(t, err)
+					}
+					defer running(t, c.Engine)()
+					time.Sleep(5 * time.Second)
+
+					if h, err := c.Health(ctx); err != nil || !slices.Equal(h.Missing, []string{"police"}) || h.Failures == 0 {
+						t.Errorf("health: %+v, %v", h, err)
+					}
+					if p, err := c.Progress(ctx); err != nil || !slices.Equal(p.Missing, []string{"police"}) || len(p.Positions) != 3 {
+						t.Errorf("progress: %+v, %v", p, err)
+					}
+					start := time.Now()
+					_, err = c.Do(ctx, waiting, engine.Command{Event: "consult", Actor: "an"}) // a message that cannot arrive
+					must(t, err)
+					clerkWorks(t, c.Engine, "east")
+					clerkWorks(t, c.Engine, "west")
+					for _, id := range []string{answered, waiting} {
+						if doc, err := c.Case(ctx, id); err != nil || len(doc.Children) != 1 || len(doc.AsOf.Missing) != 1 {
+							t.Errorf("a case with a child at the police: %+v, %v", doc.AsOf, err)
+						}
+					}
+					if doc, err := c.Cases(ctx, engine.Query{}); err != nil || len(doc.Cases) != 2 || len(doc.AsOf.Missing) != 1 {
+						t.Errorf("their list: %+v, %v", doc, err)
+					}
+					_, err = c.District(ctx)
+					must(t, err)
+					if took := time.Since(start); took > 0 {
+						t.Errorf("work in the other wards waited for %s", took)
+					}
+
+					namesWhatItLacks(t, c.Operator())
+					namesWhatItLacks(t, c.As(engine.Identity{District: "ward", Officer: "em"}).Within(""))
+					if _, err := c.Operator().Case(ctx, "0002"); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
+						t.Errorf("the end of a number, which may be the police's too: %v", err)
+					}
+					short, cancel := context.WithTimeout(ctx, time.Second)
+					defer cancel()
+					if _, err := c.Within("police").Cases(short, engine.Query{}); !errors.Is(err, engine.ErrUnavailable) {
+						t.Errorf("the police's own list: %v", err)
+					}
+
+					time.Sleep(time.Until(due) + time.Second)
+					if got := kinds(c.journal("west", early)); !strings.HasSuffix(got, "expired") {
+						t.Errorf("a second after its due: %s", got)
+					}
+
+					s.Inject(storetest.Fault{})
+					time.Sleep(15 * time.Second)
+					if doc, err := c.Operator().Overview(ctx); err != nil || doc.Missing != nil || len(doc.Districts) != 4 {
+						t.Errorf("when the police are back: %+v, %v", doc.Missing, err)
+					}
+					if n := len(c.rows("police")); n != 2 {
+						t.Errorf("%d children at the police", n)
+					}
+					time.Sleep(time.Minute) // for the calls that still hang
+				})
+			})
+		}
+	}
+}
+
+// namesWhatItLacks checks the documents about all wards while the police are down.
+func namesWhatItLacks(t *testing.T, c *engine.Client) {
+	t.Helper()
+	ctx, start := t.Context(), time.Now()
+	check := func(doc view.Document, missing view.Missing, wards int, err error) {
+		t.Helper()
+		if err != nil || len(missing) != 1 || missing[0].District != "police" || wards < 2 {
+			t.Errorf("%T: %d wards, lacks %v, %v", doc, wards, missing, err)
+		} else if text := doc.Text(i18n.EN); !strings.Contains(text, "Incomplete: the data of police cannot be read") {
+			t.Errorf("%T: %s", doc, text)
+		}
+		if took := time.Since(start); took > time.Second {
+			t.Errorf("%T took %s", doc, took)
+		}
+		start = time.Now()
+	}
+	overview, err := c.Overview(ctx)
+	check(overview, overview.Missing, len(overview.Districts), err)
+	list, err := c.Cases(ctx, engine.Query{})
+	check(list, list.AsOf.Missing, len(list.AsOf.Positions), err)
+	report, err := c.Report(ctx, view.ReportQuery{})
+	check(report, report.AsOf.Missing, len(report.Districts), err)
+	districts, err := c.Districts(ctx)
+	check(districts, districts.AsOf.Missing, len(districts.Districts), err)
+	coverage, err := c.Coverage(ctx)
+	check(coverage, coverage.Missing, len(coverage.Districts), err)
+}
+
+// lockedStore is a store in which the writes of some districts hang, as under a lock, while they
+// can be read.
+type lockedStore struct {
+	store.Store
+	isLocked func(district string) bool
+}
+
+func (s lockedStore) MixesDistricts() bool { return false }
+
+func (s lockedStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	if s.isLocked(changes[0].Row.District) {
+		time.Sleep(10 * time.Second)
+		return nil, fmt.Errorf("%w: locked", store.ErrUnavailable)
+	}
+	return s.Store.Commit(ctx, changes)
+}
+
+// More wards are locked than are worked on at a time. One of them is asked for an opinion by the ward.
+func TestTimersFireBesideLockedWards(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := spreadCity(t)
+		for i := range 10 {
+			c.load(wardNamed(fmt.Sprint("locked-", i)))
+			time.Sleep(time.Millisecond)
+			clerkWorks(t, c.Engine, fmt.Sprint("locked-", i))
+		}
+		time.Sleep(4 * time.Second)
+		id, asking := now(c), now(c)
+		due := c.row("ward", id).Visit.Due
+		time.Sleep(time.Until(due) - 8*time.Second)
+		isLocked := func(district string) bool { return district == "police" || strings.HasPrefix(district, "locked-") }
+		locked := openCity(t, engine.Config{Store: lockedStore{s, isLocked}})
+		stop := running(t, locked.Engine)
+		_, err := locked.Do(t.Context(), asking, engine.Command{Event: "consult", Actor: "an"})
+		must(t, err)
+		time.Sleep(time.Until(due) + 100*time.Millisecond)
+		if got := kinds(c.journal("ward", id)); got != "opened expired" {
+			t.Errorf("just after its due: %s", got)
+		}
+		stop()
+		time.Sleep(time.Minute) // for the commits that still hang
+	})
+}
+
+func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := spreadCity(t)
+		asked, err := c.Do(t.Context(), now(c), engine.Command{Event: "consult", Actor: "an"})
+		must(t, errors.Join(err, c.Settle(t.Context())))
+		s.Inject(storetest.Fault{District: "ward"})
+		expert := c.As(engine.Identity{District: "police", Officer: "dung"})
+		if doc, err := expert.Case(t.Context(), asked.Number+".1"); err != nil || len(doc.AsOf.Missing) != 1 {
+			t.Errorf("%+v, %v", doc.AsOf, err)
+		}
+		_, err = expert.Do(t.Context(), asked.Number+".1", engine.Command{Event: "agree"})
+		must(t, err)
+	})
+}
