@@ -8,6 +8,7 @@
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME)
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
+#   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
@@ -227,6 +228,12 @@ bucket() {
   MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/paperbucket ./cmd/motcua
 }
 
+seals() {
+  export MOTCUA_REWRITES=${MOTCUA_REWRITES:-10000}
+  say "$MOTCUA_REWRITES rewrites of sealed history"
+  go test -count=1 -timeout 60m -v -run Rewrites ./engine/internal/replay
+}
+
 go_install() {
   say "go install"
   go mod download
@@ -252,7 +259,7 @@ case "${1:-}" in
   "") everything ;;
   race) race_all ;;
   install) go_install ;;
-  bucket | crash | cities | nodes | citus | fuzz | bench) "$1" ;;
+  bucket | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -23,9 +24,39 @@ import (
 // and names the first discrepancy. It decides every entry again. It only reads, and
 // nobody may write meanwhile. If papers is not nil, the files that it holds are compared
 // with what was handed in. The error reports a failure of the store, not a discrepancy.
+//
+// This proves that the store agrees with itself. Only [AuditSealed] can tell that it was not
+// rewritten.
 func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (view.Audit, error) {
-	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers})
+	return AuditSealed(ctx, s, papers, nil)
+}
+
+// AuditSealed is [AuditStore] that also holds the store against the seals that a witness took from
+// it: each log and register must begin with what each seal covers, and no later command or record
+// may be dated more than five minutes before the seal was received. If seals cannot be read, the
+// error is ErrInvalid.
+func AuditSealed(ctx context.Context, s store.Store, papers store.Papers, seals seal.Archive) (view.Audit, error) {
+	if seals != nil {
+		seals = callersArchive{seals}
+	}
+	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers}, seals)
 	return v, wrap(err)
+}
+
+// callersArchive turns the errors of an archive into ErrInvalid, so that none is blamed on the store.
+type callersArchive struct{ archive seal.Archive }
+
+func (a callersArchive) Districts() ([]string, error) { return orInvalid(a.archive.Districts()) }
+
+func (a callersArchive) Seals(district string) ([]seal.Kept, error) {
+	return orInvalid(a.archive.Seals(district))
+}
+
+func orInvalid[T any](v T, err error) (T, error) {
+	if err != nil {
+		err = invalid(err)
+	}
+	return v, err
 }
 
 // Audit checks that each entry of a case was decided by the rules, and that its journal, row and
@@ -52,7 +83,7 @@ func (c *Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err
 	if err != nil {
 		return doc, err
 	}
-	doc.Audit, err = replay.Audit(s)
+	doc.Audit, err = replay.Audit(s, nil)
 	return doc, wrap(err)
 }
 
@@ -159,6 +190,43 @@ func (s *auditSource) Summaries(district string) iter.Seq2[store.Summary, error]
 	return store.AllSummaries(s.ctx, s.store, district)
 }
 
+func (s *auditSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }
+
+func (s *auditSource) Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error) {
+	before := key
+	for i := range slices.Backward(before.Case[:]) { // subtracts 1; no case has the zero id
+		if before.Case[i]--; before.Case[i] != 0xff {
+			break
+		}
+	}
+	rows, err := s.store.Summaries(s.ctx, store.SummaryQuery{District: district, After: &before, Limit: 1})
+	if err != nil || len(rows) == 0 || rows[0].PageKey(store.ByOpening).Compare(key) != 0 {
+		return row, false, err
+	}
+	return rows[0], node.IsObsolete(&rows[0]), nil
+}
+
+func (s *auditSource) SummaryCursor(district string) (int64, error) {
+	return node.SummaryCursor(s.ctx, s.store, district)
+}
+
+func (s *auditSource) Count(district string, by store.Grouping) ([]store.Count, error) {
+	counts, err := s.store.Count(s.ctx, []string{district}, virtualEpoch, by) // nothing was late by then
+	return counts[district], err
+}
+
+func (s *auditSource) Names(district string) (notes []store.Note, isCurrent bool, err error) {
+	if notes, err = s.store.Notes(s.ctx, node.NameKind, district); err != nil {
+		return nil, false, err
+	}
+	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
+		return nil, false, err
+	}
+	return slices.DeleteFunc(notes, func(n store.Note) bool { return n.Name == "" }), true, nil // without the district's title
+}
+
+func (s *auditSource) IsLive() bool { return s.live != nil }
+
 func (s *auditSource) NumberResolves(row *store.Row) (bool, error) {
 	id, err := s.store.CaseByNumber(s.ctx, row.District, row.Number)
 	if errors.Is(err, store.ErrNotFound) {
@@ -214,10 +282,7 @@ func (s *auditSource) PaperDigest(commitment casefile.Commitment) (digest []byte
 	return sum.Sum(nil), errors.Join(err, p.Close())
 }
 
-func (s *auditSource) IsAuditCopy() (bool, error) {
-	c, err := copyInfo(s.ctx, s.store)
-	return c.ForAudit, err
-}
+func (s *auditSource) Copy() (store.Copy, error) { return copyInfo(s.ctx, s.store) }
 
 // Check runs the store's own check, if it has one and nobody writes to it.
 func (s *auditSource) Check() error {

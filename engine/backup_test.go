@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -186,7 +188,8 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	if theirs, err := is.store.Secret(t.Context(), "ward"); err != nil || string(ours) == string(theirs) {
 		t.Error("it has the secret", err)
 	}
-	if notes, err := is.store.Notes(t.Context(), "", ""); err != nil || len(notes) > 0 {
+	isSeal := func(n store.Note) bool { _, err := seal.Parse(string(n.Value)); return err == nil }
+	if notes, err := is.store.Notes(t.Context(), "", ""); err != nil || len(slices.DeleteFunc(notes, isSeal)) > 0 {
 		t.Errorf("it has notes %v, %v", notes, err)
 	}
 	v, err := engine.AuditStore(t.Context(), is.store, nil) // a store in memory cannot say that values were left out

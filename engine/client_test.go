@@ -270,6 +270,7 @@ func (p *probed) questions() []question {
 			return c.Answer(ctx, engine.Result{District: "other", Case: ref, Entry: casefile.Entry{Seq: 1}})
 		}},
 		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Audit(ctx, "") }},
+		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Prove(ctx, ref, engine.ProofOptions{}) }},
 		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Audit(ctx, ref) }},
 		{"Calendar", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "") }},
 		{"Calendar, by version", refused, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "none") }},

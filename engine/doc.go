@@ -43,7 +43,8 @@
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Coverage].
 //   - Turn what people type into ids: [Client.Resolve].
-//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Client.Audit], [AuditStore].
+//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup].
+//   - Audit: [Client.Audit], [AuditStore], [Engine.Seal], [AuditSealed], [Client.Prove], [VerifyProof].
 //
 // To see how a command reaches the disk, read execute in do.go.
 //
@@ -69,7 +70,8 @@
 //     the first answer; with other content it is refused. Only accepted commands are
 //     remembered.
 //  8. Nothing is rewritten. Journals are append-only hash chains. They hold commitments to
-//     personal values; the values themselves are stored outside the chain.
+//     personal values; the values themselves are stored outside the chain. Each district's
+//     log and register are sealed by checkpoints that somebody else keeps.
 //
 // # How the laws are tested
 //
@@ -80,14 +82,15 @@
 //   - Due instants are right and proven: a naive count by minute and by day that shares
 //     no code, and a jurist's questions as scenarios of package enginetest.
 //   - An audit names altered history: rows, columns and bytes are altered one by one.
+//     Generated rewrites of sealed history are caught, and honest ones pass (./test.sh seals).
 //   - Deliberate misconduct is found and its honest twin is not: simulated cities
 //     (motcua-lab simulate --score).
 //
 // # Limits
 //
 // Findings read one case's journal, or a district's log for the habits of offices. What no
-// journal shows is listed as not measurable. Logs are not sealed yet, so someone who can
-// rewrite a whole journal with new hashes is not detected. The time limits and provisions
+// journal shows is listed as not measurable. Someone who rewrites a history with new hashes
+// is detected only by seals that a witness took before. The time limits and provisions
 // in the catalogue come from public sources; each file lists under unverified what no
 // jurist has confirmed.
 package engine

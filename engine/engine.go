@@ -42,6 +42,7 @@ type caches struct {
 	recent    sync.Map // *cachedActivity by ward
 	districts sync.Map // *cachedDistrict by districtKey
 	lists     listCache
+	sealing   chan struct{} // semaphore of one slot
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
@@ -63,7 +64,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	e := &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: new(caches)}
+	e := &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: &caches{sealing: make(chan struct{}, 1)}}
 	if err := n.Guard(ctx, e.guard()); err != nil {
 		return nil, wrap(err)
 	}

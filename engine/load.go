@@ -296,7 +296,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 			return out, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveNames(ctx, f)); err != nil {
+	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveTitle(ctx, f)); err != nil {
 		return out, err
 	}
 	return out, e.correctOpenCases(ctx, &out)
@@ -413,11 +413,12 @@ func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error
 // they are in force for everything that follows.
 var virtualEpoch = time.Unix(0, 0).UTC()
 
-// recordFile appends the differences between a file and its district's register.
+// recordFile appends the differences between a file and its district's register. It stores the
+// names that the file gives, and erases those that it no longer gives to officers it lists.
 func (e *Engine) recordFile(
 	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string,
 ) (registerUpdate, error) {
-	return e.appendToRegister(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
+	return e.appendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
 		return s.RecordsForFile(f, cal, framework, by, now)
 	})
 }
@@ -446,6 +447,7 @@ func (e *Engine) appendAt(
 		state, err := e.node.Districts.Refresh(ctx, district)
 		if errors.Is(err, node.ErrNoDistrict) {
 			state, err = e.node.Districts.Empty(district), nil
+			state.Virtual = e.virtual
 		}
 		if err != nil {
 			return out, wrap(err)

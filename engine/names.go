@@ -4,11 +4,17 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -60,7 +66,7 @@ func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
 }
 
 // ForgetOfficer erases the name and login of an officer in the whole ward of the client. Their
-// id stays in the journals. It returns ErrNotFound if no name is stored.
+// id stays in the journals, and the register records the erasure. It returns ErrNotFound if no name is stored.
 func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
 	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
@@ -76,78 +82,119 @@ func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
 	return q.forgetOfficer(ctx, district, officer)
 }
 
-func (e *Engine) forgetOfficer(ctx context.Context, district, officer string) error {
-	logs, err := e.logs(ctx, district)
+func (c *call) forgetOfficer(ctx context.Context, district, officer string) error {
+	if officer == "" || store.CheckNotes(district, []store.Note{{Kind: node.NameKind, Name: officer}}) != nil {
+		return c.noName(ctx, district, officer)
+	}
+	by, err := c.authorIn(ctx, district)
+	if err != nil {
+		return err
+	}
+	logs, err := c.logs(ctx, district)
 	if err != nil {
 		return err
 	}
 	erased := false
 	for _, log := range logs {
-		e.names.Delete(log)
-		n, err := e.displayNames(ctx, log)
-		if err != nil {
+		_, err := c.store.Note(ctx, node.NameKind, log, officer)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return wrap(err)
+		}
+		erased = erased || err == nil
+		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
+		if _, err := c.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
 			return err
 		}
-		if _, ok := n.Officers[officer]; !ok {
-			continue
-		}
-		if err := e.putNames(ctx, log, []store.Note{{Kind: node.NameKind, Name: officer}}); err != nil {
-			return err
-		}
-		erased = true
 	}
 	if !erased {
-		message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, e.districtTitle(ctx, district))
-		return &Error{Kind: ErrNotFound, Message: message}
+		return c.noName(ctx, district, officer)
 	}
 	return nil
 }
 
-// saveNames stores the display names that a file gives, and erases those that it no longer
-// gives to officers it lists. It does the same in the districts that the file continues,
-// whose cases the same people handle.
-func (e *Engine) saveNames(ctx context.Context, f *organisation.File) error {
-	for _, district := range append([]string{f.District}, f.Continues...) {
-		if err := e.saveNamesIn(ctx, district, f); err != nil {
-			return err
+func (c *call) noName(ctx context.Context, district, officer string) error {
+	message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, c.districtTitle(ctx, district))
+	return &Error{Kind: ErrNotFound, Message: message}
+}
+
+// appendWithNames is appendToRegister that also gives officers their names; the zero Person erases
+// one. The register gets the commitments first. If storing the names then fails, an audit reports
+// them until the call is repeated.
+func (e *Engine) appendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	var notes []store.Note
+	update, err := e.appendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
+		records, err := changes(s, now)
+		if err != nil {
+			return nil, err
 		}
+		var names register.Names
+		if names, notes, err = e.renamed(ctx, s, people); err != nil {
+			return nil, err
+		}
+		return s.WithNames(records, names, by, now)
+	})
+	if err != nil {
+		return update, err
 	}
-	return nil
+	return update, e.putNames(ctx, district, notes)
 }
 
-func (e *Engine) saveNamesIn(ctx context.Context, district string, f *organisation.File) error {
-	stored, err := e.store.Notes(ctx, node.NameKind, district)
+// renamed returns the commitments to record and the notes to write, so that officers have their names.
+func (e *Engine) renamed(
+	ctx context.Context, s *register.State, people map[string]organisation.Person,
+) (changes register.Names, notes []store.Note, err error) {
+	stored, err := e.store.Notes(ctx, node.NameKind, s.District)
 	if err != nil {
-		return wrap(err)
+		return nil, nil, err
 	}
 	old := map[string][]byte{}
 	for _, n := range stored {
 		old[n.Name] = n.Value
 	}
-	var changed []store.Note
-	set := func(id string, isEmpty bool, v any) error {
-		var value []byte
-		if !isEmpty {
-			if value, err = json.Marshal(v); err != nil {
-				return err
+	changes = register.Names{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		var name register.Name
+		_ = json.Unmarshal(old[id], &name) // one that cannot be read is replaced
+		note := store.Note{Kind: node.NameKind, Name: id}
+		switch {
+		case people[id] == organisation.Person{}:
+			if s.Names()[id] != "" {
+				changes[id] = ""
 			}
+		case name.Person == people[id] && name.Commitment() == s.Names()[id]:
+			continue
+		default:
+			name = register.Name{Person: people[id], Salt: make([]byte, 32)}
+			if _, err := io.ReadFull(e.config.Random, name.Salt); err != nil {
+				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
+			}
+			changes[id] = name.Commitment()
+			note.Value, _ = json.Marshal(name) // strings and bytes cannot fail
 		}
-		if !bytes.Equal(old[id], value) {
-			changed = append(changed, store.Note{Kind: node.NameKind, Name: id, Value: value})
+		if !bytes.Equal(note.Value, old[id]) {
+			notes = append(notes, note)
 		}
+	}
+	return changes, notes, nil
+}
+
+// saveTitle stores the title that a file gives its district.
+func (e *Engine) saveTitle(ctx context.Context, f *organisation.File) error {
+	note := store.Note{Kind: node.NameKind}
+	if !f.Title.IsZero() {
+		note.Value, _ = json.Marshal(f.Title) // strings cannot fail
+	}
+	old, err := e.store.Note(ctx, node.NameKind, f.District, "")
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return wrap(err)
+	}
+	if bytes.Equal(old, note.Value) {
 		return nil
 	}
-	if district == f.District { // a continued district keeps its own title
-		if err := set("", f.Title.IsZero(), f.Title); err != nil {
-			return err
-		}
-	}
-	for id, p := range f.People() {
-		if err := set(id, p == organisation.Person{}, p); err != nil {
-			return err
-		}
-	}
-	return e.putNames(ctx, district, changed)
+	return e.putNames(ctx, f.District, []store.Note{note})
 }
 
 func (e *Engine) putNames(ctx context.Context, district string, notes []store.Note) error {

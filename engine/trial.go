@@ -177,12 +177,10 @@ func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.M
 
 // amend adds the facts of a partial file, and further changes, to a district's register.
 func (e *Engine) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	if _, err := e.appendToRegister(ctx, district, func(s *register.State, at time.Time) ([]register.Record, error) {
+	_, err := e.appendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)
-	}); err != nil {
-		return err
-	}
-	return e.saveNamesIn(ctx, district, f)
+	})
+	return err
 }

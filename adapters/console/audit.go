@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -19,9 +20,11 @@ type auditPage struct {
 }
 
 // auditResult is the outcome of an audit. Discrepancy describes the first mismatch, if
-// any.
+// any. Otherwise Verdict is what was proved, and Limit what was not.
 type auditResult struct {
 	Entries, Cases int64
+	Verdict, Limit string
+	Findings       []string
 	Fingerprint    string
 	Discrepancy    string
 	CaseURL        string // the case with the discrepancy
@@ -93,10 +96,15 @@ func (req *request) auditedDistrict() (string, error) {
 
 func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: view.ShortFingerprint(verdict.Fingerprint)}
+	result.Verdict, result.Limit, _ = strings.Cut(verdict.Verdict.In(req.lang), ". ")
+	for _, f := range verdict.Findings {
+		if f.Check != view.CheckRestore { // the page lists epochs by themselves
+			result.Findings = append(result.Findings, view.Capitalise(f.Message.In(req.lang)))
+		}
+	}
 	if b := verdict.FirstDiscrepancy; b != nil {
-		result.Discrepancy = b.Message.In(req.lang)
+		result.Discrepancy = b.Text().In(req.lang)
 		if b.Case != "" {
-			result.Discrepancy = req.say("hồ sơ %s, mục %d: ", "case %s, entry %d: ", cmp.Or(b.Number, b.Case), b.Seq) + result.Discrepancy
 			result.CaseURL = "/cases/" + cmp.Or(b.Number, b.Case)
 		}
 	}

@@ -44,6 +44,9 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 		if row.Auto {
 			row.Actor = say(lang, "tự động", "automatic")
 		}
+		if e.Channel == casefile.ChannelCommandLine {
+			row.Actor += say(lang, " (từ dòng lệnh)", " (from the command line)")
+		}
 		for _, paper := range e.Brief.Papers {
 			row.Papers = append(row.Papers, paperLink{paper.Title, paperURL(doc.Number, e.Seq, paper)})
 		}

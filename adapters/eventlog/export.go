@@ -246,6 +246,7 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 		attrs = appendString(attrs, "org:resource", qualify(c.District, e.Actor))
 	}
 	attrs = appendString(attrs, "motcua:by", by)
+	attrs = appendString(attrs, "motcua:channel", string(e.Channel))
 	whom := e.For
 	if whom != casefile.Applicant {
 		whom = qualify(c.District, whom)

@@ -46,13 +46,13 @@ func (c *call) within(district string) *engine.Client {
 // callKey is the context key of the call.
 type callKey struct{}
 
-// beginCall is the huma middleware that creates the call. It rejects anonymous callers
-// and repeated query parameters, and reads the body unless it is a streamed upload.
+// beginCall is the huma middleware that creates the call. It rejects repeated query
+// parameters and, unless the operation is public, anonymous callers. It reads the body unless it is a streamed upload.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
 	var signedIn bool
-	if c.caller, signedIn = Caller(r.Context()); !signedIn {
+	if c.caller, signedIn = Caller(r.Context()); !signedIn && !isPublic(c.operation) {
 		s.reject(w, r, web.CodeSignedOut)
 		return
 	}

@@ -109,8 +109,14 @@ func (o *operation) describe(s *server) huma.Operation {
 	if o.id == "case-open" {
 		op.DefaultStatus = http.StatusCreated
 	}
+	if o.right == anybody {
+		op.Security = []map[string][]string{{}}
+	}
 	return op
 }
+
+// isPublic reports whether an operation needs no sign-in. Only then does it override the API's security.
+func isPublic(op *huma.Operation) bool { return op.Security != nil }
 
 // tag returns the OpenAPI tag of an operation: the first segment of its path.
 func (o *operation) tag() string { return strings.Split(o.path, "/")[1] }
@@ -210,6 +216,9 @@ func (s *server) serveDocs(examples map[string]example) error {
 			Operation: s.humaOperation(o), Title: o.summary,
 			Request:  indentJSON(examples[o.id].Request),
 			Response: indentJSON(examples[o.id].Response),
+		}
+		if o.right == anybody {
+			doc.Right = text("không cần đăng nhập", "none; no sign-in is needed")
 		}
 		for _, r := range engine.Rights {
 			if r.Operation == o.right {

@@ -51,7 +51,10 @@ var operationDescriptions = map[string]string{
 
 	"report": "Analyses the district's journals over a period. A finding is something to check, not an accusation, and officers are never ranked.",
 	"district-audit": "Decides every entry again from the register and the procedure, and compares the result and its hash with what is stored. " +
-		"A discrepancy also gets status 200: read `ok`.",
+		"A discrepancy also gets status 200: read `ok`. A server has no witness's seals, so this cannot rule out a rewritten history.",
+	"seal-list": "Needs no sign-in. A witness asks for the seal of each. A district that another has taken over still has its own.",
+	"district-seal": "Needs no sign-in, so that the operator cannot shut a witness out by withdrawing its account. A seal reveals only how many " +
+		"entries and register records there are. Keep `seal` together with your own time of receipt.",
 	"case-audit": "Checks one case as the audit of a district does, and adds the hash of each entry.",
 	"coverage":   "Compares all districts. A district's figures are given only if the caller may see its report.",
 }

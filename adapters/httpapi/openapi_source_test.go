@@ -57,6 +57,7 @@ func (s *sourceCode) closedSets() []closedSet {
 	}
 	faultCodes := s.faultCodes()
 	return []closedSet{
+		ofType("AuditCheck", "One of the checks of an audit, and what it holds to be so.", "view.Check"),
 		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause"),
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
 		ofType("DeadlineClass", "What an expiry or a warning means.", "casefile.DeadlineClass", "view.DeadlineEvent.Class"),

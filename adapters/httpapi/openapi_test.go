@@ -54,6 +54,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
 	{"district-audit", "chi", http.MethodGet, "/districts/xa-a/audit", ""},
 	{"case-audit", "chi", http.MethodGet, "/cases/xa-a-261116-0001/audit", ""},
+	{"seal-list", "an", http.MethodGet, "/seals", ""},
+	{"district-seal", "an", http.MethodGet, "/districts/xa-a/seal?since=1", ""},
 	{"coverage", "an", http.MethodGet, "/coverage", ""},
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", ward("xa-a", "Nguyễn An")},
 	{"token-new", "an", http.MethodPost, "/tokens", `{"days": 90}`},

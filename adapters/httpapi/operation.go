@@ -19,6 +19,9 @@ type operation struct {
 	summary i18n.Text
 }
 
+// anybody is the right of an operation that needs no sign-in.
+const anybody engine.Operation = "anybody"
+
 // operations defines the routes, the OpenAPI description and the reference page, which
 // keeps this order.
 var operations = []operation{
@@ -119,6 +122,10 @@ var operations = []operation{
 		text("Kiểm tra lại nhật ký của địa phương: quyết định lại từng mục", "Audit a district: recompute every entry of its journals")},
 	{"case-audit", http.MethodGet, "/cases/{case}/audit", engine.OpAudit, handle((*call).auditCase),
 		text("Kiểm tra lại một hồ sơ", "Audit a case")},
+	{"seal-list", http.MethodGet, "/seals", anybody, handle((*call).listSealedLogs),
+		text("Các địa phương có niêm phong", "List the districts that have a seal")},
+	{"district-seal", http.MethodGet, "/districts/{district}/seal", anybody, handle((*call).showSeal),
+		text("Niêm phong của nhật ký lúc này, để người khác giữ", "Seal a district's log as it is now, for a witness to keep")},
 	{"coverage", http.MethodGet, "/coverage", engine.OpProcedureShow, handle((*call).showCoverage),
 		text("Địa phương nào có thủ tục nào, làm ra sao", "Show which districts use which procedures, and how well")},
 }

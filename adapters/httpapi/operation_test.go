@@ -22,6 +22,7 @@ var notServed = map[string]string{
 	"Duplicates":   "the notice in the answer to an opening names them",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
 	"Overview":     "it is the picture on one page; a program has /reports and /coverage",
+	"Prove":        "a proof rests on a witness's seal, which a server does not have",
 	"Resolve":      "it guesses what people mean, and a program says it",
 	"Slip":         "slips are printed from pages and from the command line",
 	"Trial":        "whoever drafts a procedure does so on pages, which keep the draft",

@@ -43,3 +43,15 @@ func (c *call) auditDistrict(in *struct{ DistrictParam }) (doc view.Audit, err e
 func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error) {
 	return c.client.Audit(c.ctx(), in.Case)
 }
+
+func (c *call) listSealedLogs(*struct{}) (view.SealedLogs, error) {
+	return c.engine.SealedLogs(c.ctx())
+}
+
+func (c *call) showSeal(in *struct {
+	DistrictParam
+	Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
+	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The same for the register"`
+}) (view.Seal, error) {
+	return c.engine.Seal(c.ctx(), in.District, view.SealSizes{Entries: in.Since, Records: in.RegisterSince})
+}

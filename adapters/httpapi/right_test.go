@@ -58,6 +58,8 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"report":            {http.MethodGet, "/reports/{district}", ""},
 	"district-audit":    {http.MethodGet, "/districts/{district}/audit", ""},
 	"case-audit":        {http.MethodGet, "/cases/{case}/audit", ""},
+	"seal-list":         {http.MethodGet, "/seals", ""},
+	"district-seal":     {http.MethodGet, "/districts/xa-c/seal", ""},
 	"coverage":          {http.MethodGet, "/coverage", ""},
 	"token-list":        {http.MethodGet, "/tokens?district={district}", ""},
 	"token-new":         {http.MethodPost, "/tokens", `{"days": 1}`},
@@ -110,6 +112,12 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		q, there := sampleRequests[id]
 		if !there {
 			t.Errorf("nobody tries %s: add a request to it", id)
+			continue
+		}
+		if right == "anybody" {
+			if a := w.send(t, "", q.method, "/api/v1"+q.path, q.body); a.Code != http.StatusOK {
+				t.Errorf("%s needs a sign-in: %d", id, a.Code)
+			}
 			continue
 		}
 		row := &engine.Rights[slices.IndexFunc(engine.Rights, func(r engine.Right) bool { return r.Operation == right })]

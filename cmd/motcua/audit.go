@@ -3,25 +3,44 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(a *app) *cobra.Command {
 	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
-		"Verify or export the journals"),
-		auditReplayCmd(a), auditExportCmd(a))
+		"Verify, seal or export the journals"),
+		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	var folder, until string
+	c := &cobra.Command{
 		Use:   "replay",
 		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Replay all journals and report the first entry that does not match"),
+		Long: a.Say(`Quyết định lại từng mục nhật ký và so với những gì đã lưu. Như thế chỉ biết cơ sở dữ liệu có nhất quán không.
+Với --seals, lệnh còn đối chiếu với các niêm phong mà motcua audit witness đã giữ, nên phát hiện được nhật ký bị viết lại,
+cắt bớt hay ghi lùi ngày. Mã thoát là 1 nếu có chỗ không khớp.`,
+			`Decide every entry again, and compare the result with what is stored. That shows only whether the
+database agrees with itself. With --seals it is also held against the seals that motcua audit witness has
+kept, which shows a history that was rewritten, cut or back-dated. The exit status is 1 if anything
+disagrees.`),
 		Example: `  motcua audit replay
-  motcua audit replay --db backup.db`,
+  motcua audit replay --db audit.db --seals seals`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			seals, err := openSeals(folder)
+			if err == nil && until != "" {
+				seals, err = receivedUntil(seals, until)
+			}
+			if err != nil {
+				return err
+			}
 			papers, err := a.Papers(a.DB)
 			if err != nil {
 				return err
@@ -31,7 +50,7 @@ func auditReplayCmd(a *app) *cobra.Command {
 				return err
 			}
 			defer st.Close()
-			v, err := engine.AuditStore(c.Context(), st, papers)
+			v, err := engine.AuditSealed(c.Context(), st, papers, seals)
 			if err != nil {
 				return err
 			}
@@ -41,4 +60,33 @@ func auditReplayCmd(a *app) *cobra.Command {
 			return cli.ErrRejected
 		},
 	}
+	f := a.Flags(c)
+	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Hold the database against the seals in this folder")
+	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Leave out the seals received after this time, which are newer than the copy")
+	return c
+}
+
+// openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.
+func openSeals(folder string) (seal.Archive, error) {
+	if folder == "" {
+		return nil, nil
+	}
+	districts, err := sealfolder.Folder(folder).Districts()
+	switch {
+	case err != nil:
+		return nil, cli.ReadError(folder, err)
+	case len(districts) == 0:
+		return nil, cli.BadInput("%q không có niêm phong nào; nêu thư mục mà motcua audit witness ghi vào",
+			"%q has no seals; name the folder that motcua audit witness writes to", folder)
+	}
+	return sealfolder.Folder(folder), nil
+}
+
+// receivedUntil applies the flag --until.
+func receivedUntil(seals seal.Archive, until string) (seal.Archive, error) {
+	if seals == nil {
+		return nil, cli.MissingFlag("--seals")
+	}
+	at, err := view.ParseAsOf(until, calendar.Vietnam)
+	return seal.Until(seals, at), err
 }

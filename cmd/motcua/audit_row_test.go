@@ -20,7 +20,7 @@ var unchecked = map[string]string{
 	"copy":             "one at audit", // it has a row in a copy only
 	"note":             "district_id district kind name value",
 	"tally":            "district_id grouping_id procedure month unit outcome found cases settled late",
-	"district":         "fence lease_owner lease_until",
+	"district":         "fence lease_owner lease_until epoch_at",
 	"clock":            "one", // its schema allows one value
 	"goose_db_version": "id version_id is_applied tstamp",
 	"sqlite_sequence":  "name seq",

@@ -22,9 +22,12 @@ const (
 )
 
 func (m *Machine) computeHashes() {
-	m.Identity = digest(identityDomain, m.Canonical())
+	m.Identity = IdentityOf(m.Canonical())
 	m.Wording = digest(wordingDomain, m.wordingForm())
 }
+
+// IdentityOf returns the identity of the procedure with a canonical form.
+func IdentityOf(canonical []byte) string { return digest(identityDomain, canonical) }
 
 func digest(domain string, form []byte) string {
 	sum := sha256.Sum256(append([]byte(domain), form...))

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -13,6 +14,12 @@ import (
 type Audit struct {
 	// OK reports whether the audit found no discrepancy.
 	OK bool `json:"ok"`
+	// Verdict says in a sentence or two what was proved and what was not, or what disagrees.
+	Verdict i18n.Text `json:"verdict"`
+	// Seals says what the seals prove. It is null unless the audit was given seals and they hold.
+	Seals *SealCover `json:"seals"`
+	// Findings are what the rules allow, but somebody should explain. They leave OK true.
+	Findings []AuditFinding `json:"findings"`
 	// Cases is the number of cases that were verified.
 	Cases int64 `json:"cases"`
 	// Entries is the number of journal entries that were verified.
@@ -35,8 +42,72 @@ type Audit struct {
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
 }
 
+// SealCover says how well seals cover the history that was audited.
+type SealCover struct {
+	// Count is the number of seals that hold.
+	Count int64 `json:"count"`
+	// Since is when the first seal was received. Of several districts, it is the latest such time.
+	// Nothing is proved about changes before it.
+	Since time.Time `json:"since"`
+	// LongestGap is the longest time between two seals of a district, in seconds. What was entered
+	// and changed again within one gap leaves no trace.
+	LongestGap int64 `json:"longest_gap_seconds"`
+	// Newer counts the entries after the last seal of their district.
+	Newer int64 `json:"newer_entries"`
+	// Gone counts the sealed entries that recorded restores have lost.
+	Gone int64 `json:"entries_gone"`
+	// Unsealed are the ids of the districts that have no seal that holds.
+	Unsealed []string `json:"unsealed"`
+	// Undated reports that a district has a virtual clock, whose dates no seal can vouch for.
+	Undated bool `json:"virtual_clock"`
+}
+
+// Check names one of the checks of an audit.
+type Check string
+
+// The checks.
+const (
+	CheckRules        Check = "rules"         // hashes, rows and decisions follow from the journals
+	CheckClock        Check = "clock"         // the clock is of the kind that the register began with
+	CheckOrder        Check = "order"         // commands are in the order of time
+	CheckSummary      Check = "summary"       // lists and counts agree with the journals
+	CheckNames        Check = "names"         // officers' names are those that the register commits to
+	CheckClosure      Check = "closure"       // days were closed before they had passed
+	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
+	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
+	CheckSealLog      Check = "seal-log"      // the log begins with what each seal covers
+	CheckSealRegister Check = "seal-register" // the register begins with what each seal covers
+	CheckSealTime     Check = "seal-time"     // nothing after a seal is dated before its receipt
+	CheckSealOrigin   Check = "seal-origin"   // every sealed district is there, and has one key
+)
+
+// AuditFinding is something that the rules allow, but that somebody should explain.
+type AuditFinding struct {
+	// Check is the check that found it.
+	Check Check `json:"check"`
+	// District is the id of the district.
+	District string `json:"district"`
+	// By is the author of the register record: an officer's id, or "command line". It is omitted,
+	// like At and Record, for a finding that is not about a record.
+	By string `json:"by,omitempty"`
+	// At is when the record was made.
+	At *time.Time `json:"at,omitempty"`
+	// Record is its position in the register.
+	Record int64 `json:"record,omitempty"`
+	// Count counts the cases that a closure took off the overdue list, the sealed entries that a
+	// restore lost, or the entries that came from the command line or out of order.
+	Count int64 `json:"count"`
+	// Cases are the numbers of the cases concerned, except confidential ones: all for a closure, and
+	// otherwise at most five.
+	Cases []string `json:"cases"`
+	// Message says all this in a sentence.
+	Message i18n.Text `json:"message"`
+}
+
 // Discrepancy is a difference between what a store holds and what an audit recomputes.
 type Discrepancy struct {
+	// Check is the check that failed.
+	Check Check `json:"check"`
 	// District is the id of the district. It is empty for a definition, the clock, or a row without
 	// a district.
 	District string `json:"district"`
@@ -47,6 +118,12 @@ type Discrepancy struct {
 	Number string `json:"number,omitempty"`
 	// Seq is the entry's seq, the last seq for a case row, or the position for a register record.
 	Seq int64 `json:"seq"`
+	// Seal is when the witness received the seal that disagrees. It is omitted unless one does.
+	Seal *time.Time `json:"seal,omitempty"`
+	// After is a time after which the history was changed. It is omitted unless a seal shows that.
+	After *time.Time `json:"after,omitempty"`
+	// Before is a time before which it was changed. It is omitted unless a later seal shows that.
+	Before *time.Time `json:"before,omitempty"`
 	// Message describes the difference, in both languages.
 	Message i18n.Text `json:"message"`
 	// English repeats the "en" text of Message.
@@ -65,33 +142,87 @@ func (d *Discrepancy) Error() string {
 	return fmt.Sprintf("%s, entry %d: %s", where, d.Seq, d.English)
 }
 
-// Text returns the totals and the fingerprint, or the first discrepancy.
+// Text says where the discrepancy is and what it is, in both languages.
+func (d *Discrepancy) Text() i18n.Text {
+	switch {
+	case d.Case == "" && d.District == "":
+		return d.Message
+	case d.Case == "" && d.Seq == 0:
+		return i18n.Textf("địa phương %s: %v", "district %s: %v", d.District, d.Message)
+	case d.Case == "":
+		return i18n.Textf("sổ đăng ký của địa phương %s, mục %d: %v", "register of district %s, record %d: %v", d.District, d.Seq, d.Message)
+	}
+	return i18n.Textf("hồ sơ %s, mục %d: %v", "case %s, entry %d: %v", cmp.Or(d.Number, d.Case), d.Seq, d.Message)
+}
+
+// Claim returns the verdict that the other fields bear out.
+func (v Audit) Claim() i18n.Text {
+	switch {
+	case v.FirstDiscrepancy != nil:
+		return i18n.Textf("SAI: %v", "MISMATCH: %v", v.FirstDiscrepancy.Text())
+	case v.Seals != nil:
+		return i18n.Text{VI: v.Seals.claim(i18n.VI), EN: v.Seals.claim(i18n.EN)}
+	}
+	return i18n.Text{
+		VI: "Nhất quán: mọi mục nhật ký đều đúng quy tắc. Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.",
+		EN: "Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.",
+	}
+}
+
+func (c *SealCover) claim(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	fmt.Fprintf(&p, p.Say("Không thay đổi từ %s, theo %s", "Unchanged since %s, by %s"),
+		calendar.Vietnam.Local(c.Since).Format(p.Say("15:04 ngày 02/01/2006", "15:04 on 2 January 2006")),
+		p.Count(int(c.Count), "niêm phong", "seal", "seals"))
+	if c.Gone > 0 {
+		fmt.Fprintf(&p, p.Say(", trừ %s đã mất khi khôi phục", ", except for %s lost in a restore"),
+			p.Count(int(c.Gone), "mục có niêm phong", "sealed entry", "sealed entries"))
+	}
+	fmt.Fprintf(&p, p.Say(". Khoảng trống dài nhất %s; %s.", ". Longest gap %s; %s."),
+		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Count(int(c.Newer), "mục mới hơn", "entry is newer", "entries are newer"))
+	if len(c.Unsealed) > 0 {
+		fmt.Fprintf(&p, p.Say(" Không có niêm phong của %s, nên ở đó không loại trừ được việc nhật ký đã bị viết lại.",
+			" Without seals of %s, a rewritten history cannot be ruled out there."), strings.Join(c.Unsealed, ", "))
+	}
+	if c.Undated {
+		p.WriteString(p.Say(" Đồng hồ là ảo, nên không loại trừ được việc ghi lùi ngày.", " The clock is virtual, so back-dating cannot be ruled out."))
+	}
+	return p.String()
+}
+
+// describeGap describes elapsed time. It rounds to the nearest unit that it uses.
+func describeGap(d time.Duration) i18n.Text {
+	const day = 24 * time.Hour
+	switch {
+	case d >= 3*day:
+		return counted(int(d.Round(day)/day), "ngày", "day")
+	case d >= 3*time.Hour || d >= time.Hour && d%time.Hour < time.Minute:
+		return counted(int(d.Round(time.Hour)/time.Hour), "giờ", "hour")
+	}
+	return counted(int(d.Round(time.Minute)/time.Minute), "phút", "minute")
+}
+
+// Text returns the verdict, the totals, the fingerprint and the findings, or the first discrepancy.
 func (v Audit) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	b, message := v.FirstDiscrepancy, ""
-	if b != nil {
-		message = b.Message.In(lang)
-	}
-	switch {
-	case v.OK:
-		p.Line("%s: %s.", p.Say("Khớp", "Sound"), strings.Join(v.totals(&p), ", "))
-		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
-		if m := v.FirstMissingPaper; m != nil {
-			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
-				m.Number, m.Seq, m.Message.In(lang))
-		}
-	case b.Case == "" && b.District == "":
-		p.Line(p.Say("SAI: %s", "MISMATCH: %s"), message)
-	case b.Case == "" && b.Seq == 0:
-		p.Line(p.Say("SAI: địa phương %s: %s", "MISMATCH: district %s: %s"), b.District, message)
-	case b.Case == "":
-		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "MISMATCH: register of district %s, record %d: %s"),
-			b.District, b.Seq, message)
-	default:
-		p.Line(p.Say("SAI: hồ sơ %s, mục %d: %s", "MISMATCH: case %s, entry %d: %s"), cmp.Or(b.Number, b.Case), b.Seq, message)
+	p.Line("%s", v.Verdict.In(lang))
+	if b := v.FirstDiscrepancy; b != nil {
 		if b.Number != "" {
 			p.Line("  "+p.Say("mã nội bộ: %s", "internal id: %s"), b.Case)
 		}
+		return p.String()
+	}
+	p.Line("%s: %s.", p.Say("Đã kiểm tra", "Checked"), strings.Join(v.totals(&p), ", "))
+	p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
+	if m := v.FirstMissingPaper; m != nil {
+		p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
+			m.Number, m.Seq, m.Message.In(lang))
+	}
+	if len(v.Findings) > 0 {
+		p.Line("%s", p.Say("Cần giải trình:", "To be explained:"))
+	}
+	for _, f := range v.Findings {
+		p.Line("  %s: %s", f.District, f.Message.In(lang))
 	}
 	return p.String()
 }

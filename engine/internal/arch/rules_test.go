@@ -10,20 +10,20 @@ const module = "github.com/motcua/motcua/"
 // and those of lower layers. It belongs to the longest entry that contains it.
 var layers = [][]string{
 	{"engine/i18n"},
-	{"engine/calendar", "engine/internal/journal"},
+	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
 	{"engine/organisation", "engine/internal/indicator"},
 	{"engine/procedure"},
 	{"engine/casefile"},
 	{"engine/internal/history"},
 	{"engine/finding"},
-	{"engine/procedure/source", "engine/internal/register", "engine/store"},
+	{"engine/procedure/source", "engine/internal/register", "engine/store", "engine/seal"},
 	{"engine/internal/record", "engine/watch"},
 	{"engine/internal/node", "engine/view", "procedures"},
 	{"engine/internal/describe", "engine/internal/replay"},
 	{"engine"},
 	{"engine/access"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/paperfolder", "adapters/paperbucket"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder"}, // never each other
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
@@ -88,6 +88,7 @@ type ban struct {
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/watch",
+	"engine/internal/merkle", "engine/seal",
 	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",
 	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
@@ -117,6 +118,7 @@ var libraryUsers = map[string][]string{
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
 
+	"github.com/transparency-dev/merkle":       nil, // a second opinion for tests
 	"github.com/santhosh-tekuri/jsonschema/v6": nil, // schemas serve editors and tests
 }
 

@@ -17,8 +17,11 @@ import (
 // message describes an entry in a sentence.
 func (c *Case) message(e *casefile.Entry) string {
 	parts := []string{c.action(e)}
-	if e.Channel == casefile.ChannelToken {
+	switch e.Channel {
+	case casefile.ChannelToken:
 		parts = append(parts, c.say("qua một chương trình", "via a program"))
+	case casefile.ChannelCommandLine:
+		parts = append(parts, c.say("từ dòng lệnh", "from the command line"))
 	}
 	if e.Kind.ChangesState() && e.Outcome == "" {
 		parts = append(parts, c.say("đơn vị xử lý: ", "held by ")+c.holderTitle(e))

@@ -76,6 +76,7 @@ type changeDescriber struct {
 	roles, procedures map[string]string // current titles
 	limits            map[string]string // titles by "procedure/limit"
 	people            *Names
+	names             map[int64]register.NameChange // by position
 	offset            calendar.Offset
 }
 
@@ -84,6 +85,11 @@ func (d *District) newChangeDescriber(changes []register.Change, runs []*procedu
 		Printer: view.Printer{Lang: d.Lang}, people: d.Names, offset: d.Calendar().Offset(),
 		units: elsewhere, roles: d.roleTitles(runs), procedures: map[string]string{}, limits: map[string]string{},
 	}
+	records := make([]register.Record, len(changes))
+	for i := range changes {
+		records[i] = changes[i].Record
+	}
+	r.names = register.NameChanges(records)
 	for _, m := range runs {
 		r.procedures[m.Name] = m.Title.In(d.Lang)
 		for _, s := range m.States {
@@ -108,6 +114,8 @@ func (d *District) newChangeDescriber(changes []register.Change, runs []*procedu
 
 func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	switch ch.Kind {
+	case register.NamesKind:
+		return r.names[ch.Position].Text().In(r.Lang), nil
 	case register.CalendarKind:
 		return describeAs(ch, r.calendar)
 	case register.FrameworkKind:

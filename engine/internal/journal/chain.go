@@ -58,6 +58,11 @@ var columnTitles = map[string]i18n.Text{
 	"district":      {VI: "địa phương", EN: "the district"},
 	"state":         {VI: "bước đang ở", EN: "the state"},
 	"doc":           {VI: "dấu đối chiếu của tình trạng hồ sơ", EN: "the fingerprint of the case's status"},
+	"due_at":        {VI: "hạn xử lý", EN: "the due"},
+	"late_at":       {VI: "thời điểm bắt đầu quá hạn", EN: "the time from which it is overdue"},
+	"late":          {VI: "dấu «trễ hạn»", EN: "the mark «settled late»"},
+	"month":         {VI: "tháng tiếp nhận", EN: "the month of receipt"},
+	"settled_at":    {VI: "thời điểm giải quyết xong", EN: "the time of settlement"},
 	"follows":       {VI: "hồ sơ trước đó", EN: "the previous case"},
 	"hash":          {VI: "dấu đối chiếu", EN: "the fingerprint"},
 	"identity":      {VI: "mã nội dung của thủ tục", EN: "the procedure identity"},
@@ -87,6 +92,9 @@ func Unreadable(err error) i18n.Text {
 
 // displayValue prepares a value for a message. A hash is shortened to its first 8 bytes.
 func displayValue(v any) any {
+	if is, ok := v.(bool); ok {
+		return map[bool]i18n.Text{true: {VI: "có", EN: "set"}, false: {VI: "không", EN: "unset"}}[is]
+	}
 	if r := reflect.ValueOf(v); !r.IsValid() || r.IsZero() && !r.CanInt() && !r.CanUint() {
 		return i18n.Text{VI: "trống", EN: "empty"}
 	}

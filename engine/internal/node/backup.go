@@ -453,6 +453,11 @@ func (c *copier) rowAfter(ctx context.Context, district string, ch *copiedChange
 func (c *copier) finish(ctx context.Context) error {
 	for _, l := range c.logs {
 		c.result.Districts++
+		if c.options.ForAudit {
+			if err := c.sealCopy(ctx, l.District); err != nil {
+				return err
+			}
+		}
 		if err := c.copySummaries(ctx, l); err != nil {
 			return err
 		}

@@ -73,7 +73,7 @@ func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) 
 	if err := errs.join(); err != nil || ctx.Err() != nil {
 		return err
 	}
-	return w.saveRenewal(ctx, state.Position, now)
+	return errors.Join(w.saveRenewal(ctx, state.Position, now), n.keepTree(ctx, w))
 }
 
 // renewSummaries rebuilds the summaries that are of an older edition or due for renewal.
@@ -132,6 +132,14 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 	}
 	return slices.SortedFunc(maps.Keys(cases), compareIDs), err
 }
+
+// SummaryCursor returns the position of a district's log up to which queries believe the summaries.
+func SummaryCursor(ctx context.Context, s store.Cursors, district string) (int64, error) {
+	return s.Cursor(ctx, district, summaryReader)
+}
+
+// IsObsolete reports whether an older program wrote a summary, so that no query believes it.
+func IsObsolete(s *store.Summary) bool { return s.Edition < summaryEdition<<40 }
 
 // FreshSummaries builds the summaries of all cases of a district from their journals. It stores
 // nothing.
@@ -229,7 +237,7 @@ func baseSummary(state *register.State, m *procedure.Machine, c *casefile.Case, 
 	row, err := record.Summary(m, c)
 	row.Edition, row.Month = editionOf(state), state.LatestCalendar().Local(c.Opened).Format("2006-01")
 	if !c.Ended() {
-		row.RefreshAt, row.Late = now.Add(renewalInterval), lateAfter(m, c)
+		row.RefreshAt = now.Add(renewalInterval)
 	}
 	return row, err
 }
@@ -263,27 +271,4 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 	}
 	slices.Sort(parties)
 	return strings.Join(slices.Compact(parties), " ")
-}
-
-// lateAfter returns the instant after which an office is late in an open case, in this
-// visit or on an active clock. It returns zero if there is none.
-func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
-	consider := func(t *casefile.Timer) {
-		at := t.Due
-		if t.Expired && (at.IsZero() || !at.Before(c.At)) { // extended since, or paused
-			at = c.At.Add(-calendar.Tick)
-		}
-		if !at.IsZero() && (first.IsZero() || at.Before(first)) {
-			first = at
-		}
-	}
-	if m.State(c.State).Works() {
-		consider(&c.Visit)
-	}
-	for i := range c.Clocks {
-		if c.Clocks[i].Active {
-			consider(&c.Clocks[i])
-		}
-	}
-	return first
 }

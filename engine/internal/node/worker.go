@@ -26,6 +26,7 @@ type districtWorker struct {
 	delivery, summary, correction reader
 	renewalTime, renewalEdition   cursor
 	loggedAt                      loggedAt
+	keptBlocks                    int64 // of the tree over the log, as far as this node knows
 
 	// mu guards the rest, which the planning loop reads while the work is done.
 	mu           sync.Mutex

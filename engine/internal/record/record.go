@@ -15,10 +15,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -56,9 +58,35 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 		Seq: c.Seq, Procedure: c.Procedure, State: c.State, Outcome: string(c.Outcome),
 		Unit: c.Holder.Unit, Officer: c.Holder.Officer, Opened: c.Opened, Changed: c.At, Due: casefile.StatusOf(m, c).Due,
 	}
+	if !c.Ended() {
+		s.Late = lateAfter(m, c)
+	}
 	var err error
 	s.Case, err = uuid.Parse(c.ID)
 	return s, err
+}
+
+// lateAfter returns the instant after which an office is late in an open case, in this
+// visit or on an active clock. It returns zero if there is none.
+func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
+	consider := func(t *casefile.Timer) {
+		at := t.Due
+		if t.Expired && (at.IsZero() || !at.Before(c.At)) { // extended since, or paused
+			at = c.At.Add(-calendar.Tick)
+		}
+		if !at.IsZero() && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+	if m.State(c.State).Works() {
+		consider(&c.Visit)
+	}
+	for i := range c.Clocks {
+		if c.Clocks[i].Active {
+			consider(&c.Clocks[i])
+		}
+	}
+	return first
 }
 
 // DecodeCase returns the case in a row of the current format, and the hash of its last entry. The

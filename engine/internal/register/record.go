@@ -9,7 +9,7 @@ import (
 )
 
 // The kinds of records that put a calendar or an indicator framework in force. Every
-// other kind but GapKind and EpochKind is an organisation.Kind.
+// other kind but GapKind, EpochKind and NamesKind is an organisation.Kind.
 const (
 	CalendarKind  = "calendar"   // the calendar in force
 	FrameworkKind = "indicators" // the set of indicators in force
@@ -36,12 +36,14 @@ type Record struct {
 	At       time.Time
 	// By is the officer who made the change, or CommandLine.
 	By string
-	// Kind is CalendarKind, FrameworkKind, GapKind, EpochKind or an organisation.Kind.
+	// Kind is CalendarKind, FrameworkKind, GapKind, EpochKind, NamesKind or an organisation.Kind.
 	Kind string
 	// Key is the fact's key, the version of a calendar or framework, the end of a gap, or an epoch's id.
 	Key string
-	// Body is the JSON of the fact, calendar, framework, gap or epoch. It is empty to remove a fact.
+	// Body is the JSON of the fact, calendar, framework, gap, epoch or names. It is empty to remove a fact.
 	Body string
+	// Virtual is set in the first record of a district whose database has a virtual clock.
+	Virtual bool
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
@@ -61,6 +63,7 @@ const (
 	tagKey
 	tagBody
 	tagBy
+	tagVirtual
 )
 
 // seal sets Bytes and Hash from the other fields.
@@ -80,6 +83,7 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Text(tagKey, r.Key)
 	w.Text(tagBody, r.Body)
 	w.Text(tagBy, r.By)
+	w.Bool(tagVirtual, r.Virtual)
 	return w.Bytes()
 }
 
@@ -96,6 +100,7 @@ func Decode(b []byte) (Record, error) {
 		Key:      r.Text(tagKey),
 		Body:     r.Text(tagBody),
 		By:       r.Text(tagBy),
+		Virtual:  r.Bool(tagVirtual),
 		Bytes:    b,
 		Hash:     journal.Hash(b),
 	}

@@ -28,6 +28,9 @@ type State struct {
 	Head     [32]byte
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
+	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
+	// and the first record will say so.
+	Virtual bool
 	// Peer may be set on the empty state to another district's. If both use the same
 	// indicator framework, as is usual, With shares it instead of parsing it again.
 	Peer *State
@@ -35,6 +38,7 @@ type State struct {
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
 	epochs     []Epoch           // likewise
+	names      Names             // in force
 }
 
 type calendarRecord struct {
@@ -88,6 +92,8 @@ func (s *State) fold(records []Record) error {
 				reason = s.addCalendar(r)
 			case FrameworkKind:
 				reason = s.addFramework(r)
+			case NamesKind:
+				reason = s.addNames(r)
 			case EpochKind:
 				reason = s.addEpoch(r)
 			case GapKind:
@@ -100,6 +106,9 @@ func (s *State) fold(records []Record) error {
 		}
 		if !reason.IsZero() {
 			return &journal.ChainError{Seq: s.Position + 1, Reason: reason}
+		}
+		if r.Position == 1 {
+			s.Virtual = r.Virtual
 		}
 		s.Position, s.At, s.Head = r.Position, r.At, r.Hash
 	}
@@ -338,6 +347,7 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 	for i := range changes {
 		r := &changes[i]
 		r.District, r.Position, r.At, r.By, r.Prev = s.District, s.Position+int64(i)+1, at, by, prev
+		r.Virtual = s.Virtual && r.Position == 1
 		r.seal()
 		prev = r.Hash
 	}

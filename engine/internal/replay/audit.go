@@ -14,7 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -29,8 +31,22 @@ type Source interface {
 	Journal(row *store.Row) iter.Seq2[store.Record, error]
 	// Log yields the entries of a district, sorted by position.
 	Log(district string) iter.Seq2[store.Record, error]
+	// Rows is [store.Cases.Rows].
+	Rows(keys []store.Key) ([]store.Row, error)
 	// Summaries yields the summary rows of a district's cases.
 	Summaries(district string) iter.Seq2[store.Summary, error]
+	// Summary returns the summary row with a key in the order of openings, or the zero value.
+	// isObsolete reports that no query believes the row.
+	Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error)
+	// SummaryCursor returns the log position up to which queries believe the summaries.
+	SummaryCursor(district string) (int64, error)
+	// Count returns the stored counts of a district's summaries.
+	Count(district string, by store.Grouping) ([]store.Count, error)
+	// Names returns the notes with the names of a district's officers. isCurrent is false if the
+	// register has grown since the audit began, so that they may be newer.
+	Names(district string) (notes []store.Note, isCurrent bool, err error)
+	// IsLive reports whether others may write while the audit runs.
+	IsLive() bool
 	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
 	// read. A case may move, or be opened, while the audit runs.
 	IsCurrent(row *store.Row) bool
@@ -44,13 +60,13 @@ type Source interface {
 	Definitions() ([]store.Definition, error)
 	// Compile compiles all[i].
 	Compile(all []store.Definition, i int) (*procedure.Machine, error)
-	// Clock returns the store's time and whether its clock is virtual.
+	// Clock returns the store's time and whether its clock is virtual, as that of a copy is.
 	Clock() (now time.Time, virtual bool, err error)
+	// Copy describes the store if it is a copy. Otherwise it returns the zero value.
+	Copy() (store.Copy, error)
 	// PaperDigest returns the SHA-256 of the paper that an entry commits to, or nil if its
 	// file is not available.
 	PaperDigest(to casefile.Commitment) (digest []byte, err error)
-	// IsAuditCopy reports whether the store is a copy without personal values and secrets.
-	IsAuditCopy() (bool, error)
 	// Check returns a *store.CorruptError for damage that no other method would encounter.
 	Check() error
 }
@@ -63,27 +79,35 @@ type Source interface {
 //   - every decision: the same command or sweep at the same instant, under the same register,
 //     must give the same bytes;
 //   - each case row against the fold of its entries, including its next wake-up;
-//   - the holder and state in each summary;
+//   - each summary, except for its findings, and the counts of the summaries;
+//   - officers' names against the commitments in the register;
 //   - the private values and papers against their commitments;
-//   - that nothing is dated in the future;
+//   - that nothing is dated in the future, that commands are in the order of time, and that the
+//     clock is real or virtual as the first record of each register says;
 //   - the case numbers, that each district's log has no gaps, and that no row is an orphan.
 //
-// It does not compare the dates, findings and counts in summaries. It cannot detect a history
-// that was rewritten entirely with fresh hashes; that would take signed checkpoints.
+// That cannot detect a history that was rewritten with fresh hashes. If seals is not nil, Audit
+// also checks that each log and register begins with what each seal covers, and that no later
+// command or record is dated before the seal was received.
+//
+// Its memory grows with the registers, the seals and the erasures, but not with the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
-func Audit(s Source) (view.Audit, error) {
+func Audit(s Source, seals seal.Archive) (view.Audit, error) {
 	a := newAudit(s, store.District{})
+	a.archive = seals
 	err := a.run()
 	return a.finish(err, a.fingerprint.Sum(nil))
 }
 
 // AuditCase audits one case of a district. Unlike [Audit], it does not check what involves
-// other cases: positions in the log, the sequence of case numbers, and summaries. The
+// other cases: positions and times in the log, the sequence of case numbers, and names. The
 // fingerprint is the hash of the last entry, which covers all earlier ones.
 func AuditCase(s Source, d store.District, row *store.Row) (view.Audit, error) {
 	a := newAudit(s, d)
-	err := inOrder(a.auditDefinitions, a.auditSecret, a.auditRegister, func() error { return a.auditCase(row) }, a.auditMissingValues)
+	err := inOrder(a.readClock, a.auditDefinitions, a.auditSecret, a.auditRegister, a.readSummaryCursor,
+		func() error { return a.auditCase(row) }, a.auditMissingValues)
+	a.reportCases()
 	return a.finish(err, a.head[:])
 }
 
@@ -102,17 +126,20 @@ func inOrder(steps ...func() error) error {
 type audit struct {
 	Source
 	districtScope
-	verdict          view.Audit
-	machines         map[string]*procedure.Machine // by identity, with the latest wording
-	versions         map[version]bool
-	latest           time.Time               // latest instant of all districts
-	childNumbers     map[string]store.Number // of child cases, by ID
-	wantChildNumbers []childNumber           // derived from their parents
-	buf              casefile.Decision
-	fingerprint      hash.Hash                    // of everything read so far
-	erased           map[casefile.Commitment]bool // values whose erasure an entry records
-	missing          []missingValue
-	head             [32]byte // of the journal audited last
+	verdict             view.Audit
+	machines            map[string]*procedure.Machine // by identity, with the latest wording
+	versions            map[version]bool
+	latest              time.Time // latest instant of all districts
+	now                 time.Time // of the store
+	isVirtual           bool      // the clock on which the store's entries were made
+	isCopy, isAuditCopy bool
+	archive             seal.Archive // nil without seals
+	cover               view.SealCover
+	buf                 casefile.Decision
+	fingerprint         hash.Hash                    // of everything read so far
+	erased              map[casefile.Commitment]bool // values whose erasure an entry records
+	missing             []missingValue
+	head                [32]byte // of the journal audited last
 }
 
 func newAudit(s Source, d store.District) *audit {
@@ -121,7 +148,8 @@ func newAudit(s Source, d store.District) *audit {
 		districtScope: newDistrictScope(d),
 		machines:      map[string]*procedure.Machine{},
 		versions:      map[version]bool{},
-		childNumbers:  map[string]store.Number{},
+		verdict:       view.Audit{Findings: []view.AuditFinding{}},
+		cover:         view.SealCover{Unsealed: []string{}},
 		fingerprint:   sha256.New(),
 		erased:        map[casefile.Commitment]bool{},
 	}
@@ -134,11 +162,17 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	if d, ok := errors.AsType[*view.Discrepancy](err); ok {
 		a.verdict.FirstDiscrepancy, err = d, nil
 	}
+	if a.verdict.OK && a.cover.Count > 0 {
+		a.verdict.Seals = &a.cover
+	}
+	if err == nil {
+		a.verdict.Verdict = a.verdict.Claim()
+	}
 	return a.verdict, err
 }
 
 func (a *audit) run() error {
-	if err := a.auditDefinitions(); err != nil {
+	if err := inOrder(a.readClock, a.auditDefinitions); err != nil {
 		return err
 	}
 	districts, err := a.Districts()
@@ -147,12 +181,16 @@ func (a *audit) run() error {
 	}
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
-		if err := inOrder(a.auditSecret, a.auditRegister, a.auditCases, a.auditLog, a.auditLastInstant); err != nil {
+		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursor, a.auditCases, a.auditLog, a.auditLastInstant,
+			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditSummaries)
+		if err != nil {
 			return err
 		}
+		a.reportRegister()
+		a.reportCases()
 	}
 	a.districtScope = districtScope{}
-	if err := inOrder(a.auditChildNumbers, a.auditStore, a.auditClock, a.auditMissingValues); err != nil {
+	if err := inOrder(a.auditStore, a.auditClock, a.auditMissingValues, func() error { return a.auditSealedDistricts(districts) }); err != nil {
 		return err
 	}
 	if a.verdict.Entries == 0 {
@@ -164,8 +202,21 @@ func (a *audit) run() error {
 // auditStore runs the store's own check, which finds rows that belong nowhere.
 func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 
-// clockTolerance is how far the clocks of an auditor and of a store's writers may differ.
+// clockTolerance is how far the clocks of an auditor, a witness and a store's writers may differ. It
+// includes the time from dating a command to committing it.
 const clockTolerance = 5 * time.Minute
+
+// readClock reads what the store says of its clock and of itself.
+func (a *audit) readClock() (err error) {
+	if a.now, a.isVirtual, err = a.Clock(); err != nil {
+		return err
+	}
+	info, err := a.Copy()
+	if a.isCopy, a.isAuditCopy = !info.At.IsZero(), info.ForAudit; a.isCopy {
+		a.isVirtual = info.Virtual
+	}
+	return err
+}
 
 // auditClock checks that nothing is dated after the store's time.
 func (a *audit) auditClock() error {
@@ -187,10 +238,25 @@ func (a *audit) auditClock() error {
 
 // discrepancy returns a discrepancy in the current district.
 func (a *audit) discrepancy(id string, seq int64, message i18n.Text) *view.Discrepancy {
-	d := &view.Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: message, English: message.EN}
-	if n, known := a.numbers[id]; known {
-		d.Number = n.String()
+	return &view.Discrepancy{Check: view.CheckRules, District: a.district.Name, Case: id, Seq: seq, Message: message, English: message.EN}
+}
+
+// entryDiscrepancy returns a discrepancy at an entry of the log.
+func (a *audit) entryDiscrepancy(l *record.Leaf, message i18n.Text) *view.Discrepancy {
+	d := a.discrepancy(l.Case.String(), l.Seq, message)
+	d.Number = l.Number.String()
+	return d
+}
+
+// omitted is a check that audits leave out. Only the test that shows each check to be needed sets it.
+var omitted view.Check
+
+// failed returns d as the failure of a check.
+func failed(check view.Check, d *view.Discrepancy) error {
+	if check == omitted {
+		return nil
 	}
+	d.Check = check
 	return d
 }
 
@@ -205,7 +271,7 @@ func (a *audit) attribute(err error, id string, seq int64) error {
 		id = corrupt.Case.String()
 	}
 	return &view.Discrepancy{
-		District: cmp.Or(a.district.Name, corrupt.District), Case: id, Seq: cmp.Or(corrupt.Seq, seq),
+		Check: view.CheckRules, District: cmp.Or(a.district.Name, corrupt.District), Case: id, Seq: cmp.Or(corrupt.Seq, seq),
 		Message: corrupt.Why, English: corrupt.Why.EN,
 	}
 }
@@ -248,22 +314,4 @@ func (a *audit) auditDefinitions() error {
 // stored.
 func missingDefinition(procedure, version string) i18n.Text {
 	return i18n.Textf("thiếu định nghĩa %s của thủ tục %q", "definition %s of procedure %q is missing", version, procedure)
-}
-
-// childNumber is the number that a child case must have.
-type childNumber struct {
-	district, id string
-	number       store.Number
-}
-
-// auditChildNumbers checks the numbers of child cases. It runs last, because a child may be in
-// any district.
-func (a *audit) auditChildNumbers() error {
-	for _, p := range a.wantChildNumbers {
-		if got, ok := a.childNumbers[p.id]; ok && got != p.number {
-			a.district = store.District{Name: p.district}
-			return a.discrepancy(p.id, 1, journal.Differs("number", got, p.number))
-		}
-	}
-	return nil
 }

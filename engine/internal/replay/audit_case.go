@@ -2,8 +2,11 @@ package replay
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -22,6 +25,8 @@ type caseAudit struct {
 	c           *casefile.Case // the case after the entries read so far
 	m           *procedure.Machine
 	chain       journal.Chain
+	entries     []casefile.Entry                         // read so far
+	position    int64                                    // in the log, of the last of them
 	redecided   []redecidedEntry                         // expected next in the journal
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
 	papers      map[casefile.Commitment]casefile.Files   // the commitments to documents
@@ -50,6 +55,10 @@ func (a *audit) auditCase(row *store.Row) error {
 		if err := ca.auditEntry(rec); err != nil {
 			return err
 		}
+		if rec.Position <= ca.position && a.misplaced == nil {
+			a.misplaced = ca.discrepancy(rec.Seq-1, wrongPosition)
+		}
+		ca.position = rec.Position
 		a.verdict.Entries++
 	}
 	n := ca.chain.Seq()
@@ -65,8 +74,9 @@ func (a *audit) auditCase(row *store.Row) error {
 	case len(ca.redecided) > 0, ca.IsCurrent(row) && row.Seq > n:
 		return ca.discrepancy(n+1, journal.Missing)
 	}
-	a.entryCounts[ca.id], a.head = n, ca.chain.Head()
-	if err := ca.auditNumber(); err != nil {
+	a.head = ca.chain.Head()
+	ca.noteFindings()
+	if err := inOrder(ca.auditNumber, ca.auditChildNumbers); err != nil {
 		return err
 	}
 	a.verdict.Cases++
@@ -125,6 +135,7 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		return ca.discrepancy(want, journal.Unreadable(err))
 	}
 	ca.noteInstant(e.At)
+	ca.entries = append(ca.entries, e)
 	ca.commitments[e.Seq] = record.Commitments(&e)
 	for _, d := range e.Documents {
 		if e.Kind == casefile.Erased {
@@ -263,16 +274,30 @@ func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casef
 	return nil
 }
 
-// auditNumber checks the series of the case number. It also records the numbers that can only
-// be checked against other cases.
+// auditChildNumbers checks that the numbers of the case's children derive from its own.
+func (ca *caseAudit) auditChildNumbers() error {
+	for i, ch := range ca.c.Children {
+		id, err := uuid.Parse(ch.ID)
+		if err != nil {
+			return ca.discrepancy(ca.chain.Seq(), journal.Unreadable(err))
+		}
+		rows, err := ca.Rows([]store.Key{{District: cmp.Or(ch.District, ca.row.District), Case: id}})
+		if err != nil {
+			return ca.attribute(err, ch.ID, 1)
+		}
+		if child, want := &rows[0], ca.row.Number.Part(i+1); child.Seq > 0 && child.Number != want {
+			d := ca.audit.discrepancy(ch.ID, 1, journal.Differs("number", child.Number, want))
+			d.District = child.District
+			return d
+		}
+	}
+	return nil
+}
+
+// auditNumber checks the series of the case number. That of a child is checked with its parent.
 func (ca *caseAudit) auditNumber() error {
 	n := ca.row.Number
-	for i := range ca.c.Children {
-		ch := &ca.c.Children[i]
-		ca.wantChildNumbers = append(ca.wantChildNumbers, childNumber{ch.District, ch.ID, n.Part(i + 1)})
-	}
 	if _, _, isChild := n.Parent(); isChild && ca.c.Parent.Case != "" {
-		ca.childNumbers[ca.id] = n
 		return nil
 	}
 	if want := ca.state.Series(ca.c.Opened); n.Series != want || n.Count < 1 {
@@ -285,7 +310,6 @@ func (ca *caseAudit) auditNumber() error {
 	if !found {
 		return ca.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not refer to this case", n))
 	}
-	ca.numbers[ca.id] = n
 	return nil
 }
 
@@ -317,28 +341,6 @@ func (ca *caseAudit) auditRow() error {
 	}
 	if !record.IsOutdated(row) && !bytes.Equal(row.Doc, want.Doc) {
 		return ca.discrepancy(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
-	}
-	return nil
-}
-
-// auditSummary compares the case's summary with the fold of the journal, unless the summary
-// lags behind.
-func (ca *caseAudit) auditSummary() error {
-	got, ok := ca.summaries[ca.id]
-	if !ok || got.Seq != ca.row.Seq {
-		return nil
-	}
-	want, err := record.Summary(ca.m, ca.c)
-	if err != nil {
-		return ca.discrepancy(want.Seq, journal.Unreadable(err))
-	}
-	for _, column := range []struct{ name, got, want string }{
-		{"procedure", got.Procedure, want.Procedure}, {"state", got.State, want.State}, {"outcome", got.Outcome, want.Outcome},
-		{"unit", got.Unit, want.Unit}, {"officer", got.Officer, want.Officer},
-	} {
-		if column.got != column.want {
-			return ca.discrepancy(want.Seq, i18n.Textf("trong danh sách, %v", "in case lists, %v", journal.Differs(column.name, column.got, column.want)))
-		}
 	}
 	return nil
 }

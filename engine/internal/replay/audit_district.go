@@ -1,40 +1,47 @@
 package replay
 
 import (
+	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // districtScope is the part of an audit that starts afresh with each district.
 type districtScope struct {
-	district    store.District
-	secret      []byte
-	state       *register.State
-	last        time.Time                // latest instant seen so far
-	entryCounts map[string]int64         // by case ID ID
-	summaries   map[string]store.Summary // by case ID
-	numbers     map[string]store.Number  // of cases that are numbered in a series, by ID
-	openings    map[string]int64         // seen in the log so far, by series
-	orphan      error                    // a case row without a journal; reported unless the log explains it
+	district   store.District
+	secret     []byte
+	records    []register.Record
+	state      *register.State
+	last       time.Time        // latest instant seen so far
+	openings   map[string]int64 // seen in the log so far, by series
+	summarised int64            // the log position up to which queries believe the summaries
+	// A case row without a journal, and an entry that is after the next one of its case in the log.
+	// They are reported unless the log explains them.
+	orphan, misplaced error
+
+	seals []heldSeal // in the order of their receipt
+	times timeline
+
+	commandLine tally            // entries that were made there
+	lifted      map[int64]*tally // cases that a calendar took off the overdue list, by its instant in microseconds
 }
 
 func newDistrictScope(d store.District) districtScope {
-	return districtScope{
-		district:    d,
-		entryCounts: map[string]int64{},
-		summaries:   map[string]store.Summary{},
-		numbers:     map[string]store.Number{},
-		openings:    map[string]int64{},
-	}
+	return districtScope{district: d, openings: map[string]int64{}, lifted: map[int64]*tally{}}
 }
 
 // noteInstant advances a.last to at.
@@ -97,18 +104,12 @@ func (a *audit) auditRegister() error {
 			return a.discrepancy("", r.Position, missingDefinition(r.Key, r.Body))
 		}
 	}
-	a.state = state
+	a.records, a.state = records, state
 	return nil
 }
 
 // auditCases checks every case of the district.
 func (a *audit) auditCases() error {
-	for s, err := range a.Summaries(a.district.Name) {
-		if err != nil {
-			return a.attribute(err, "", 0)
-		}
-		a.summaries[s.Case.String()] = s
-	}
 	for row, err := range a.Cases(a.district.Name) {
 		if err != nil {
 			return a.attribute(err, "", 0)
@@ -120,62 +121,60 @@ func (a *audit) auditCases() error {
 	return nil
 }
 
+// wrongPosition is the message for an entry that is out of the order of its case.
+var wrongPosition = i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is at the wrong position in the district's log"}
+
 // auditLog checks that the positions in the district's log are consecutive and that every
-// entry belongs to a case. It also adds the district to the fingerprint.
+// entry belongs to a case. It also adds the district to the fingerprint, and notes what auditSeals
+// and auditTimes need.
 //
 // An entry beyond the end of the log was moved there, so it is reported instead of the gap it
 // left.
 func (a *audit) auditLog() error {
 	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
 	a.fingerprint.Write(a.state.Head[:])
-	want, lastSeq := int64(1), map[string]int64{}
+	roots := newRootTaker(a.seals)
+	a.times = a.newTimeline()
+	want := int64(1)
 	var first error
-	for rec, err := range a.Log(a.district.Name) {
-		id := rec.Case.String()
+	for l, err := range record.Leaves(a.district.Name, a.Log(a.district.Name), a.Rows) {
 		if err != nil {
-			return a.attribute(err, id, rec.Seq)
+			return a.attribute(err, l.Case.String(), l.Seq)
 		}
 		switch {
-		case rec.Position > a.district.Log:
-			return a.discrepancy(id, rec.Seq, journal.Differs("position", rec.Position, a.district.Log))
+		case l.Position > a.district.Log:
+			return a.entryDiscrepancy(&l, journal.Differs("position", l.Position, a.district.Log))
 		case first != nil:
-		case a.entryCounts[id] == 0:
-			first = a.discrepancy(id, rec.Seq, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
-		case rec.Seq != lastSeq[id]+1:
-			first = a.discrepancy(id, lastSeq[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is at the wrong position in the district's log"})
-		case rec.Position != want:
-			first = a.discrepancy(id, rec.Seq, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
-				"entries missing immediately before it in the district's log: %d", rec.Position-want))
+		case !l.HasRow:
+			first = a.entryDiscrepancy(&l, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
+		case l.Seq < 1: // no journal has it
+			first = a.entryDiscrepancy(&l, wrongPosition)
+		case l.Position != want:
+			first = a.entryDiscrepancy(&l, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
+				"entries missing immediately before it in the district's log: %d", l.Position-want))
+		default:
+			first = cmp.Or(a.auditCount(&l), a.noteTime(&l))
 		}
-		if rec.Seq == 1 && first == nil {
-			first = a.auditCount(id)
-		}
-		a.fingerprint.Write(rec.Hash[:])
-		lastSeq[id] = rec.Seq
-		want = rec.Position + 1
+		a.fingerprint.Write(l.Hash[:])
+		roots.add(&l)
+		want = l.Position + 1
 	}
-	switch {
-	case first != nil:
-		return first
-	case a.orphan != nil:
-		return a.orphan
-	case want-1 != a.district.Log:
-		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
-			"entries missing at the end of the district's log: %d", a.district.Log-want+1))
+	if err := cmp.Or(first, a.misplaced, a.orphan); err != nil || want-1 == a.district.Log {
+		return err
 	}
-	return nil
+	return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
+		"entries missing at the end of the district's log: %d", a.district.Log-want+1))
 }
 
-// auditCount checks that a case has the next number of its series. It is called for each
-// opening, in log order.
-func (a *audit) auditCount(id string) error {
-	got, known := a.numbers[id]
-	if !known {
+// auditCount checks that an opening has the next number of its series. It is called for each
+// entry, in log order.
+func (a *audit) auditCount(l *record.Leaf) error {
+	if _, _, isChild := l.Number.Parent(); isChild || l.Seq != 1 {
 		return nil
 	}
-	a.openings[got.Series]++
-	if want := (store.Number{Series: got.Series, Count: a.openings[got.Series]}); got != want {
-		return a.discrepancy(id, 1, journal.Differs("number", got, want))
+	a.openings[l.Number.Series]++
+	if want := (store.Number{Series: l.Number.Series, Count: a.openings[l.Number.Series]}); l.Number != want {
+		return a.entryDiscrepancy(l, journal.Differs("number", l.Number, want))
 	}
 	return nil
 }
@@ -187,4 +186,27 @@ func (a *audit) auditLastInstant() error {
 	}
 	a.latest = calendar.Later(a.latest, a.last)
 	return nil
+}
+
+// auditNames checks that the stored names of officers are exactly those to which the register
+// commits. An audit copy has none.
+func (a *audit) auditNames() error {
+	notes, isCurrent, err := a.Names(a.district.Name)
+	if err != nil || !isCurrent {
+		return a.attribute(err, "", 0)
+	}
+	missing := maps.Clone(a.state.Names())
+	for _, note := range notes {
+		var name register.Name
+		if json.Unmarshal(note.Value, &name) != nil || name.Commitment() != missing[note.Name] {
+			return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("họ tên đang lưu của «%s» không phải họ tên đã ghi trong sổ đăng ký",
+				"the name that is stored for «%s» is not the one that the register has recorded", note.Name)))
+		}
+		delete(missing, note.Name)
+	}
+	if len(missing) == 0 || a.isAuditCopy {
+		return nil
+	}
+	return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("thiếu họ tên của «%s» mà sổ đăng ký không ghi là đã xóa",
+		"the name of «%s» is missing, and the register records no erasure", slices.Min(slices.Collect(maps.Keys(missing))))))
 }

@@ -53,7 +53,13 @@ func (ca *caseAudit) auditPrivate() error {
 	for seq := int64(1); seq <= ca.chain.Seq(); seq++ {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
 			ofParent := name == record.ApplicantName && ca.c.Parent.Case != "" // stored with the parent
-			if commitment := ca.commitments[seq][name]; !present[commitment] && !ofParent {
+			switch commitment := ca.commitments[seq][name]; {
+			case present[commitment], ofParent:
+			case ca.erased[commitment]:
+				ca.verdict.Erased++
+			case ca.isAuditCopy:
+				ca.verdict.Withheld++
+			default:
 				ca.missing = append(ca.missing, missingValue{commitment, ca.discrepancy(seq,
 					i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa",
 						"the private value %q is missing, and no entry records its erasure", name))})
@@ -143,22 +149,14 @@ type missingValue struct {
 	discrepancy error
 }
 
-// auditMissingValues checks that each missing private value was erased, or withheld from a
-// copy.
+// auditMissingValues checks that each missing private value was erased in a case that was audited
+// after its own.
 func (a *audit) auditMissingValues() error {
-	withheld, err := a.IsAuditCopy()
-	if err != nil {
-		return err
-	}
 	for _, v := range a.missing {
-		switch {
-		case a.erased[v.commitment]:
-			a.verdict.Erased++
-		case withheld:
-			a.verdict.Withheld++
-		default:
+		if !a.erased[v.commitment] {
 			return v.discrepancy
 		}
+		a.verdict.Erased++
 	}
 	return nil
 }

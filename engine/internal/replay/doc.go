@@ -1,6 +1,7 @@
 // Package replay runs recorded histories through the engine's rules again. It only reads,
 // and does no I/O of its own: the caller supplies the rows.
 //
-// [Audit] decides every entry of a store again, from its journals and registers alone, and
-// reports the first difference.
+// [Audit] decides every entry of a store again, from its journals and registers alone, holds the
+// store against a witness's seals, and reports the first difference. [Verify] checks the proof of
+// one case. The README of this folder is the guide for an auditor.
 package replay

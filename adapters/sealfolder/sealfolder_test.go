@@ -1,0 +1,92 @@
+package sealfolder_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// treeOf returns the tree with a leaf for each letter, and the proof from the first since of them.
+func treeOf(letters string, since int64) (tlog.Tree, seal.Hashes) {
+	var hashes []tlog.Hash
+	read := tlog.HashReaderFunc(func(indexes []int64) (found []tlog.Hash, _ error) {
+		for _, i := range indexes {
+			found = append(found, hashes[i])
+		}
+		return found, nil
+	})
+	for i := range letters {
+		hashes = append(hashes, must(tlog.StoredHashes(int64(i), []byte{letters[i]}, read))...)
+	}
+	n := int64(len(letters))
+	proof, _ := tlog.ProveTree(n, since, read) // there is none from an empty or a longer tree
+	return tlog.Tree{N: n, Hash: must(tlog.TreeHash(n, read))}, seal.Encode(proof)
+}
+
+func TestEachSealIsHeldAgainstTheLastAndKept(t *testing.T) {
+	folder := sealfolder.Folder(t.TempDir())
+	received := time.Date(2026, 12, 3, 7, 0, 0, 0, time.UTC)
+	rounds := []struct {
+		log, register, epoch, secret string
+		asText                       bool
+		want                         view.WitnessStatus
+		why                          string
+	}{
+		{register: "r", want: view.SealFirst},
+		{log: "abc", register: "r", want: view.SealProved},
+		{log: "abc", register: "r", want: view.SealProved, asText: true},
+		{log: "abX", register: "r", want: view.SealContradicts, why: "the log was changed", asText: true},
+		{log: "aXcde", register: "r", want: view.SealContradicts, why: "the log was changed"},
+		{log: "aXcdef", register: "r", want: view.SealContradicts, why: "within its first 3"}, // the alarm does not stop
+		{log: "ab", register: "r", want: view.SealContradicts, why: "has shrunk from 3 to 2"},
+		{log: "abc", register: "Xs", want: view.SealContradicts, why: "the register was changed"},
+		{log: "abc", register: "r", secret: "another", want: view.SealContradicts, why: "another key"},
+		{log: "abcd", register: "rs", want: view.SealUnproved, asText: true},
+		{log: "ab", register: "re", epoch: "1", want: view.SealContradicts, why: "declares a restore"},
+		{log: "abz", register: "re", epoch: "1", want: view.SealProved},
+	}
+	for i, r := range rounds {
+		last := must(folder.Last("xa-a"))
+		c, proof := seal.Checkpoint{District: "xa-a", Epoch: r.epoch}, new(seal.Consistency)
+		c.Log, proof.Log = treeOf(r.log, last.Log.N)
+		c.Register, proof.Register = treeOf(r.register, last.Register.N)
+		if r.asText {
+			proof = nil
+		}
+		got := must(folder.Keep(seal.Kept{Seal: must(c.Sign([]byte(r.secret))), Received: received}, proof)) // all in one instant
+		if got.Status != r.want || !strings.Contains(got.Message.EN, r.why) {
+			t.Errorf("round %d: %+v", i, got)
+		}
+	}
+	kept := must(folder.Seals("xa-a"))
+	if len(kept) != len(rounds) || !kept[0].Received.Equal(received) || !slices.Equal(must(folder.Districts()), []string{"xa-a"}) {
+		t.Fatalf("%d seals are kept: %+v", len(kept), kept)
+	}
+	for i, k := range kept {
+		if k.Log.N != int64(len(rounds[i].log)) {
+			t.Errorf("seal %d is out of order", i)
+		}
+	}
+	if err := os.Rename(filepath.Join(string(folder), "xa-a"), filepath.Join(string(folder), "xa-b")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := folder.Seals("xa-b"); err == nil {
+		t.Error("the seals of another district are accepted")
+	}
+}

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func auditProveCmd(a *app) *cobra.Command {
+	var folder, out string
+	var o engine.ProofOptions
+	c := &cobra.Command{
+		Use:   "prove CASE",
+		Short: a.Say("Ghi một hồ sơ cùng niêm phong vào một tệp, để tòa án tự kiểm tra", "Write one case and its seal to a file that a court can check"),
+		Long: a.Say(`Tệp có các mục nhật ký của hồ sơ, niêm phong gồm các mục ấy, thủ tục và lịch làm việc. Tệp không có gì của hồ sơ khác,
+và chỉ có những dữ liệu cá nhân nêu bằng --value. Với --seals, tệp dùng niêm phong sớm nhất gồm cả hồ sơ.`,
+			`The file has the case's entries, a seal that covers them, the procedure and the calendar. It has nothing
+of any other case, and only the personal values that --value names. With --seals it uses the earliest seal
+that covers the whole case.`),
+		Example: "  motcua audit prove 0001 --seals seals\n  motcua audit prove 0001 --value applicant --value reason --out proof.json",
+		Args:    cobra.ExactArgs(1),
+		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) (err error) {
+			if o.Seals, err = openSeals(folder); err != nil {
+				return err
+			}
+			proof, err := s.Prove(ctx, args[0], o)
+			if err != nil {
+				return err
+			}
+			if out == "-" {
+				return a.PrintJSON(proof)
+			}
+			out = cmp.Or(out, proof.Number+".proof.json")
+			text, err := json.MarshalIndent(proof, "", "  ")
+			if err == nil {
+				err = os.WriteFile(out, append(text, '\n'), 0o600) // it may have personal values
+			}
+			if err != nil {
+				return cli.WriteError(out, err)
+			}
+			return a.Print(view.ProofFile{File: out, Number: proof.Number, Entries: len(proof.Entries), Values: len(proof.Values)})
+		}),
+	}
+	f := a.Flags(c)
+	f.Add(&folder, "--seals FOLDER", "dùng một niêm phong trong thư mục này; mặc định là niêm phong lúc này", "Use a seal in this folder (default: the district's seal as it is now)")
+	f.Add(&o.Values, "--value NAME", "kèm dữ liệu cá nhân này: một trường, một giấy tờ, reason hoặc applicant", "Disclose this personal value: a field, a document, reason or applicant")
+	f.Add(&out, "--out FILE", "ghi vào tệp này, - là đầu ra chuẩn; mặc định là MÃ-HỒ-SƠ.proof.json", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
+	return c
+}
+
+// maxProof is the most that is read of a proof, in bytes.
+const maxProof = 64 << 20
+
+func auditVerifyCmd(a *app) *cobra.Command {
+	var folder string
+	c := &cobra.Command{
+		Use:     "verify FILE",
+		Short:   a.Say("Kiểm tra tệp chứng minh của một hồ sơ, không cần cơ sở dữ liệu hay mạng", "Check the proof of a case, with no database and no network"),
+		Example: "  motcua audit verify proof.json\n  motcua audit verify proof.json --seals seals",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			seals, err := openSeals(folder)
+			if err != nil {
+				return err
+			}
+			file, err := a.readAtMost(args[0], maxProof)
+			if err != nil {
+				return err
+			}
+			doc, err := engine.VerifyProof(file, seals)
+			if err != nil {
+				return cli.BadInput("%s: %v", "%s: %v", args[0], err)
+			}
+			if err := a.Print(doc); err != nil || doc.OK {
+				return err
+			}
+			return cli.ErrRejected
+		},
+	}
+	a.Flags(c).Add(&folder, "--seals FOLDER", "niêm phong của tệp phải có trong thư mục này", "Require the proof's seal to be in this folder")
+	return c
+}

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func auditSealCmd(a *app) *cobra.Command {
+	var district string
+	c := &cobra.Command{
+		Use:   "seal",
+		Short: a.Say("In niêm phong của nhật ký lúc này, để người khác giữ", "Print a seal of the journals as they are now, for somebody else to keep"),
+		Long: a.Say(`Niêm phong là vài dòng chữ có chữ ký, chốt toàn bộ nhật ký và sổ đăng ký của một địa phương. Nó không có dữ liệu cá nhân.
+Gửi ngay cho người giữ niêm phong, trước khi làm tiếp: việc làm sau khi niêm phong mà trước khi họ nhận sẽ trông như ghi lùi ngày.`,
+			`A seal is a few signed lines that fix the whole log and register of a district. It has no personal data.
+Hand it to the witness before work goes on: what is done between the seal and its receipt looks back-dated.`),
+		Example: "  motcua audit seal\n  motcua audit seal --district phuong-hoan-kiem > today.txt",
+		Args:    cobra.NoArgs,
+		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
+			if district != "" {
+				doc, err := s.engine.Seal(ctx, district, view.SealSizes{})
+				if errors.Is(err, engine.ErrNotFound) { // not an id; resolving it first would pass over a district that was merged
+					if err = s.within(ctx, &district); err == nil {
+						doc, err = s.engine.Seal(ctx, district, view.SealSizes{})
+					}
+				}
+				return a.PrintResult(doc, err)
+			}
+			logs, err := s.engine.SealedLogs(ctx)
+			all := view.Seals{Seals: []view.Seal{}}
+			for _, district := range logs.Districts {
+				doc, err := s.engine.Seal(ctx, district, view.SealSizes{})
+				if err == nil {
+					all.Seals = append(all.Seals, doc)
+				} else if !errors.Is(err, engine.ErrNotFound) {
+					return err
+				}
+			}
+			return a.PrintResult(all, err)
+		}),
+	}
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này; mặc định là tất cả", "Seal only this district (default: all)")
+	return c
+}

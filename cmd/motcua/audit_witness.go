@@ -1,0 +1,279 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"os"
+	"os/signal"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// witness is a run of `audit witness`.
+type witness struct {
+	*app
+	folder, from string
+	once         bool
+	every        time.Duration
+
+	isContradicted, hasFailed bool // in any round
+}
+
+func auditWitnessCmd(a *app) *cobra.Command {
+	w := &witness{app: a, every: time.Hour}
+	c := &cobra.Command{
+		Use:   "witness [FILE...]",
+		Short: a.Say("Lấy niêm phong mỗi giờ, đối chiếu với niêm phong trước và giữ lại", "Take seals every hour, hold each against the last, and keep them"),
+		Long: a.Say(`Chạy trên máy của cơ quan khác, ví dụ thanh tra. Niêm phong được lấy từ máy chủ (--from), từ các TỆP do motcua audit seal in ra
+(- là đầu vào chuẩn), hoặc nếu không thì từ --db. Mỗi niêm phong được giữ thành một tệp, mang giờ nhận theo đồng hồ của máy này.
+Mỗi cơ sở dữ liệu dùng một thư mục riêng.
+
+Niêm phong mâu thuẫn với niêm phong trước được báo ngay và vẫn được giữ. Khi kết thúc, mã thoát là 1 nếu đã có mâu thuẫn,
+và 3 nếu có niêm phong không lấy được.`,
+			`Run this on a machine of another office, such as the inspectorate. It takes seals from a server (--from),
+from FILEs that motcua audit seal printed (- is standard input), or else from --db. It keeps each as a file,
+named by the time of receipt on this machine's clock. Use one folder for each database.
+
+A seal that contradicts an earlier one is reported at once, and kept too. When the witness ends, its exit
+status is 1 if any did, and 3 if a seal could not be taken.`),
+		Example: `  motcua audit witness --seals seals --from https://motcua.example.vn
+  motcua audit witness --seals seals --once --db motcua.db
+  motcua audit witness --seals seals today.txt`,
+		RunE: func(c *cobra.Command, files []string) error { return w.run(c.Context(), files) },
+	}
+	f := a.Flags(c)
+	f.Require(&w.folder, "--seals FOLDER", "thư mục giữ niêm phong", "Keep the seals in this folder")
+	f.Add(&w.from, "--from URL", "địa chỉ của máy chủ; không cần đăng nhập", "Take them from the server at this address; no sign-in is needed")
+	f.Add(&w.once, "--once", "lấy một lần rồi thôi", "Take them once, and exit")
+	f.Add(&w.every, "--every DURATION", "thời gian giữa hai lần lấy", "Wait this long between rounds")
+	return c
+}
+
+func (w *witness) run(ctx context.Context, files []string) (err error) {
+	server, parseErr := url.Parse(w.from)
+	switch {
+	case w.every <= 0:
+		return cli.BadInput("--every phải lớn hơn 0", "--every must be positive")
+	case len(files) > 0 && w.from != "":
+		return cli.BadInput("nêu --from hoặc tệp, không nêu cả hai", "give either --from or files, not both")
+	case len(files) > 0:
+		err = w.keepFiles(files)
+	case w.from == "":
+		err = w.repeat(ctx, w.takeFromDatabase)
+	case parseErr != nil || server.Host == "" || server.Scheme != "https" && server.Scheme != "http":
+		return cli.BadInput("--from phải có dạng https://tên-máy", "--from must look like https://host")
+	default:
+		err = w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, sealServer{server}) })
+	}
+	switch {
+	case w.isContradicted && err == nil:
+		return cli.ErrRejected
+	case w.hasFailed && err == nil:
+		return &cli.ExitError{Status: cli.StatusFailed}
+	}
+	return err
+}
+
+// repeat does a round, and with --once no more. Otherwise it goes on until it is stopped, also after
+// a round has failed.
+func (w *witness) repeat(ctx context.Context, round func(context.Context) error) error {
+	if w.once {
+		return round(ctx)
+	}
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	for ticks := time.Tick(w.every); ; {
+		if err := round(ctx); err != nil && ctx.Err() == nil {
+			w.hasFailed = true
+			w.PrintError(err)
+		}
+		select {
+		case <-ticks:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// sealSource is an engine, or a server in front of one.
+type sealSource interface {
+	SealedLogs(ctx context.Context) (view.SealedLogs, error)
+	Seal(ctx context.Context, district string, since view.SealSizes) (view.Seal, error)
+}
+
+// takeFromDatabase opens the database anew for each round, because the file may have been replaced.
+func (w *witness) takeFromDatabase(ctx context.Context) error {
+	s, err := w.open(ctx, w.DB, cli.ReadOnly)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	return w.take(ctx, s.engine)
+}
+
+// take takes the seal of every district that the source lists, or that has a seal already.
+func (w *witness) take(ctx context.Context, from sealSource) error {
+	listed, err := from.SealedLogs(ctx)
+	if err != nil {
+		return err
+	}
+	folder := sealfolder.Folder(w.folder)
+	known, err := folder.Districts()
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return cli.ReadError(w.folder, err)
+	}
+	all := []view.WitnessedSeal{}
+	for _, district := range slices.Compact(slices.Sorted(slices.Values(append(listed.Districts, known...)))) {
+		doc, err := takeSeal(ctx, from, folder, district)
+		switch isGone := errors.Is(err, engine.ErrNotFound); {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case isGone && !slices.Contains(known, district):
+			continue // it is listed, but not created yet
+		case isGone:
+			w.isContradicted = true
+			err = i18n.NewError("địa phương này đã có niêm phong, nhưng nay không còn ở đó", "the district has seals, but is no longer there")
+		}
+		if err != nil {
+			doc = view.WitnessedSeal{District: district, Status: view.SealMissing, Received: time.Now().UTC(), Message: i18n.ErrorText(err)}
+		}
+		all = append(all, doc)
+	}
+	return w.report(all)
+}
+
+func takeSeal(ctx context.Context, from sealSource, folder sealfolder.Folder, district string) (doc view.WitnessedSeal, err error) {
+	last, err := folder.Last(district)
+	if err != nil {
+		return doc, err
+	}
+	sent, err := from.Seal(ctx, district, view.SealSizes{Entries: last.Log.N, Records: last.Register.N})
+	if err != nil {
+		return doc, err
+	}
+	s, err := seal.Parse(sent.Signed)
+	if err == nil && s.District != district {
+		err = i18n.NewError("nhận được niêm phong của %s", "the answer is a seal of %s", s.District)
+	}
+	if err != nil {
+		return doc, err
+	}
+	return folder.Keep(seal.Kept{Seal: s, Received: time.Now()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
+}
+
+// maxSealText is the most that is read from a server or a file, in bytes. It is enough for the
+// seals of a country.
+const maxSealText = 8 << 20
+
+// keepFiles keeps the seals in files, once all of them have been read.
+func (w *witness) keepFiles(files []string) error {
+	var seals []seal.Seal
+	for _, name := range files {
+		text, err := w.readAtMost(name, maxSealText)
+		if err != nil {
+			return err
+		}
+		found, err := seal.ParseAll(string(text))
+		if err != nil {
+			return cli.BadInput("%s: %v", "%s: %v", name, err)
+		}
+		seals = append(seals, found...)
+	}
+	var all []view.WitnessedSeal
+	for _, s := range seals {
+		doc, err := sealfolder.Folder(w.folder).Keep(seal.Kept{Seal: s, Received: time.Now()}, nil)
+		if err != nil {
+			return cli.WriteError(w.folder, err)
+		}
+		all = append(all, doc)
+	}
+	return w.report(all)
+}
+
+// readAtMost reads up to limit bytes of a file, or of standard input for "-".
+func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
+	in, _, err := a.OpenInput(name)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	text, err := io.ReadAll(io.LimitReader(in, limit))
+	if err != nil {
+		return nil, cli.ReadError(name, err)
+	}
+	return text, nil
+}
+
+// report prints a round. With --json, each round is one line.
+func (w *witness) report(all []view.WitnessedSeal) error {
+	doc := view.Witnessed{OK: true, Seals: all}
+	for _, s := range all {
+		w.isContradicted = w.isContradicted || s.Status == view.SealContradicts
+		w.hasFailed = w.hasFailed || s.Status == view.SealMissing
+		doc.OK = doc.OK && s.Status != view.SealContradicts && s.Status != view.SealMissing
+	}
+	if w.JSON {
+		return cli.NewJSONEncoder(w.Out).Encode(doc)
+	}
+	return w.Print(doc)
+}
+
+// sealServer asks a server for seals.
+type sealServer struct{ url *url.URL }
+
+// sealTimeout must stay well below the five minutes by which an audit lets a date precede a seal.
+const sealTimeout = time.Minute
+
+func (s sealServer) SealedLogs(ctx context.Context) (doc view.SealedLogs, err error) {
+	if err = s.get(ctx, &doc, nil, "seals"); err != nil {
+		err = cli.Failed(err, "không lấy được niêm phong từ %s", "cannot take seals from %s", s.url.Redacted())
+	}
+	return doc, err
+}
+
+func (s sealServer) Seal(ctx context.Context, district string, since view.SealSizes) (doc view.Seal, err error) {
+	query := url.Values{"since": {strconv.FormatInt(since.Entries, 10)}, "register_since": {strconv.FormatInt(since.Records, 10)}}
+	err = s.get(ctx, &doc, query, "districts", url.PathEscape(district), "seal")
+	return doc, err
+}
+
+// get reads a JSON document of the API. Status 404 gives an engine.ErrNotFound.
+func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
+	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	defer cancel()
+	address := s.url.JoinPath("api/v1").JoinPath(path...)
+	address.RawQuery = query.Encode()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	switch response.StatusCode {
+	case http.StatusOK:
+		return json.NewDecoder(io.LimitReader(response.Body, maxSealText)).Decode(doc)
+	case http.StatusNotFound:
+		return fmt.Errorf("%s: %w", response.Status, engine.ErrNotFound)
+	}
+	return errors.New(response.Status)
+}

@@ -1,0 +1,124 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/merkle"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// sealKind is the kind of the note in which an audit copy has its seal, because it lacks the secret
+// to sign one.
+const sealKind = "seal"
+
+// Trees are the trees over a district's log and register, up to given sizes. They serve one call.
+type Trees struct {
+	seal.Checkpoint
+	// Records are the records of the register that the trees cover.
+	Records []store.RegisterRecord
+
+	log      *logTree
+	register merkle.Tree
+}
+
+// ReadTrees returns the trees over the first d.Log entries and d.Register records of a district,
+// which must have that many. It reads the register, and the part of the log whose hashes are not kept.
+func ReadTrees(ctx context.Context, s store.Store, d store.District) (t *Trees, err error) {
+	t = &Trees{Checkpoint: seal.Checkpoint{District: d.Name}}
+	for rec, err := range s.Register(ctx, d.Name, 0) {
+		if err != nil {
+			return nil, err
+		}
+		if t.register.Size() == d.Register {
+			break
+		}
+		t.register.Append(merkle.RecordLeaf(rec.Hash))
+		t.Records = append(t.Records, rec)
+		if rec.Kind == register.EpochKind {
+			epoch, _ := register.Decode(rec.Bytes) // an audit reports a record that cannot be read
+			t.Epoch = epoch.Key
+		}
+	}
+	if t.register.Size() != d.Register {
+		return nil, &store.CorruptError{District: d.Name, Why: journal.Differs("register_size", d.Register, t.register.Size())}
+	}
+	t.Register = tlog.Tree{N: d.Register, Hash: t.register.Root(d.Register)}
+	if t.log, err = newLogTree(ctx, s, d.Name, d.Log); err != nil {
+		return nil, err
+	}
+	t.Log.N = d.Log
+	t.Log.Hash, err = tlog.TreeHash(d.Log, t.log)
+	return t, err
+}
+
+// Seal signs the trees. For an audit copy it returns the seal that the original gave it.
+func (t *Trees) Seal(ctx context.Context, isAuditCopy bool) (seal.Seal, error) {
+	if !isAuditCopy {
+		secret, err := t.log.store.Secret(ctx, t.District)
+		if err != nil {
+			return seal.Seal{}, err
+		}
+		return t.Sign(secret)
+	}
+	text, err := t.log.store.Note(ctx, sealKind, t.District, "")
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return seal.Seal{}, err
+	}
+	if s, err := seal.Parse(string(text)); err == nil && s.Checkpoint == t.Checkpoint {
+		return s, nil
+	}
+	return seal.Seal{}, &store.CorruptError{District: t.District, Why: i18n.Text{
+		VI: "bản sao không khớp niêm phong kèm theo nó", EN: "the copy does not match the seal that came with it",
+	}}
+}
+
+// ProveSince proves that the trees begin with those of the given sizes. A proof is empty if its size
+// is not from 1 to that of the tree.
+func (t *Trees) ProveSince(entries, records int64) (_ seal.Consistency, err error) {
+	var log, register tlog.TreeProof
+	if 0 < entries && entries <= t.Log.N {
+		log, err = tlog.ProveTree(t.Log.N, entries, t.log)
+	}
+	if 0 < records && records <= t.Register.N && err == nil {
+		register, err = tlog.ProveTree(t.Register.N, records, &t.register)
+	}
+	return seal.Consistency{Log: seal.Encode(log), Register: seal.Encode(register)}, err
+}
+
+// ProveEntry returns the inclusion proof of the entry at a position of the log, counted from 1.
+func (t *Trees) ProveEntry(position int64) (seal.Hashes, error) {
+	proof, err := tlog.ProveRecord(t.Log.N, position-1, t.log)
+	return seal.Encode(proof), err
+}
+
+// ProveRecord is ProveEntry for a record of the register.
+func (t *Trees) ProveRecord(position int64) (seal.Hashes, error) {
+	proof, err := tlog.ProveRecord(t.Register.N, position-1, &t.register)
+	return seal.Encode(proof), err
+}
+
+// sealCopy gives an audit copy the seal of a district as far as it was copied. A copy of an audit
+// copy keeps the seal that it has.
+func (c *copier) sealCopy(ctx context.Context, d store.District) error {
+	text, err := c.Store.Note(ctx, sealKind, d.Name, "")
+	if errors.Is(err, store.ErrNotFound) {
+		var t *Trees
+		if t, err = ReadTrees(ctx, c.Store, d); err != nil {
+			return err
+		}
+		var s seal.Seal
+		s, err = t.Seal(ctx, false)
+		text = []byte(s.Text)
+	}
+	if err != nil {
+		return err
+	}
+	return c.to.Store.PutNotes(ctx, d.Name, []store.Note{{Kind: sealKind, Value: text}})
+}

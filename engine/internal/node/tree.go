@@ -1,0 +1,183 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"math/bits"
+	"slices"
+	"strconv"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/merkle"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The tree over a log is cut into blocks of blockSize entries. Hashes inside a block are computed
+// from the log when they are needed. Those above are kept, so that a seal reads one block and a
+// proof two, however long the log is.
+const (
+	blockHeight = 12
+	blockSize   = 1 << blockHeight
+)
+
+// blockKind is the kind of the notes that keep those hashes, each named by the index of a complete
+// block. A note holds the hash of the block's last entry, and then the root of each subtree that
+// ends with the block, from the lowest. The notes can all be deleted at any time. An audit reads none.
+const blockKind = "tree"
+
+// logTree reads the hashes of the tree over the first entries of a log. It serves one call.
+type logTree struct {
+	ctx      context.Context // tlog passes none
+	store    store.Store
+	district string
+	size     int64
+
+	kept   int64                  // the blocks before this one have notes
+	notes  map[int64][]byte       // by block, as read or computed
+	blocks map[int64]*merkle.Tree // read for hashes inside them
+}
+
+// newLogTree returns the tree over the first size entries of a log.
+func newLogTree(ctx context.Context, s store.Store, district string, size int64) (*logTree, error) {
+	t := &logTree{ctx: ctx, store: s, district: district, size: size, notes: map[int64][]byte{}, blocks: map[int64]*merkle.Tree{}}
+	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
+		if ok, err := t.isKept(t.kept - 1); ok || err != nil {
+			return t, err
+		}
+	}
+	return t, nil
+}
+
+// isKept reports whether a block has a note that was made from this log, and not from one that a
+// restore has lost.
+func (t *logTree) isKept(block int64) (bool, error) {
+	note, err := t.readNote(block)
+	if note == nil {
+		return false, err
+	}
+	for rec, err := range t.store.Log(t.ctx, t.district, (block+1)*blockSize-1) {
+		return bytes.HasPrefix(note, rec.Hash[:]), err
+	}
+	return false, nil
+}
+
+// readNote returns the stored note of a block, or nil if there is none of the right length.
+func (t *logTree) readNote(block int64) ([]byte, error) {
+	note, err := t.store.Note(t.ctx, blockKind, t.district, strconv.FormatInt(block, 10))
+	if errors.Is(err, store.ErrNotFound) || err == nil && len(note) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
+		return nil, nil
+	}
+	return note, err
+}
+
+// note returns the note of a complete block, and computes it unless it is kept.
+func (t *logTree) note(block int64) (note []byte, err error) {
+	if note = t.notes[block]; note == nil && block < t.kept {
+		note, err = t.readNote(block)
+	}
+	if note == nil && err == nil {
+		note, err = t.computeNote(block)
+	}
+	t.notes[block] = note
+	return note, err
+}
+
+func (t *logTree) computeNote(block int64) ([]byte, error) {
+	leaves, last, err := t.readBlock(block)
+	if err != nil {
+		return nil, err
+	}
+	hashes, err := tlog.StoredHashesForRecordHash(block, leaves.Root(blockSize), hashReader(t.above))
+	note := slices.Clone(last[:])
+	for _, h := range hashes {
+		note = append(note, h[:]...)
+	}
+	return note, err
+}
+
+// readBlock returns the tree over the entries of a block, and the hash of the last one.
+func (t *logTree) readBlock(block int64) (leaves *merkle.Tree, last [32]byte, err error) {
+	first, leaves := block*blockSize, new(merkle.Tree)
+	size := min(blockSize, t.size-first)
+	rows := func(keys []store.Key) ([]store.Row, error) { return t.store.Rows(t.ctx, keys) }
+	for leaf, err := range record.Leaves(t.district, t.store.Log(t.ctx, t.district, first), rows) {
+		if err != nil {
+			return nil, last, err
+		}
+		if leaves.Append(leaf.TreeHash()); leaves.Size() == size {
+			return leaves, leaf.Hash, nil
+		}
+	}
+	return nil, last, &store.CorruptError{District: t.district, Why: journal.Differs("position", first+leaves.Size(), t.size)}
+}
+
+// above returns the root of the nth subtree of 2^level blocks.
+func (t *logTree) above(level int, n int64) (tlog.Hash, error) {
+	note, err := t.note((n+1)<<level - 1)
+	if err != nil {
+		return tlog.Hash{}, err
+	}
+	return tlog.Hash(note[(1+level)*tlog.HashSize:]), nil
+}
+
+// hash returns the root of the nth subtree of 2^level entries.
+func (t *logTree) hash(level int, n int64) (h tlog.Hash, err error) {
+	if level >= blockHeight {
+		return t.above(level-blockHeight, n)
+	}
+	perBlock := int64(blockSize >> level)
+	block := n / perBlock
+	if t.blocks[block] == nil {
+		if t.blocks[block], _, err = t.readBlock(block); err != nil {
+			return h, err
+		}
+	}
+	hashes, err := t.blocks[block].ReadHashes([]int64{tlog.StoredHashIndex(level, n%perBlock)})
+	if err != nil {
+		return h, err
+	}
+	return hashes[0], nil
+}
+
+// ReadHashes implements [tlog.HashReader].
+func (t *logTree) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
+	return hashReader(t.hash)(indexes)
+}
+
+// hashReader makes a reader of a function that returns the root of the nth subtree of a level.
+func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReaderFunc {
+	return func(indexes []int64) (hashes []tlog.Hash, err error) {
+		hashes = make([]tlog.Hash, len(indexes))
+		for i := 0; i < len(indexes) && err == nil; i++ {
+			hashes[i], err = hash(tlog.SplitStoredHashIndex(indexes[i]))
+		}
+		return hashes, err
+	}
+}
+
+// keepTree writes the notes of the blocks that a district's log has completed.
+func (n *Node) keepTree(ctx context.Context, w *districtWorker) error {
+	end := w.end()
+	if end/blockSize == w.keptBlocks {
+		return nil
+	}
+	t, err := newLogTree(ctx, n.Store, w.district, end)
+	if err != nil {
+		return err
+	}
+	for block := t.kept; block < end/blockSize; block++ {
+		note, err := t.note(block)
+		if err == nil {
+			err = n.Store.PutNotes(ctx, w.district, []store.Note{{Kind: blockKind, Name: strconv.FormatInt(block, 10), Value: note}})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	w.keptBlocks = end / blockSize
+	return nil
+}

@@ -1,0 +1,67 @@
+package record
+
+import (
+	"iter"
+
+	"github.com/google/uuid"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/motcua/motcua/engine/internal/merkle"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Leaf is an entry of a log together with the number of its case.
+type Leaf struct {
+	store.Record
+	Number store.Number
+	// HasRow is false if the case has no row, and so no number.
+	HasRow bool
+}
+
+// TreeHash returns the hash of the leaf in the tree that a seal covers.
+func (l *Leaf) TreeHash() tlog.Hash { return merkle.EntryLeaf(l.Hash, l.Number.String()) }
+
+// leafPage is how many entries get their numbers from one call.
+const leafPage = 256
+
+// Leaves yields the entries of a district's log with their numbers, which it reads with rows, as
+// [store.Cases.Rows] does. The sequence ends at the first error.
+func Leaves(district string, log iter.Seq2[store.Record, error], rows func([]store.Key) ([]store.Row, error)) iter.Seq2[Leaf, error] {
+	return func(yield func(Leaf, error) bool) {
+		var page []store.Record
+		flush := func() bool {
+			if len(page) == 0 {
+				return true
+			}
+			var keys []store.Key
+			index := map[uuid.UUID]int{}
+			for _, rec := range page {
+				if _, seen := index[rec.Case]; !seen {
+					index[rec.Case], keys = len(keys), append(keys, store.Key{District: district, Case: rec.Case})
+				}
+			}
+			found, err := rows(keys)
+			if err != nil {
+				yield(Leaf{}, err)
+				return false
+			}
+			for _, rec := range page {
+				if row := &found[index[rec.Case]]; !yield(Leaf{rec, row.Number, row.Seq > 0}, nil) {
+					return false
+				}
+			}
+			page = page[:0]
+			return true
+		}
+		for rec, err := range log {
+			if err != nil {
+				_ = flush() && yield(Leaf{Record: rec}, err)
+				return
+			}
+			if page = append(page, rec); len(page) == leafPage && !flush() {
+				return
+			}
+		}
+		flush()
+	}
+}

@@ -1,0 +1,314 @@
+package replay_test
+
+import (
+	"context"
+	"database/sql"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// database is a real database, and the operator's direct connection to it.
+type database struct {
+	*sql.DB
+	schema string
+	open   func(testing.TB) store.Store
+}
+
+func newSQLite(t *testing.T) *database {
+	path := filepath.Join(t.TempDir(), "ward.db")
+	return newDatabase(t, "sqlite", path, "", func(ctx context.Context) (store.Store, error) {
+		return sqlite.Open(ctx, sqlite.Config{Path: path, Mode: sqlite.Create})
+	})
+}
+
+func newPostgres(t *testing.T) *database {
+	address := pgtest.Start(t)
+	return newDatabase(t, "postgres", address, "motcua.", func(ctx context.Context) (store.Store, error) {
+		return postgres.Open(ctx, postgres.Config{URL: address, Mode: postgres.Create})
+	})
+}
+
+func newDatabase(t *testing.T, driver, address, schema string, open func(context.Context) (store.Store, error)) *database {
+	db, err := sql.Open(driver, address)
+	must(t, err)
+	t.Cleanup(func() { _ = db.Close() })
+	return &database{db, schema, func(t testing.TB) store.Store {
+		s, err := open(t.Context())
+		must(t, err)
+		t.Cleanup(func() { _ = s.Close() })
+		return s
+	}}
+}
+
+// exec runs a statement, in which @ stands for the schema, and returns how many rows it changed.
+func (d *database) exec(t testing.TB, statement string, args ...any) int64 {
+	t.Helper()
+	result, err := d.Exec(strings.ReplaceAll(statement, "@", d.schema), args...)
+	must(t, err)
+	n, err := result.RowsAffected()
+	must(t, err)
+	return n
+}
+
+// historyTables are the tables in which a cheat must leave nothing that disagrees.
+var historyTables = []string{"district", "register", "cases", "numbers", "journal", "private", "summary", "tally", "reader", "note"}
+
+func (d *database) empty(t testing.TB) {
+	for _, table := range slices.Backward(historyTables) {
+		d.exec(t, "delete from @"+table)
+	}
+}
+
+// overwrite replaces the history in d with that in another database, row by row.
+func (d *database) overwrite(t testing.TB, from *database) {
+	d.empty(t)
+	for _, table := range historyTables {
+		rows, err := from.Query("select * from " + from.schema + table)
+		must(t, err)
+		columns, err := rows.Columns()
+		must(t, err)
+		values, targets, marks := make([]any, len(columns)), make([]any, len(columns)), make([]string, len(columns))
+		for i := range columns {
+			targets[i], marks[i] = &values[i], "$"+strconv.Itoa(i+1)
+		}
+		for rows.Next() {
+			must(t, rows.Scan(targets...))
+			d.exec(t, "insert into @"+table+" values ("+strings.Join(marks, ", ")+")", values...)
+		}
+		must(t, rows.Err())
+	}
+}
+
+// scene is a ward after its week, with a witness's seals of it, in the hands of its operator.
+type scene struct {
+	*ward
+	db, scratch *database
+}
+
+// rewrite replaces the ward's history with another, whose entries all obey the rules and have fresh
+// hashes. The operator has the program make them in a scratch database.
+func (s *scene) rewrite(steps []step) {
+	forged := s.scratch.open(s)
+	s.scratch.empty(s)
+	newWard(s, forged).play(without(steps, "witness")...)
+	s.db.overwrite(s, s.scratch)
+	s.start(s.store)
+}
+
+// passes audits the ward against its seals, and returns the text of the verdict.
+func (s *scene) passes(want ...string) view.Audit {
+	s.Helper()
+	return expect(s, audit(s, s.store, s.seals), "", want...)
+}
+
+// isCaught fails unless a check catches the ward, with or without seals.
+func (s *scene) isCaught(seals seal.Archive, by view.Check, want ...string) {
+	s.Helper()
+	expect(s, audit(s, s.store, seals), by, want...)
+}
+
+// onlySealsCatch is isCaught for a rewrite that is good enough to pass without seals.
+func (s *scene) onlySealsCatch(by view.Check, want ...string) {
+	s.Helper()
+	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
+	s.isCaught(s.seals, by, want...)
+}
+
+// expect fails unless an audit failed at a check, or passed for "", and its text has each of want.
+func expect(t testing.TB, v view.Audit, failedAt view.Check, want ...string) view.Audit {
+	t.Helper()
+	text := v.Text(i18n.EN)
+	if v.OK != (failedAt == "") || !v.OK && v.FirstDiscrepancy.Check != failedAt {
+		t.Errorf("want the check %q to fail, got %+v:\n%s", failedAt, v.FirstDiscrepancy, text)
+	}
+	for _, w := range want {
+		if !strings.Contains(text, w) {
+			t.Errorf("%q is not in\n%s", w, text)
+		}
+	}
+	return v
+}
+
+func (s *scene) hasNoFindings() {
+	s.Helper()
+	if v := s.passes(); len(v.Findings) > 0 {
+		s.Errorf("an honest ward must explain itself:\n%s", v.Text(i18n.EN))
+	}
+}
+
+// wantOverdue fails unless that many cases are on the overdue list.
+func (s *scene) wantOverdue(n int) {
+	s.Helper()
+	found, err := s.engine.Operator().Cases(s.Context(), engine.Query{Overdue: true})
+	if err != nil || len(found.Cases) != n {
+		s.Errorf("%d cases are overdue, want %d: %v", len(found.Cases), n, err)
+	}
+}
+
+// attacks are the ways in which a dishonest operator once passed an audit. Each begins with its honest
+// twin, and every cheat is then played on the same database.
+var attacks = []struct {
+	name string
+	play func(s *scene)
+}{
+	{"a late case is made punctual", func(s *scene) {
+		s.passes("Unchanged since 12:00 on 2 March 2026, by 3 seals. Longest gap 48 hours; 0 entries are newer.")
+		s.play(open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an"))
+		s.passes("2 entries are newer") // growth
+		s.hasNoFindings()
+
+		steps := week()
+		steps[slices.IndexFunc(steps, func(s step) bool { return s.name == "sign late" })].at = monday.Add(day + 2*time.Hour)
+		s.rewrite(append(steps, open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an")))
+		s.play(witness(thursday.Add(3 * time.Hour)))
+		s.onlySealsCatch(view.CheckSealLog, "the log was changed somewhere from position 7 to 11, by the seal received at 05/03/2026 10:00",
+			"this happened between 05/03/2026 10:00 and 05/03/2026 13:00")
+	}},
+	{"a journal is cut short", func(s *scene) {
+		cut := without(week(), "sign late", "settle")
+		s.rewrite(cut)
+		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
+		s.passes("by 3 seals, except for 5 sealed entries lost in a restore", "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
+
+		s.seals["ward"] = s.seals["ward"][:3]
+		s.rewrite(cut)
+		s.onlySealsCatch(view.CheckSealLog, "the log had 11 entries, and now has 6")
+		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the seal does not explain it
+		s.isCaught(s.seals, view.CheckSealLog)
+	}},
+	{"a case is dropped", func(s *scene) {
+		s.play(erase(thursday.Add(time.Hour), "idle", "an"))
+		s.passes("1 personal value erased")
+		path := filepath.Join(s.TempDir(), "audit.db")
+		must(s, sqlite.WriteAtomically(s.Context(), sqlite.Config{Path: path}, true, func(to *sqlite.Store) error {
+			_, err := s.engine.Backup(s.Context(), to, engine.BackupOptions{ForAudit: true})
+			return err
+		}, func(auditCopy *sqlite.Store) error {
+			expect(s, audit(s, auditCopy, s.seals), "", "Unchanged since", "left out of this copy")
+			return nil
+		}))
+
+		s.rewrite(without(week(), "idle"))
+		s.onlySealsCatch(view.CheckSealLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
+	}},
+	{"a move is back-dated", func(s *scene) {
+		s.play(open(thursday.Add(-time.Second), "slow clock"), step{"on paper", thursday.Add(time.Hour), func(w *ward) error {
+			_, err := w.as("an", engine.SignedIn).OpenCase(w.Context(), engine.Opening{
+				Procedure: "permit", Applicant: "Lê Văn Giấy", Received: "2026-03-04T10:00",
+				Command: engine.Command{Values: map[string]string{"name": "Lê Văn Giấy", engine.Reason: "the power was out"}},
+			})
+			return err
+		}}, settle(thursday.Add(time.Hour)), witness(thursday.Add(4*time.Hour)))
+		s.hasNoFindings()
+
+		s.db.exec(s, "insert into @clock (one) values (1)")
+		virtual := newWard(s, s.db.open(s))
+		virtual.play(command(thursday, "slow clock", "an", engine.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
+		must(s, virtual.store.Advance(s.Context(), thursday.Add(day)))
+		s.db.exec(s, "delete from @clock")
+		s.isCaught(s.seals, view.CheckSealTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
+			"this happened after 05/03/2026 14:00")
+		s.isCaught(nil, view.CheckOrder, "was entered after an entry of 05/03/2026 11:00")
+	}},
+	{"the clock is left virtual", func(s *scene) {
+		s.db.exec(s, "insert into @clock (one) values (1)")
+		defer s.db.exec(s, "delete from @clock")
+		expect(s, audit(s, s.db.open(s), nil), view.CheckClock, "began on the real clock")
+	}},
+	{"two officers' names are swapped", func(s *scene) {
+		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)
+		s.play(load(thursday.Add(time.Hour), "chi", married))
+		s.passes("by «chi»", "name or login changed for binh")
+		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
+			move(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
+		s.passes("by 5 seals") // a merger
+
+		s.db.exec(s, "update @note set name = 'was ' || name where name in ('an', 'binh')")
+		s.db.exec(s, "update @note set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
+		s.isCaught(nil, view.CheckNames, "the name that is stored for «an» is not the one that the register has recorded")
+		s.db.exec(s, "delete from @note where name in ('an', 'binh')")
+		s.isCaught(nil, view.CheckNames, "the name of «an» is missing")
+		for _, officer := range []string{"an", "binh"} {
+			_ = s.engine.Operator().Within("merged").ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
+		}
+		s.passes("by the command line", "name erased for binh")
+
+		delete(s.seals, "merged")
+		s.seals["ward"] = s.seals["ward"][:3]
+		steps := week()
+		steps[0] = load(steps[0].at, "an", strings.NewReplacer("Nguyễn An", "Trần Bình", "Trần Bình", "Nguyễn An").Replace(wardFile))
+		s.rewrite(steps)
+		s.onlySealsCatch(view.CheckSealRegister, "the register was changed")
+	}},
+	{"the overdue list is emptied", func(s *scene) {
+		s.wantOverdue(1)
+		for _, table := range []string{"summary", "tally", "reader"} { // summaries may be thrown away and made again
+			s.db.exec(s, "delete from @"+table)
+		}
+		s.hasNoFindings()
+		for _, cheat := range []struct{ change, why string }{
+			{"update @summary set late_at = null", "case ward-260302-0003, entry 3: in case lists, the time from which it is overdue is empty"},
+			{"update @summary set late_at = null, seq = 1", "in case lists, the entry number is 1"},
+			{"delete from @summary where outcome = ''", "in case lists, the case is missing"},
+			{"update @summary set late = not late where outcome <> ''", "the mark «settled late»"},
+			{"update @tally set late = 0", "the totals for overviews"},
+		} {
+			s.rewrite(week())
+			s.db.exec(s, cheat.change)
+			if strings.Contains(cheat.change, "late_at") {
+				s.wantOverdue(0)
+			}
+			s.isCaught(nil, view.CheckSummary, cheat.why)
+		}
+	}},
+	{"the operator acts as an officer", func(s *scene) {
+		s.play(move(thursday.Add(time.Hour), "idle", "pass", "binh"))
+		s.hasNoFindings()
+
+		s.play(command(thursday.Add(2*time.Hour), "idle", "chi", engine.CommandLine, engine.Command{Event: "sign"}))
+		s.passes("entries made from the command line, where anybody can act under any officer's name: 1 (ward-260302-0003)")
+		shown, err := s.engine.Operator().Case(s.Context(), id("idle"))
+		if text := shown.Text(i18n.EN); err != nil || strings.Count(text, "from the command line") != 1 {
+			s.Errorf("%v\n%s", err, text)
+		}
+	}},
+	{"a closure is entered afterwards", func(s *scene) {
+		s.play(load(thursday.Add(time.Hour), "an", closedOn("2026-03-06")))
+		s.hasNoFindings()
+		s.wantOverdue(1)
+
+		s.play(load(thursday.Add(2*time.Hour), "binh", closedOn("2026-03-03", "2026-03-04")), settle(thursday.Add(3*time.Hour)))
+		s.wantOverdue(0)
+		s.passes("05/03/2026 12:00, by «binh»", "a closure was entered after its date (03/03/2026, 04/03/2026)",
+			"cases that it took off the overdue list: 1 (ward-260302-0003)")
+	}},
+}
+
+func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
+	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
+		t.Run(name, func(t *testing.T) {
+			db, scratch := newDatabase(t), newDatabase(t)
+			for _, attack := range attacks {
+				t.Run(attack.name, func(t *testing.T) {
+					s := &scene{newWard(t, db.open(t)), db, scratch}
+					db.empty(t)
+					s.play(week()...)
+					attack.play(s)
+				})
+			}
+		})
+	}
+}

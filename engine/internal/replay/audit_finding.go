@@ -1,0 +1,165 @@
+package replay
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// tally counts what an audit finds in cases, and keeps their numbers.
+type tally struct {
+	count int64
+	cases []string
+}
+
+// maxCases is how many cases a finding names where it would name most of them.
+const maxCases = 5
+
+// add counts n more in a case. It keeps the numbers of up to limit cases that are not confidential.
+func (t *tally) add(ca *caseAudit, n int64, limit int) {
+	if t.count += n; n > 0 && len(t.cases) < limit && !ca.m.Confidential {
+		t.cases = append(t.cases, ca.row.Number.String())
+	}
+}
+
+// list returns the cases for the end of a sentence.
+func (t *tally) list(limit int) string {
+	switch len(t.cases) {
+	case 0:
+		return ""
+	case limit:
+		return " (" + strings.Join(t.cases, ", ") + ", …)"
+	}
+	return " (" + strings.Join(t.cases, ", ") + ")"
+}
+
+// noteFindings counts the case's entries from the command line, and the calendars that took it off
+// the overdue list.
+func (ca *caseAudit) noteFindings() {
+	var typed int64
+	var recomputed time.Time // the instant of the last new calendar, until it has lifted something
+	for i := range ca.entries {
+		switch e := &ca.entries[i]; {
+		case e.Channel == casefile.ChannelCommandLine:
+			typed++
+		case e.Kind == casefile.Recomputed:
+			recomputed = e.At
+		case e.Kind == casefile.Lifted && e.Deadline.Class == casefile.Overdue && e.At.Equal(recomputed):
+			recorded := e.At.Add(-calendar.Tick).UnixMicro()
+			ca.lifted[recorded] = cmp.Or(ca.lifted[recorded], &tally{})
+			ca.lifted[recorded].add(ca, 1, math.MaxInt)
+			recomputed = time.Time{}
+		}
+	}
+	ca.commandLine.add(ca, typed, maxCases)
+}
+
+// report adds a finding about the current district to the verdict.
+func (a *audit) report(f view.AuditFinding) {
+	if f.Check != omitted {
+		f.District, f.Cases = a.district.Name, append([]string{}, f.Cases...)
+		a.verdict.Findings = append(a.verdict.Findings, f)
+	}
+}
+
+// reportRecord adds a finding about the author of a record.
+func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, what i18n.Text) {
+	by := i18n.Verbatim("«" + r.By + "»")
+	if r.By == register.CommandLine {
+		by = i18n.Text{VI: "dòng lệnh", EN: "the command line"}
+	}
+	a.report(view.AuditFinding{
+		Check: check, By: r.By, At: &r.At, Record: r.Position, Count: t.count, Cases: t.cases,
+		Message: i18n.Textf("%s, %v (sổ đăng ký, mục %d): %v", "%s, by %v (register, record %d): %v", minute(r.At), by, r.Position, what),
+	})
+}
+
+// reportCases adds what was found in the district's cases.
+func (a *audit) reportCases() {
+	if t := &a.commandLine; t.count > 0 {
+		a.report(view.AuditFinding{Check: view.CheckCommandLine, Count: t.count, Cases: t.cases, Message: i18n.Textf(
+			"số mục được ghi từ dòng lệnh, nơi ai cũng lấy được tên của bất kỳ công chức nào, là %d%s",
+			"entries made from the command line, where anybody can act under any officer's name: %d%s",
+			t.count, t.list(maxCases))})
+	}
+	if n := a.times.outOfOrder; n > 0 {
+		a.report(view.AuditFinding{Check: view.CheckOrder, Count: n, Message: i18n.Textf(
+			"số lệnh đề sớm hơn một mục đã ghi trước nó, điều mà đồng hồ ảo cho phép: %d",
+			"commands that are dated before an earlier entry, which the virtual clock allows: %d", n)})
+	}
+}
+
+// reportRegister adds the records that can move blame: late closures, changed names and restores.
+func (a *audit) reportRegister() {
+	names, epochs := register.NameChanges(a.records), a.state.Epochs()
+	var before *calendar.Calendar
+	for i := range a.records {
+		switch r := &a.records[i]; r.Kind {
+		case register.CalendarKind:
+			after := a.state.Calendar(r.Key)
+			a.reportClosures(r, before, after)
+			before = after
+		case register.NamesKind:
+			if ch := names[r.Position]; len(ch.Replaced)+len(ch.Erased) > 0 {
+				ch.Added = nil
+				a.reportRecord(view.CheckNames, r, &tally{}, ch.Text())
+			}
+		case register.EpochKind:
+			if epochs[0].Cause.IsLoss() {
+				a.reportRestore(r, epochs[0])
+			}
+			epochs = epochs[1:]
+		}
+	}
+}
+
+func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
+	what := i18n.Textf("khôi phục dữ liệu về vị trí %d của nhật ký; việc đã làm từ %s có thể đã mất",
+		"restored to position %d of the log; what was done since %s may be lost", e.Position, minute(e.Since))
+	gone := a.sealedAndLost(e)
+	if a.cover.Gone += gone; len(a.seals) > 0 {
+		what = i18n.Textf("%v; số mục có niêm phong đã mất: %d", "%v; sealed entries gone: %d", what, gone)
+	}
+	a.reportRecord(view.CheckRestore, r, &tally{count: gone}, what)
+}
+
+// reportClosures reports a calendar that takes working time from dates that had passed when it was
+// recorded. before is nil for the first calendar.
+func (a *audit) reportClosures(r *register.Record, before, after *calendar.Calendar) {
+	if before == nil {
+		return
+	}
+	var dates []string
+	for d, today := after.Data().From, after.DateOf(r.At); d < today && after.Covers(d); d++ {
+		if before.Covers(d) && openMinutes(after, d) < openMinutes(before, d) {
+			dates = append(dates, view.FormatDate(d))
+		}
+	}
+	if len(dates) == 0 {
+		return
+	}
+	if len(dates) > maxCases {
+		dates = []string{dates[0], "…", dates[len(dates)-1]}
+	}
+	t := cmp.Or(a.lifted[r.At.UnixMicro()], &tally{})
+	slices.Sort(t.cases)
+	a.reportRecord(view.CheckClosure, r, t, i18n.Textf(
+		"ghi nghỉ hoặc bớt giờ làm cho ngày đã qua (%s); số hồ sơ vì thế ra khỏi danh sách quá hạn là %d%s",
+		"a closure was entered after its date (%s); cases that it took off the overdue list: %d%s",
+		strings.Join(dates, ", "), t.count, t.list(-1)))
+}
+
+func openMinutes(cal *calendar.Calendar, d calendar.Date) (n int) {
+	for _, s := range cal.Hours(d) {
+		n += s.To - s.From
+	}
+	return n
+}

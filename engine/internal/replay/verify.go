@@ -1,0 +1,146 @@
+package replay
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/gowebpki/jcs"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/merkle"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Verify checks the JSON of a [view.CaseProof], by the steps in the guide for an auditor. If seals is
+// not nil, the proof's seal must be among them. A proof that fails is no error: the error means that
+// the file is not a proof at all, or that seals cannot be read.
+func Verify(file []byte, seals seal.Archive) (view.ProofCheck, error) {
+	var head struct{ Format string }
+	if json.Unmarshal(file, &head) != nil || head.Format != view.ProofFormat {
+		return view.ProofCheck{}, i18n.NewError("không phải tệp chứng minh của motcua", "it is not a motcua proof")
+	}
+	v := verifier{file: file}
+	if err := inOrder(v.parse, v.checkEntries, v.checkCalendars, v.checkValues); err != nil {
+		return view.ProofCheck{Message: i18n.ErrorText(err)}, nil
+	}
+	v.doc.OK = true
+	if seals == nil {
+		return v.doc, nil
+	}
+	kept, err := seals.Seals(v.seal.District)
+	if err != nil {
+		return view.ProofCheck{}, err
+	}
+	i := slices.IndexFunc(kept, func(k seal.Kept) bool { return k.Checkpoint == v.seal.Checkpoint && k.Key == v.seal.Key })
+	if i < 0 {
+		return view.ProofCheck{Message: i18n.Text{VI: "người giữ niêm phong không có niêm phong này", EN: "the witness does not have this seal"}}, nil
+	}
+	v.doc.Received = &kept[i].Received
+	return v.doc, nil
+}
+
+// verifier holds the state of checking one proof. Its methods return why the proof fails.
+type verifier struct {
+	file    []byte
+	proof   view.CaseProof
+	seal    seal.Seal
+	entries []casefile.Entry
+	doc     view.ProofCheck
+}
+
+// parse accepts only a file that says exactly what was read from it, so that no other program can
+// find an unchecked field in it, or a second value of one.
+func (v *verifier) parse() error {
+	err := json.Unmarshal(v.file, &v.proof)
+	again, _ := json.Marshal(&v.proof) // strings, bytes and integers cannot fail
+	want, _ := jcs.Transform(again)
+	if got, notJSON := jcs.Transform(v.file); err != nil || notJSON != nil || !bytes.Equal(got, want) {
+		return i18n.NewError("tệp có trường thừa, thiếu hoặc viết sai dạng", "the file has a field that is unknown, missing or malformed")
+	}
+	if v.seal, err = seal.Parse(v.proof.Seal); err != nil {
+		return i18n.NewError("niêm phong: %v", "the seal: %v", err)
+	}
+	v.doc = view.ProofCheck{District: v.seal.District, Number: v.proof.Number, Size: v.seal.Log.N, Root: v.seal.Log.Hash.String(), Key: v.seal.Key}
+	return nil
+}
+
+// checkEntries checks that the entries are the beginning of one journal of the seal's district, that
+// the seal covers each, and that the definition is that of the case.
+func (v *verifier) checkEntries() error {
+	chain := journal.Chain{Header: entryHeader}
+	var c casefile.Case
+	for i, leaf := range v.proof.Entries {
+		seq, hash := int64(i)+1, journal.Hash(leaf.Bytes)
+		fail := func(why any) error { return i18n.NewError("mục %d: %v", "entry %d: %v", seq, why) }
+		if !seal.Hashes(leaf.Proof).Includes(v.seal.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
+			return fail(i18n.Text{VI: "niêm phong không có mục này dưới mã hồ sơ này", EN: "the seal does not cover it under this case number"})
+		}
+		if broken, ok := errors.AsType[*journal.ChainError](chain.Add(journal.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})); ok {
+			return fail(broken.Reason)
+		}
+		_, e, _ := casefile.DecodeEntry(leaf.Bytes) // the chain has read it
+		if o := e.Opening; seq == 1 {
+			switch {
+			case o == nil || o.District != v.seal.District:
+				return fail(i18n.Text{VI: "không phải mục mở hồ sơ của địa phương này", EN: "it does not open a case of the seal's district"})
+			case o.Identity != procedure.IdentityOf([]byte(v.proof.Definition)):
+				return i18n.NewError("định nghĩa không phải của thủ tục mà hồ sơ theo", "the definition is not that of the case's procedure")
+			}
+			c.ID, c.District, v.doc.Procedure, v.doc.Version = o.Case, o.District, o.Procedure, o.Version
+		}
+		if err := casefile.Apply(&c, &e); err != nil {
+			return fail(journal.Unreadable(err))
+		}
+		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, State: c.State, Unit: c.Holder.Unit}
+		if c.Visit.Active && !c.Visit.Due.IsZero() {
+			shown.Due = new(c.Visit.Due)
+		}
+		v.entries, v.doc.Entries = append(v.entries, e), append(v.doc.Entries, shown)
+	}
+	if len(v.entries) == 0 {
+		return i18n.NewError("không có mục nào", "it has no entries")
+	}
+	return nil
+}
+
+// checkCalendars checks that the seal covers each calendar, and that each entry's is among them.
+func (v *verifier) checkCalendars() error {
+	versions := map[string]bool{}
+	for i, leaf := range v.proof.Calendars {
+		r, err := register.Decode(leaf.Bytes)
+		if err != nil || r.Kind != register.CalendarKind || !seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(r.Hash)) {
+			return i18n.NewError("lịch thứ %d: niêm phong không có lịch này", "calendar %d: the seal does not cover it", i+1)
+		}
+		versions[r.Key] = true
+	}
+	for i := range v.entries {
+		if e := &v.entries[i]; !versions[e.Calendar] {
+			return i18n.NewError("mục %d: thiếu lịch %s", "entry %d: its calendar %s is missing", e.Seq, e.Calendar)
+		}
+	}
+	return nil
+}
+
+// checkValues checks each value against the commitment of its name in its entry.
+func (v *verifier) checkValues() error {
+	for _, value := range v.proof.Values {
+		if value.Seq < 1 || value.Seq > int64(len(v.entries)) || len(value.Salt) != len(record.Salt(nil)) ||
+			record.Commitments(&v.entries[value.Seq-1])[value.Name] != record.Commitment(value.Salt, []byte(value.Value)) {
+			return i18n.NewError("mục %d: dữ liệu %q không phải dữ liệu đã ghi", "entry %d: the value %q is not the one that was recorded", value.Seq, value.Name)
+		}
+		shown := &v.doc.Entries[value.Seq-1]
+		if shown.Values == nil {
+			shown.Values = map[string]string{}
+		}
+		shown.Values[value.Name] = value.Value
+	}
+	return nil
+}

@@ -1,0 +1,183 @@
+package replay_test
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/transparency-dev/merkle/proof"
+	"github.com/transparency-dev/merkle/rfc6962"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// proved returns a ward, and a proof of its late case, whose calendar has changed on the way.
+func proved(t testing.TB) (*ward, view.CaseProof) {
+	w := newWard(t, inMemory())
+	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
+	w.play(open(thursday.Add(time.Hour), "unsealed"))
+	doc, err := w.engine.Operator().Prove(t.Context(), id("late"), engine.ProofOptions{Seals: w.seals, Values: []string{"name", engine.Applicant}})
+	must(t, err)
+	return w, doc
+}
+
+func marshal(t testing.TB, v any) []byte {
+	file, err := json.Marshal(v)
+	must(t, err)
+	return file
+}
+
+// alterations are changes of a proof, none of which may pass.
+var alterations = map[string]func(p *view.CaseProof){
+	"number":            func(p *view.CaseProof) { p.Number = "ward-260302-0001" },
+	"size of the seal":  func(p *view.CaseProof) { p.Seal = strings.Replace(p.Seal, "\nregister", "0\nregister", 1) },
+	"epoch of the seal": func(p *view.CaseProof) { p.Seal = strings.Replace(p.Seal, " -\n", " 1\n", 1) },
+	"bytes": func(p *view.CaseProof) {
+		p.Entries[1].Bytes = bytes.Replace(p.Entries[1].Bytes, []byte("binh"), []byte("bich"), 1)
+	},
+	"position":          func(p *view.CaseProof) { p.Entries[1].Position++ },
+	"a hash of a proof": func(p *view.CaseProof) { p.Entries[0].Proof[1] = p.Entries[0].Proof[0] },
+	"a longer proof":    func(p *view.CaseProof) { p.Entries[0].Proof = append(p.Entries[0].Proof, p.Entries[0].Proof[0]) },
+	"no first entry":    func(p *view.CaseProof) { p.Entries, p.Values = p.Entries[1:], p.Values[:0] },
+	"an entry left out": func(p *view.CaseProof) { p.Entries = slices.Delete(p.Entries, 1, 2) },
+	"entries swapped":   func(p *view.CaseProof) { p.Entries[1], p.Entries[2] = p.Entries[2], p.Entries[1] },
+	"no entries":        func(p *view.CaseProof) { p.Entries, p.Values = p.Entries[:0], p.Values[:0] },
+	"definition":        func(p *view.CaseProof) { p.Definition = strings.Replace(p.Definition, "2", "5", 1) },
+	"calendar": func(p *view.CaseProof) {
+		p.Calendars[1].Bytes = bytes.Replace(p.Calendars[1].Bytes, []byte("04-01"), []byte("03-03"), 1)
+	},
+	"calendar left out":   func(p *view.CaseProof) { p.Calendars = p.Calendars[:1] },
+	"value":               func(p *view.CaseProof) { p.Values[0].Value += "!" },
+	"name of a value":     func(p *view.CaseProof) { p.Values[0].Name = "reason" },
+	"entry of a value":    func(p *view.CaseProof) { p.Values[0].Seq++ },
+	"no entry of a value": func(p *view.CaseProof) { p.Values[0].Seq = 0 },
+	"a longer salt":       func(p *view.CaseProof) { p.Values[0].Salt = append(p.Values[0].Salt, 0) },
+}
+
+// alteredFiles returns the altered forms of a proof's file, by name.
+func alteredFiles(t testing.TB, file []byte) map[string][]byte {
+	all := map[string][]byte{
+		"an unchecked member": bytes.Replace(file, []byte(`"number":`), []byte(`"verdict":"in time","number":`), 1),
+	}
+	for name, alter := range alterations {
+		var p view.CaseProof
+		must(t, json.Unmarshal(file, &p))
+		alter(&p)
+		all[name] = marshal(t, p)
+	}
+	return all
+}
+
+func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
+	w, doc := proved(t)
+	file := marshal(t, doc)
+	v, err := engine.VerifyProof(file, w.seals)
+	must(t, err)
+	for _, want := range []string{
+		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002 (permit, version 1).",
+		"05/03/2026 09:00  moved sign by chi; state done", `name: "Lê Thị late"`, "The witness received this seal at 05/03/2026 10:00.",
+	} {
+		if text := v.Text(i18n.EN); !strings.Contains(text, want) {
+			t.Errorf("%q is not in\n%s", want, text)
+		}
+	}
+	altered := alteredFiles(t, file)
+	altered["a member twice"] = bytes.Replace(file, []byte(`"number":`), []byte(`"number":"1","number":`), 1)
+	for name, file := range altered {
+		if v, err := engine.VerifyProof(file, nil); err != nil || v.OK || v.Message.IsZero() {
+			t.Errorf("%s: %+v, %v", name, v, err)
+		}
+	}
+	if v, err := engine.VerifyProof(file, archive{"ward": w.seals["ward"][:2]}); err != nil || v.OK {
+		t.Errorf("with a seal that the witness does not have: %+v, %v", v, err)
+	}
+	if _, err := engine.VerifyProof([]byte("{}"), nil); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("no proof at all: %v", err)
+	}
+}
+
+func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
+	w, _ := proved(t)
+	prove := func(name string, o engine.ProofOptions) (view.CaseProof, error) {
+		return w.engine.Operator().Prove(t.Context(), id(name), o)
+	}
+	doc, err := prove("good", engine.ProofOptions{Seals: w.seals})
+	if file := marshal(t, doc); err != nil || bytes.Contains(file, []byte("Thị")) || doc.Seal != w.seals["ward"][1].Text {
+		t.Errorf("want no name, and the earliest seal that covers the case: %v\n%s", err, file)
+	}
+	if _, err := prove("unsealed", engine.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("a case that no seal covers: %v", err)
+	}
+	w.play(erase(thursday.Add(2*time.Hour), "idle", "an"))
+	if _, err := prove("idle", engine.ProofOptions{Values: []string{"name"}}); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("an erased value: %v", err)
+	}
+	if _, err := w.as("an", engine.SignedIn).Prove(t.Context(), id("good"), engine.ProofOptions{}); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("a head is no auditor: %v", err)
+	}
+	w.seals["ward"][1].Log.Hash[0]++
+	if _, err := prove("good", engine.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("a seal that disagrees: %v", err)
+	}
+}
+
+// Another implementation of RFC 6962 accepts the inclusion proofs, with leaves made as the guide says.
+func TestAProofAgreesWithAnotherLibrary(t *testing.T) {
+	_, doc := proved(t)
+	s, err := seal.Parse(doc.Seal)
+	must(t, err)
+	for _, e := range doc.Entries {
+		var path [][]byte
+		for _, text := range e.Proof {
+			hash, err := base64.StdEncoding.DecodeString(text)
+			must(t, err)
+			path = append(path, hash)
+		}
+		hash := sha256.Sum256(e.Bytes)
+		leaf := rfc6962.DefaultHasher.HashLeaf(append(hash[:], doc.Number...))
+		must(t, proof.VerifyInclusion(rfc6962.DefaultHasher, uint64(e.Position-1), uint64(s.Log.N), leaf, path, s.Log.Hash[:]))
+	}
+}
+
+// No file makes the verifier panic, and one that passes under the ward's key says nothing that the
+// true proof does not.
+func FuzzVerify(f *testing.F) {
+	_, doc := proved(f)
+	file := marshal(f, doc)
+	truth, err := engine.VerifyProof(file, nil)
+	must(f, err)
+	f.Add(file)
+	for _, altered := range alteredFiles(f, file) {
+		f.Add(altered)
+	}
+	f.Fuzz(func(t *testing.T, file []byte) {
+		v, _ := engine.VerifyProof(file, nil)
+		_ = v.Text(i18n.VI)
+		if !v.OK {
+			return
+		}
+		if v.Key != truth.Key || v.Number != truth.Number || len(v.Entries) > len(truth.Entries) {
+			t.Fatalf("%+v", v)
+		}
+		for i, e := range v.Entries {
+			for name, value := range e.Values {
+				if truth.Entries[i].Values[name] != value {
+					t.Fatalf("entry %d: %s is %q", e.Seq, name, value)
+				}
+			}
+			if e.Values = truth.Entries[i].Values; !reflect.DeepEqual(e, truth.Entries[i]) {
+				t.Fatalf("%+v", e)
+			}
+		}
+	})
+}

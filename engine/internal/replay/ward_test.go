@@ -1,0 +1,277 @@
+package replay_test
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+const permit = `
+language: 1
+procedure: permit
+version: 1
+title: Giấy phép | Permit
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss}
+data: {name: {type: string, personal: true, title: Tên | Name}}
+clocks:
+  legal: {title: Thời hạn | Limit, basis: [Luật], within: 2 working days}
+open: {title: Nộp | Submit, by: [desk], needs: [name], to: check}
+states:
+  check:
+    owner: desk
+    duty: Kiểm tra | Check
+    within: 1 working day
+    moves:
+      pass: {title: Trình | Pass, to: sign}
+  sign:
+    owner: boss
+    duty: Ký | Sign
+    within: 1 working day
+    moves:
+      sign: {title: Ký | Sign, issues: result, to: done}
+  done: {title: Xong | Done, outcome: done}
+`
+
+const wardFile = `
+language: 1
+district: ward
+calendar: vietnam
+units:
+  desk:
+    title: Một cửa | Desk
+    head: an
+    officers: {an: {name: Nguyễn An, roles: [desk]}, binh: {name: Trần Bình, roles: [desk]}}
+  office: {title: Văn phòng | Office, head: chi, officers: {chi: [boss]}}
+roles: {desk: [desk], boss: [office]}
+procedures: {permit: {version: 1}}
+`
+
+// closedOn returns the ward's file with closed days.
+func closedOn(dates ...string) string {
+	file := wardFile + "closures:\n"
+	for _, date := range dates {
+		file += "  - {date: " + strconv.Quote(date) + ", title: Bão | Storm, basis: [Thông báo 1]}\n"
+	}
+	return file
+}
+
+// monday is Monday 2 March 2026, 09:00 in Viet Nam.
+var monday = time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
+
+const day = 24 * time.Hour
+
+// secret is that of every district here, so that rows can be moved between databases.
+var secret = bytes.Repeat([]byte{7}, 32)
+
+var vietnam = sync.OnceValues(func() (*calendar.Calendar, error) { return procedures.Calendar("vietnam") })
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// ward is an engine on a real clock that shows whatever the test says, as an operator's would.
+type ward struct {
+	testing.TB
+	store  store.Store
+	engine *engine.Engine
+	now    time.Time
+	random *rand.ChaCha8
+	seals  archive // of its witness
+}
+
+func newWard(t testing.TB, s store.Store) *ward {
+	w := &ward{TB: t, seals: archive{}, random: rand.NewChaCha8([32]byte{})}
+	w.start(s)
+	return w
+}
+
+// start starts a new engine, which has nothing cached.
+func (w *ward) start(s store.Store) {
+	e, err := engine.Open(w.Context(), engine.Config{
+		Store: s, Now: func() time.Time { return w.now }, Skew: -1, Random: w.random, Language: i18n.EN,
+		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+		Calendars:  func(string) (*calendar.Calendar, error) { return vietnam() },
+		Indicators: func(string) (*finding.Framework, error) { return nil, nil },
+	})
+	must(w, err)
+	w.store, w.engine = s, e
+}
+
+// A step is one thing that happens in a history. Its ids and salts depend only on its name, so a
+// history without one step has the same bytes for the others.
+type step struct {
+	name string
+	at   time.Time
+	do   func(w *ward) error
+}
+
+// try plays a step, and returns its refusal.
+func (w *ward) try(s step) error {
+	w.now = s.at
+	w.random.Seed(sha256.Sum256([]byte(s.name)))
+	return s.do(w)
+}
+
+// play plays steps that must be accepted.
+func (w *ward) play(steps ...step) {
+	w.Helper()
+	for _, s := range steps {
+		if err := w.try(s); err != nil {
+			w.Fatalf("%s: %v", s.name, err)
+		}
+	}
+}
+
+func (w *ward) as(officer string, channel engine.Channel) *engine.Client {
+	return w.engine.As(engine.Identity{District: "ward", Officer: officer, Channel: channel})
+}
+
+func load(at time.Time, by, file string) step {
+	return step{"load " + at.String(), at, func(w *ward) error {
+		loaded, err := w.engine.Operator().LoadDistrict(w.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, engine.LoadOptions{By: by})
+		if err != nil {
+			return err
+		}
+		if err := w.store.SetSecret(w.Context(), loaded.Districts[0].District, secret); !errors.Is(err, store.ErrConflict) {
+			return err
+		}
+		return nil // it has entries, so it has the secret already
+	}}
+}
+
+// id returns the id of the case with a name, which is that of An's command to open it.
+func id(name string) string { return node.ParseID("ward/an/" + name).String() }
+
+func open(at time.Time, name string) step {
+	return step{"open " + name, at, func(w *ward) error {
+		_, err := w.as("an", engine.SignedIn).OpenCase(w.Context(), engine.Opening{
+			Procedure: "permit", Applicant: "Lê Thị " + name, Command: engine.Command{ID: name, Values: map[string]string{"name": "Lê Thị " + name}},
+		})
+		return err
+	}}
+}
+
+func command(at time.Time, name, officer string, channel engine.Channel, cmd engine.Command) step {
+	return step{cmd.Event + " " + name, at, func(w *ward) error {
+		_, err := w.as(officer, channel).Do(w.Context(), id(name), cmd)
+		return err
+	}}
+}
+
+func move(at time.Time, name, event, officer string) step {
+	return command(at, name, officer, engine.SignedIn, engine.Command{Event: event})
+}
+
+func erase(at time.Time, name, head string) step {
+	return command(at, name, head, engine.SignedIn, engine.Command{Event: engine.Erase, Field: "name", Values: map[string]string{engine.Reason: "asked to"}})
+}
+
+// settle writes what has fallen due, and the summaries.
+func settle(at time.Time) step {
+	return step{"settle", at, func(w *ward) error { return w.engine.Settle(w.Context()) }}
+}
+
+// witness has the witness take the seal of every district.
+func witness(at time.Time) step {
+	return step{"witness", at, func(w *ward) error {
+		logs, err := w.engine.SealedLogs(w.Context())
+		for _, district := range logs.Districts {
+			doc, err := w.engine.Seal(w.Context(), district, view.SealSizes{})
+			if err != nil {
+				return err
+			}
+			s, err := seal.Parse(doc.Signed)
+			if err != nil {
+				return err
+			}
+			w.seals[district] = append(w.seals[district], seal.Kept{Seal: s, Received: at})
+		}
+		return err
+	}}
+}
+
+// recordRestore records that the ward's history is what a restore has left of it.
+func recordRestore(at time.Time, by string) step { return recordRestoreTo(at, by, math.MaxInt64) }
+
+// recordRestoreTo is recordRestore, but says that the log survived only up to a position.
+func recordRestoreTo(at time.Time, by string, position int64) step {
+	return step{"restore", at, func(w *ward) error {
+		districts := node.New(node.Config{Store: w.store}).Districts
+		state, err := districts.Refresh(w.Context(), "ward")
+		must(w, err)
+		found, err := w.store.Districts(w.Context(), "ward")
+		must(w, err)
+		epoch := register.Epoch{ID: strconv.FormatInt(at.Unix(), 16), Cause: register.Restored, Position: min(position, found[0].Log), Since: found[0].Last}
+		records, err := state.RecordsForEpoch(epoch, by, at)
+		must(w, err)
+		_, err = districts.Append(w.Context(), state, records)
+		return err
+	}}
+}
+
+// archive keeps seals in memory, by district.
+type archive map[string][]seal.Kept
+
+func (a archive) Districts() ([]string, error) { return slices.Sorted(maps.Keys(a)), nil }
+
+func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district], nil }
+
+// audit audits a store against seals, which may be nil.
+func audit(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
+	t.Helper()
+	v, err := engine.AuditSealed(t.Context(), s, nil, seals)
+	must(t, err)
+	return v
+}
+
+func inMemory() store.Store { return memory.New(memory.Config{}) }
+
+// week is a history with three seals. The case "late" is signed a day late, "good" in time, and
+// "idle" is overdue at the end.
+func week() []step {
+	return []step{
+		load(monday.Add(-time.Hour), "an", wardFile),
+		open(monday, "good"), open(monday.Add(time.Minute), "late"), open(monday.Add(2*time.Minute), "idle"),
+		move(monday.Add(time.Hour), "good", "pass", "binh"), move(monday.Add(2*time.Hour), "late", "pass", "binh"),
+		witness(monday.Add(3 * time.Hour)),
+		move(monday.Add(day), "good", "sign", "chi"),
+		witness(monday.Add(day + time.Hour)),
+		move(monday.Add(3*day), "late", "sign", "chi"),
+		settle(thursday), witness(thursday),
+	}
+}
+
+// thursday is when the week's last seal is taken.
+var thursday = monday.Add(3*day + time.Hour)
+
+// without returns steps without those whose name has one of the endings.
+func without(steps []step, endings ...string) []step {
+	return slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		return slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(s.name, ending) })
+	})
+}

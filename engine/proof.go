@@ -1,0 +1,162 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// ProofOptions says what a proof of a case rests on and what it discloses.
+type ProofOptions struct {
+	// Seals are a witness's. The proof uses the earliest that covers the whole case. If Seals is
+	// nil, it uses the district's seal as it is now, which a witness may never receive.
+	Seals seal.Archive
+	// Values names the personal values to disclose: fields, documents, [Reason] or [Applicant].
+	Values []string
+}
+
+// Prove returns a proof of a case as it is written, whatever the client's instant. [VerifyProof]
+// checks its JSON. It is ErrInvalid if no seal covers the case yet or a value is not stored, and
+// ErrConflict if the witness's seal disagrees with the store.
+func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
+	ctx, q, err := c.begin(ctx)
+	if err != nil {
+		return doc, err
+	}
+	k, err := q.findOwnCase(ctx, ref, OpAuditExport)
+	if err != nil {
+		return doc, err
+	}
+	found, err := q.loadCase(ctx, k)
+	if err != nil {
+		return doc, err
+	}
+	doc = view.CaseProof{Format: view.ProofFormat, Number: found.number, Definition: string(found.machine.Canonical())}
+	if doc.Values, err = q.disclose(ctx, k, found, o.Values); err != nil {
+		return view.CaseProof{}, err
+	}
+	calendars := map[string]bool{}
+	for rec, err := range q.store.Journal(ctx, k.District, k.Case, 0) { // after the values, so that it has their entries
+		if err != nil {
+			return view.CaseProof{}, wrap(err)
+		}
+		e, err := record.DecodeEntry(rec)
+		if err != nil {
+			return view.CaseProof{}, wrap(err)
+		}
+		calendars[e.Calendar] = true
+		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
+	}
+	if len(doc.Entries) == 0 {
+		return view.CaseProof{}, noCase(ref)
+	}
+	trees, s, err := q.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
+	if err != nil {
+		return view.CaseProof{}, err
+	}
+	doc.Seal = s.Text
+	return doc, wrap(addInclusions(&doc, trees, calendars))
+}
+
+// disclose returns the personal values of a case that have one of the names. It is never nil.
+func (c *call) disclose(ctx context.Context, k store.Key, found loadedCase, names []string) ([]view.ProvedValue, error) {
+	values := []view.ProvedValue{}
+	if len(names) == 0 {
+		return values, nil
+	}
+	if ok, err := c.mayRead(ctx, found.machine, found.Case); !ok {
+		return nil, cmp.Or[error](err, errDenied(findRight(OpCasePersonal).Title))
+	}
+	private, err := c.store.Private(ctx, k.District, k.Case)
+	if err != nil {
+		return nil, wrap(err)
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		before := len(values)
+		for _, p := range private {
+			isNamed := p.Name == name || name == Applicant && p.Name == record.ApplicantName
+			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 { // search values have no salt
+				values = append(values, view.ProvedValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: string(p.Value)})
+			}
+		}
+		if len(values) == before {
+			return nil, newError(ErrInvalid, "hồ sơ không lưu dữ liệu cá nhân «"+name+"»", "the case has no personal value «"+name+"» stored").
+				withHint("có thể đã bị xóa, hoặc đây là bản sao để kiểm tra; dữ liệu không phải cá nhân thì đã có sẵn trong các mục",
+					"it may be erased, or this may be an audit copy; values that are not personal are in the entries already")
+		}
+	}
+	return values, nil
+}
+
+// sealCovering returns a seal that covers a position of a log, and the trees under it.
+func (e *Engine) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
+	now, isAuditCopy, err := e.trees(ctx, district)
+	if err != nil {
+		return nil, seal.Seal{}, err
+	}
+	if seals == nil {
+		s, err := now.Seal(ctx, isAuditCopy)
+		return now, s, wrap(err)
+	}
+	kept, err := callersArchive{seals}.Seals(district)
+	if err != nil {
+		return nil, seal.Seal{}, err
+	}
+	for _, k := range kept {
+		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
+			continue
+		}
+		then, err := node.ReadTrees(ctx, e.store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
+		if err != nil || then.Checkpoint == k.Checkpoint {
+			return then, k.Seal, wrap(err)
+		}
+		if k.Epoch == now.Epoch { // otherwise a restore may have lost what it covers
+			return nil, seal.Seal{}, (&Error{Kind: ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
+				"the database disagrees with the seal received at %s", k.Received.Truncate(time.Second))}).
+				withHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
+		}
+	}
+	return nil, seal.Seal{}, newError(ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
+		"no seal covers the case's last entry without being newer than this database").
+		withHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
+}
+
+// addInclusions adds to a proof the inclusion proofs of its entries, and the calendars with the given
+// versions.
+func addInclusions(doc *view.CaseProof, trees *node.Trees, calendars map[string]bool) (err error) {
+	for i := range doc.Entries {
+		if doc.Entries[i].Proof, err = trees.ProveEntry(doc.Entries[i].Position); err != nil {
+			return err
+		}
+	}
+	for _, rec := range trees.Records {
+		r, err := register.Decode(rec.Bytes)
+		if err != nil || r.Kind != register.CalendarKind || !calendars[r.Key] {
+			continue
+		}
+		delete(calendars, r.Key)
+		proof, err := trees.ProveRecord(rec.Position)
+		if err != nil {
+			return err
+		}
+		doc.Calendars = append(doc.Calendars, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof})
+	}
+	return nil
+}
+
+// VerifyProof checks the JSON of a [view.CaseProof], with no store. If seals is not nil, the proof's
+// seal must be among them. A proof that fails is no error. A file that is no proof at all, and seals
+// that cannot be read, are ErrInvalid.
+func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
+	return orInvalid(replay.Verify(file, seals))
+}
