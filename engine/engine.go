@@ -41,6 +41,7 @@ type caches struct {
 	labels    sync.Map // *describe.Labels by *procedure.Machine
 	recent    sync.Map // *cachedActivity by ward
 	districts sync.Map // *cachedDistrict by districtKey
+	outlines  sync.Map // outline by district
 	lists     listCache
 	sealing   chan struct{} // semaphore of one slot
 }
@@ -157,6 +158,10 @@ type Health struct {
 	OldestTimer time.Time
 	// Failures counts the failures of the background work of Run.
 	Failures int64
+	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is what they
+	// have taken in all.
+	Commits    int64
+	CommitTime time.Duration
 	// Planned are the dates of the district files that are not recorded yet, of all districts. They
 	// are read only on a virtual clock, where they tell when Advance is needed.
 	Planned []calendar.Date
@@ -177,6 +182,7 @@ type Lag struct {
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.virtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
+	h.Commits, h.CommitTime = e.node.Commits()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}

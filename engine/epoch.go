@@ -60,6 +60,7 @@ func (c *caches) clear() {
 	c.names.Clear()
 	c.labels.Clear()
 	c.recent.Clear()
+	c.outlines.Clear()
 	c.districts.Clear()
 }
 

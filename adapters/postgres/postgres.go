@@ -63,6 +63,7 @@ package postgres
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"slices"
 	"sync"
@@ -120,6 +121,9 @@ func (s *Store) Warnings(ctx context.Context) ([]Setting, error) {
 
 // Refused returns the unsafe settings that Config.Unsafe let pass.
 func (s *Store) Refused() []Setting { return s.refused }
+
+// Pool describes the connections that serve reads and commits.
+func (s *Store) Pool() sql.DBStats { return s.db.Stats() }
 
 // Close closes the connections. The server finishes a write in progress.
 func (s *Store) Close() error {

@@ -43,6 +43,8 @@ Access from other machines needs HTTPS. Use --certificate and --key, or a revers
 	}
 	f := a.Flags(c)
 	f.Add(&s.Listen, "--listen HOST:PORT", "địa chỉ và cổng", "Listen on this address")
+	f.Add(&s.ManageListen, "--manage-listen HOST:PORT", "địa chỉ riêng cho /healthz, /readyz và /metrics; không cần đăng nhập",
+		"Serve /healthz, /readyz and /metrics on this address, without sign-in")
 	f.Add(&s.PublicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example hoặc https://tinh.example/motcua",
 		"Set the URL that users open, such as https://motcua.ward.example or https://province.example/motcua")
 	f.Add(&s.Certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "Serve HTTPS with this PEM certificate")
@@ -87,6 +89,15 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 		return cli.Failed(err, "không nghe được ở %s", "cannot listen on %s", s.Listen)
 	}
 	defer l.Close()
+	started := map[string]string{"url": s.URL(l.Addr()), "listen": l.Addr().String()}
+	var manage net.Listener
+	if s.ManageListen != "" {
+		if manage, err = (&net.ListenConfig{}).Listen(ctx, "tcp", s.ManageListen); err != nil {
+			return cli.Failed(err, "không nghe được ở %s", "cannot listen on %s", s.ManageListen)
+		}
+		defer manage.Close()
+		started["manage_listen"] = manage.Addr().String()
+	}
 	s.PrintSettings(s.Err, settings)
 	log := slog.New(slog.NewJSONHandler(s.Err, nil))
 	backend, closeBackend, err := s.openBackend(ctx, c.Flags().Changed("db"), log)
@@ -98,9 +109,9 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	srv.Manage = manage
 	// A script can wait for this line. The server runs even if nobody reads it.
-	url := s.URL(l.Addr())
-	_ = s.PrintEither(map[string]string{"url": url, "listen": l.Addr().String()}, s.Say("Đang chạy ở ", "Running at ")+url+"\n")
+	_ = s.PrintEither(started, s.Say("Đang chạy ở ", "Running at ")+started["url"]+"\n")
 	if err := srv.Run(ctx, l); err != nil {
 		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped with an error")
 	}

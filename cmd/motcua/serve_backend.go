@@ -52,7 +52,27 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (
 		_ = st.Close() // the first error is the one to report
 		return b, nil, err
 	}
-	return s.newBackend(eng, st), func() { stopCity(); _ = st.Close() }, nil
+	b = s.newBackend(eng, st)
+	b.Postgres, _ = st.(*postgres.Store)
+	if b.Version = thisBuild().Version; !s.Demo {
+		b.Folders = s.folders()
+	}
+	return b, func() { stopCity(); _ = st.Close() }, nil
+}
+
+// folders returns the folders that the server fills, by what they hold.
+func (s *serve) folders() map[string]string {
+	all := map[string]string{}
+	if !cli.IsPostgres(s.DB) {
+		all["database"] = filepath.Dir(s.DB)
+	}
+	if place := s.PaperPlace(s.DB); !cli.IsBucket(place) {
+		all["papers"] = place
+	}
+	if s.Backups != "" {
+		all["backups"] = s.Backups
+	}
+	return all
 }
 
 // checkPapers refuses to serve with papers that cannot be read, or that are not those of the other servers. A SQLite

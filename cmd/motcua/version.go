@@ -17,11 +17,22 @@ func versionCmd(a *app) *cobra.Command {
 		Short: a.Say("Phiên bản chương trình", "Print the version of motcua"),
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			info, _ := debug.ReadBuildInfo()
-			b := describeBuild(info, sourceFolder())
+			b := thisBuild()
 			return a.PrintEither(b, b.line(a.Say))
 		},
 	}
+}
+
+// release is the version that release/build.sh gives the program. It overrides the one that Go recorded.
+var release string
+
+// thisBuild describes the running program.
+func thisBuild() buildInfo {
+	info, ok := debug.ReadBuildInfo()
+	if ok && release != "" {
+		info.Main.Version = release
+	}
+	return describeBuild(info, sourceFolder())
 }
 
 // buildInfo describes the binary, for bug reports.

@@ -15,7 +15,7 @@ import (
 // the file. For PostgreSQL that folder is in the working directory. It fails only for a faulty address.
 func (a *App) Papers(db string) (store.Papers, error) {
 	place := a.PaperPlace(db)
-	if !isBucket(place) {
+	if !IsBucket(place) {
 		return paperfolder.New(place), nil
 	}
 	bucket, err := paperbucket.New(place, a.Getenv)
@@ -37,8 +37,8 @@ func (a *App) PaperPlace(db string) string {
 	return filepath.Join(filepath.Dir(db), folder)
 }
 
-// isBucket reports whether a place for papers is an address. A mistyped one must not become a folder.
-func isBucket(place string) bool {
+// IsBucket reports whether a place for papers is an address. A mistyped one must not become a folder.
+func IsBucket(place string) bool {
 	return strings.Contains(place, "://") || strings.HasPrefix(strings.ToLower(place), "s3:")
 }
 

@@ -9,17 +9,23 @@ import (
 	"path/filepath"
 
 	"github.com/motcua/motcua/adapters/eventlog"
+	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Backend is an engine, with the two functions that need its store.
+// Backend is an engine, with what needs its store.
 type Backend struct {
 	Engine *engine.Engine
 	// Backup writes and verifies a copy of the database, atomically.
 	Backup func(ctx context.Context, file string, forAudit bool) error
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
+
+	// The rest is for metrics.
+	Version  string
+	Postgres *postgres.Store   // nil for another store
+	Folders  map[string]string // whose disks are watched, by what they hold
 }
 
 // Export writes a download for auditors, as the console requests it.

@@ -7,10 +7,7 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -32,12 +29,16 @@ type Server struct {
 	Engine *engine.Engine
 	// Handler serves everything except health and metrics.
 	Handler http.Handler
+	// Manage, if set, is where health and metrics are served, over HTTP. The caller closes it if Run is not called.
+	Manage net.Listener
 	// Log receives failures, without personal data.
 	Log *slog.Logger
 
 	certificate, key string
+	backend          Backend
 	backups          Backups
 	durations        *metrics.Set // of requests
+	survey           survey
 }
 
 // New returns a server with the API and the pages. Its feeds end when ctx does.
@@ -58,7 +59,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backups: backups, durations: metrics.NewSet()}
+	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, backups: backups, durations: metrics.NewSet()}
 	api := httpapi.Config{
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
 		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
@@ -91,11 +92,8 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	if s.durations == nil {
 		s.durations = metrics.NewSet()
 	}
-	web := &http.Server{
-		Handler: s.handler(), ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn),
-		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
-		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
-	}
+	web, manage := s.newHTTPServer(s.public()), s.newHTTPServer(s.management())
+	defer manage.Close()
 
 	// Background work outlives the last request, whose command may need it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
@@ -107,6 +105,13 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		copying.Wait()
 		worked <- err
 	}()
+	if s.Manage != nil {
+		go func() {
+			if err := serve(manage, s.Manage, "", ""); err != nil {
+				s.Log.Error("health and metrics are no longer served", "error", err)
+			}
+		}()
+	}
 	served := make(chan error, 1)
 	go func() { served <- serve(web, l, s.certificate, s.key) }()
 
@@ -114,6 +119,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	select {
 	case err = <-served:
 	case <-ctx.Done():
+		_ = manage.Close() // so that a balancer sends no more
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 		if err := web.Shutdown(last); err != nil {
 			s.Log.Warn("requests were cut off by the shutdown", "error", err)
@@ -124,6 +130,14 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	}
 	stopWork()
 	return errors.Join(err, <-worked)
+}
+
+func (s *Server) newHTTPServer(h http.Handler) *http.Server {
+	return &http.Server{
+		Handler: h, ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn),
+		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
+		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
+	}
 }
 
 // serve serves until the server is shut down, which is not an error.
@@ -138,83 +152,4 @@ func serve(s *http.Server, l net.Listener, certificate, key string) error {
 		return nil
 	}
 	return err
-}
-
-// observe records the duration of a request by route and status.
-func (s *Server) observe(route string, status int, took time.Duration) {
-	s.durations.GetOrCreatePrometheusHistogram(fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)).Update(took.Seconds())
-}
-
-// Readiness is the body of /readyz.
-type Readiness struct {
-	Ready bool `json:"ready"`
-	// Behind is the largest number of entries that a reader has yet to process.
-	Behind int64 `json:"behind"`
-	// Backup is the time of the last verified backup, or null.
-	Backup *time.Time `json:"backup"`
-	Error  string     `json:"error,omitempty"`
-}
-
-// handler adds /healthz, /readyz and /metrics to Handler. They reveal nothing about cases, and a request that comes
-// through a proxy reaches only /healthz. Other requests bypass the ServeMux, which would redirect unclean paths before
-// Handler saw them.
-func (s *Server) handler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
-		ready := s.readiness(r.Context())
-		w.Header().Set("Content-Type", "application/json")
-		w.Header().Set("Cache-Control", "no-store")
-		if !ready.Ready {
-			w.WriteHeader(http.StatusServiceUnavailable)
-		}
-		_ = json.NewEncoder(w).Encode(ready) // fails only if the client has gone
-	})
-	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-		ready := s.readiness(r.Context())
-		fmt.Fprintf(w, "motcua_ready %d\nmotcua_behind_entries %d\n", map[bool]int{true: 1}[ready.Ready], ready.Behind)
-		if ready.Backup != nil {
-			fmt.Fprintf(w, "motcua_backup_timestamp_seconds %d\n", ready.Backup.Unix())
-		}
-		s.durations.WritePrometheus(w)
-		metrics.WriteProcessMetrics(w)
-	})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		inside := r.Header.Get("X-Forwarded-For") == ""
-		if r.URL.Path == "/healthz" || inside && (r.URL.Path == "/readyz" || r.URL.Path == "/metrics") {
-			mux.ServeHTTP(w, r)
-			return
-		}
-		s.Handler.ServeHTTP(w, r)
-	})
-}
-
-// errStoreDown stands in for the store's own error, which may reveal its address.
-var errStoreDown = errors.New("the store is unavailable; see the log")
-
-// readiness queries the store, as a request would.
-func (s *Server) readiness(ctx context.Context) (r Readiness) {
-	health, err := s.Engine.Health(ctx)
-	if err == nil {
-		progress, _ := s.Engine.Progress(ctx) // districts that do not answer leave the node ready
-		for _, l := range progress.Lags {
-			r.Behind = max(r.Behind, l.Behind)
-		}
-	}
-	if last := s.backups.lastTime(); !last.IsZero() {
-		r.Backup = &last
-	}
-	if err != nil {
-		s.Log.Error("the store is unavailable", "error", err)
-		r.Error = errStoreDown.Error()
-		return r
-	}
-	if health.Hold != nil {
-		r.Error = i18n.Textf("%v; chỉnh lại đồng hồ, hoặc nếu đồng hồ đúng thì chạy motcua clock confirm",
-			"%v; put the clock right or, if it is right, run motcua clock confirm", health.Hold.Doubt()).EN
-		return r
-	}
-	r.Ready = true
-	return r
 }

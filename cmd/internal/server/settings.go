@@ -16,6 +16,7 @@ import (
 // Settings are what an operator chooses for a server. The help of `motcua serve` describes each.
 type Settings struct {
 	Listen, PublicURL string
+	ManageListen      string   // the address of health and metrics; "" means Listen, for this machine only
 	Certificate, Key  string   // PEM files; without them the server uses HTTP
 	TrustedProxies    []string // each a list of IP addresses or ranges, with commas between
 	Backups           string   // the folder of nightly backups; "" means none
@@ -50,6 +51,9 @@ func (s *Settings) Check() (faults []i18n.Text) {
 			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example",
 				"--systems: the address of "+name+" must be a URL like https://dossiers.province.example")
 		}
+	}
+	if _, _, err := net.SplitHostPort(s.ManageListen); s.ManageListen != "" && err != nil {
+		fault("--manage-listen phải như 127.0.0.1:8081", "--manage-listen must be a host and port like 127.0.0.1:8081")
 	}
 	host, _, err := net.SplitHostPort(s.Listen)
 	ip := net.ParseIP(host)

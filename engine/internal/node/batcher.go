@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -302,6 +303,12 @@ const (
 type committer struct {
 	store store.Committer
 	batcher[store.Change, store.Outcome]
+	calls, nanoseconds atomic.Int64 // of Commit, in all
+}
+
+// Commits returns how often the node has asked the store to commit, and how long that took in all.
+func (n *Node) Commits() (int64, time.Duration) {
+	return n.committer.calls.Load(), time.Duration(n.committer.nanoseconds.Load())
 }
 
 func newCommitter(s store.Committer, workers int) *committer {
@@ -364,7 +371,10 @@ func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change,
 	for try := 0; ; try++ {
 		// Callers that give up must not interrupt a commit that has started.
 		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
+		began := time.Now()
 		outs, err := c.store.Commit(callCtx, changes)
+		c.calls.Add(1)
+		c.nanoseconds.Add(int64(time.Since(began)))
 		cancel()
 		if err == nil && len(outs) != len(changes) {
 			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))

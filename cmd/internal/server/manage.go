@@ -1,0 +1,96 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// management serves /healthz, /readyz and /metrics. They need no sign-in, and reveal nothing about any one case.
+func (s *Server) management() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
+	mux.HandleFunc("GET /readyz", s.serveReadiness)
+	mux.HandleFunc("GET /metrics", s.serveMetrics)
+	return mux
+}
+
+// public adds /healthz to Handler. Without a listener for management it adds the rest too, for requests from this
+// machine that no proxy has passed on. Other requests bypass the ServeMux, which would redirect unclean paths before
+// Handler saw them.
+func (s *Server) public() http.Handler {
+	management := s.management()
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/healthz" || (r.URL.Path == "/readyz" || r.URL.Path == "/metrics") && s.Manage == nil && isLocal(r) {
+			management.ServeHTTP(w, r)
+			return
+		}
+		s.Handler.ServeHTTP(w, r)
+	})
+}
+
+func isLocal(r *http.Request) bool {
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	return err == nil && peer.Addr().IsLoopback() && r.Header.Get("X-Forwarded-For") == ""
+}
+
+func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
+	ready, _ := s.readiness(r.Context())
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	if !ready.Ready {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+	_ = json.NewEncoder(w).Encode(ready) // fails only if the client has gone
+}
+
+// readinessTimeout is how long a store may take before the server is not ready. A balancer waits no longer.
+const readinessTimeout = 5 * time.Second
+
+// Readiness is the body of /readyz.
+type Readiness struct {
+	Ready bool `json:"ready"`
+	// Behind is the largest number of entries that a reader has yet to process.
+	Behind int64 `json:"behind"`
+	// Backup is the time of the last verified backup, or null.
+	Backup *time.Time `json:"backup"`
+	Error  string     `json:"error,omitempty"`
+}
+
+// errStoreDown stands in for the store's own error, which may reveal its address.
+var errStoreDown = errors.New("the store is unavailable; see the log")
+
+// readiness queries the store, as a request would, and also returns what the engine said.
+func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Health) {
+	ctx, cancel := context.WithTimeout(ctx, readinessTimeout)
+	defer cancel()
+	health, err := s.Engine.Health(ctx)
+	if err == nil {
+		progress, _ := s.Engine.Progress(ctx) // districts that do not answer leave the node ready
+		for _, l := range progress.Lags {
+			r.Behind = max(r.Behind, l.Behind)
+		}
+	}
+	if last := s.backups.lastTime(); !last.IsZero() {
+		r.Backup = &last
+	}
+	if err != nil {
+		s.Log.Error("the store is unavailable", "error", err)
+		r.Error = errStoreDown.Error()
+		return r, health
+	}
+	if health.Hold != nil {
+		r.Error = i18n.Textf("%v; chỉnh lại đồng hồ, hoặc nếu đồng hồ đúng thì chạy motcua clock confirm",
+			"%v; put the clock right or, if it is right, run motcua clock confirm", health.Hold.Doubt()).EN
+		return r, health
+	}
+	r.Ready = true
+	return r, health
+}

@@ -1,0 +1,154 @@
+package server_test
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/paperfolder"
+	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
+)
+
+// monitored runs a server with a listener for management, and returns the URLs of both listeners.
+func monitored(t *testing.T, b server.Backend) (public, manage string) {
+	b.Version, b.Folders = "v1.2.3", map[string]string{"papers": filepath.Join(t.TempDir(), "not", "yet")}
+	b.Backup = func(_ context.Context, file string, _ bool) error { return os.WriteFile(file, nil, 0o600) }
+	s, err := server.New(t.Context(), server.Settings{Backups: t.TempDir()}, b, slog.New(slog.DiscardHandler))
+	must(t, err)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	s.Manage, err = net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	ended := make(chan error)
+	go func() { ended <- s.Run(t.Context(), l) }()
+	t.Cleanup(func() { must(t, <-ended) })
+	return "http://" + l.Addr().String(), "http://" + s.Manage.Addr().String()
+}
+
+// awaitMetric waits until a series has a value within bounds.
+func awaitMetric(t *testing.T, manage, series string, least, most float64) {
+	t.Helper()
+	line := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + `(?:,.*})? (\S+)$`)
+	var found []string
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
+		_, text := get(t, manage+"/metrics")
+		if found = line.FindStringSubmatch(text); found != nil {
+			if value, err := strconv.ParseFloat(found[1], 64); err == nil && value >= least && value <= most {
+				return
+			}
+		}
+	}
+	t.Fatalf("%s is not between %v and %v: %q", series, least, most, found)
+}
+
+// blockedStore commits nothing while it is blocked.
+type blockedStore struct {
+	*memory.Store
+	blocked atomic.Bool
+}
+
+func (s *blockedStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	if s.blocked.Load() {
+		return nil, store.ErrReadOnly
+	}
+	return s.Store.Commit(ctx, changes)
+}
+
+func TestMetricsFollowWhatHappens(t *testing.T) {
+	const lots = 1e18
+	st, folder := &blockedStore{Store: memory.New(memory.Config{Virtual: true})}, t.TempDir()
+	eng := openWard(t, engine.Config{Store: st, Papers: paperfolder.New(folder), Poll: 20 * time.Millisecond})
+	must(t, eng.MarkPapers(t.Context(), false))
+	public, manage := monitored(t, server.Backend{Engine: eng})
+	for _, path := range []string{"/metrics", "/readyz"} {
+		if _, body := get(t, public+path); strings.Contains(body, "motcua_ready") || strings.Contains(body, `"ready"`) {
+			t.Errorf("%s is served to the public", path)
+		}
+		if status, _ := get(t, manage+path); status != http.StatusOK {
+			t.Errorf("%s: %d", path, status)
+		}
+	}
+	if status, _ := get(t, manage+"/sign-in"); status != http.StatusNotFound {
+		t.Errorf("a page is served for management: %d", status)
+	}
+	cal, err := procedures.Calendar("vietnam")
+	must(t, err)
+	undecided := float64(time.Date(cal.Data().Provisional[0], 1, 1, 0, 0, 0, 0, time.UTC).Add(-7 * time.Hour).Unix())
+	awaitMetric(t, manage, "motcua_calendar_decided_until_timestamp_seconds", undecided, undecided)
+	awaitMetric(t, manage, `motcua_build_info{version="v1.2.3"`, 1, 1)
+	awaitMetric(t, manage, `motcua_disk_free_bytes{folder="papers"}`, 1, lots)
+	awaitMetric(t, manage, "motcua_backup_timestamp_seconds", 1, lots)
+
+	an := eng.As(engine.Identity{District: "xa-a", Officer: "an"})
+	for i := range 3 {
+		opened, err := an.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Unit: "land", Values: map[string]string{"owner": "A", "floors": "2"}}})
+		if must(t, err); i == 0 {
+			_, err = an.Do(t.Context(), opened.Case, engine.Command{Event: "withdraw"})
+			must(t, err)
+		}
+	}
+	awaitMetric(t, manage, "motcua_commit_duration_seconds_count", 4, lots)
+	must(t, st.Advance(t.Context(), time.Date(2026, 11, 16, 2, 1, 0, 0, time.UTC))) // summaries wait for a pause
+	awaitMetric(t, manage, "motcua_cases_open", 2, 2)
+	for _, series := range []string{"motcua_cases_overdue", "motcua_timer_lag_seconds", "motcua_background_failures_total", "motcua_last_loss_timestamp_seconds"} {
+		awaitMetric(t, manage, series, 0, 0)
+	}
+
+	st.blocked.Store(true)
+	must(t, st.Advance(t.Context(), time.Date(2026, 12, 16, 2, 0, 0, 0, time.UTC)))
+	awaitMetric(t, manage, "motcua_timer_lag_seconds", 20*86400, 30*86400)
+	awaitMetric(t, manage, "motcua_background_failures_total", 1, lots)
+	st.blocked.Store(false)
+	awaitMetric(t, manage, "motcua_timer_lag_seconds", 0, 0)
+	awaitMetric(t, manage, "motcua_cases_overdue", 2, 2)
+
+	awaitMetric(t, manage, "motcua_papers_up", 1, 1)
+	must(t, os.RemoveAll(folder))
+	awaitMetric(t, manage, "motcua_papers_up", 0, 0)
+
+	_, err = eng.BeginEpoch(t.Context(), "xa-a")
+	must(t, err)
+	awaitMetric(t, manage, "motcua_last_loss_timestamp_seconds", 1, lots)
+}
+
+// Every metric that an alert reads is served, and every alert is tested and explained. ./test.sh alerts runs those tests.
+func TestAlertsMatchTheMetricsAndTheGuide(t *testing.T) {
+	st, err := postgres.Open(t.Context(), postgres.Config{URL: pgtest.Start(t), Mode: postgres.Create})
+	must(t, err)
+	t.Cleanup(func() { _ = st.Close() })
+	public, manage := monitored(t, server.Backend{Engine: openWard(t, engine.Config{Store: st}), Postgres: st})
+	get(t, public+"/sign-in")
+	awaitMetric(t, manage, "motcua_districts", 1, 1)
+	_, served := get(t, manage+"/metrics")
+	read := func(name string) string {
+		b, err := os.ReadFile(name)
+		must(t, err)
+		return string(b)
+	}
+	rules, tests, guide := read("alerts.yaml"), read("alerts_test.yaml"), read("../../../adapters/postgres/README.md")
+	for _, metric := range regexp.MustCompile(`\bmotcua_\w+`).FindAllString(rules, -1) {
+		if !strings.Contains(served, "\n"+metric+" ") && !strings.Contains(served, "\n"+metric+"{") {
+			t.Errorf("%s is not served", metric)
+		}
+	}
+	for _, alert := range regexp.MustCompile(`\bMotcua\w+`).FindAllString(rules, -1) {
+		if !strings.Contains(tests, "- alertname: "+alert+"\n") || !strings.Contains(guide, "`"+alert+"`") {
+			t.Errorf("%s is not tested, or not explained", alert)
+		}
+	}
+}
