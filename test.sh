@@ -9,6 +9,8 @@
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
+#   ./test.sh alerts   the rules for Prometheus, checked and tested by promtool
+#   ./test.sh release  a release for this machine, with its archive, package and image
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
@@ -122,7 +124,7 @@ lint() {
   fi
   if has shellcheck; then
     say "shellcheck"
-    shellcheck test.sh .ci/run
+    shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm}
   fi
   say "go vet"
   go vet ./...
@@ -234,6 +236,31 @@ seals() {
   go test -count=1 -timeout 60m -v -run Rewrites ./engine/internal/replay
 }
 
+alerts() {
+  if ! need promtool promtool && ! need promtool prometheus; then
+    skip "the alerts: promtool is not installed, and may not be installed by this user"
+    return
+  fi
+  say "promtool"
+  promtool check rules cmd/internal/server/alerts.yaml
+  promtool test rules cmd/internal/server/alerts_test.yaml
+}
+
+# release builds a release in .cache, and starts the program of its archive, package and image.
+release() {
+  local out=$PWD/.cache/release program
+  say "release"
+  rm -rf "$out"
+  MOTCUA_PLATFORMS=linux/$(go env GOARCH) cmd/motcua/release/build.sh v0.0.0-test "$out"
+  tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1
+  dpkg-deb --extract "$out"/*.deb "$out/deb"
+  tar -xf "$out"/*.oci.tar --one-top-level="$out/layout"
+  go -C cmd/motcua/release tool umoci unpack --rootless --image "$out/layout:v0.0.0-test" "$out/image"
+  for program in motcua deb/usr/bin/motcua image/rootfs/usr/bin/motcua; do
+    "$out/$program" version | grep '^motcua v0.0.0-test '
+  done
+}
+
 go_install() {
   say "go install"
   go mod download
@@ -259,7 +286,7 @@ case "${1:-}" in
   "") everything ;;
   race) race_all ;;
   install) go_install ;;
-  bucket | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  bucket | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -21,3 +21,5 @@ jobs:
           go-version: 1.26.x
       - run: ./test.sh
       - run: ./test.sh install
+      - run: ./test.sh alerts
+      - run: ./test.sh release

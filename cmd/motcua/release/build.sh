@@ -1,0 +1,101 @@
+#!/usr/bin/env bash
+# Builds a release from the checkout that this file is in.
+#
+#   cmd/motcua/release/build.sh VERSION [FOLDER]     such as v0.1.0; FOLDER is dist unless given
+#
+# For each of MOTCUA_PLATFORMS it writes an archive with third-party notices, for Linux also a Debian
+# package and a container image, and at the end SHA256SUMS. It needs Go, git, GNU tar, and Debian's
+# ca-certificates and tzdata for the image. The tools nfpm and umoci are pinned in go.mod, here.
+set -euo pipefail
+umask 022
+
+if [[ ! ${1:-} =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]]; then
+  sed -n '2,/^set /{/^#/p}' "$0"
+  exit 2
+fi
+version=$1
+platforms=${MOTCUA_PLATFORMS:-linux/amd64 windows/amd64 darwin/arm64}
+here=$(cd "$(dirname "$0")" && pwd)
+out=$(realpath --canonicalize-missing "${2:-dist}")
+mkdir -p "$out"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$here/../../.."
+
+# Everything is dated by the commit, so that the same commit gives the same files.
+SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
+export SOURCE_DATE_EPOCH CGO_ENABLED=0
+created=$(date --utc --date="@$SOURCE_DATE_EPOCH" +%FT%TZ)
+go -C "$here" build -trimpath -o "$work/" tool
+
+# notice TITLE FILE... prints licence texts, and fails if there is none.
+notice() {
+  if [ $# = 1 ]; then
+    echo "$1 has no licence file" >&2
+    return 1
+  fi
+  printf '\n======== %s\n' "$1"
+  shift
+  for file; do echo && cat "$file"; done
+}
+
+# notices OS ARCH prints the licences of all that the program contains on a platform.
+notices() {
+  local module folder files
+  echo "motcua $version contains the work of others, under the terms below."
+  notice "Go $(go env GOVERSION)" "$(go env GOROOT)/LICENSE"
+  notice "Alegreya Sans" adapters/console/font/LICENSE
+  GOOS=$1 GOARCH=$2 go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}} {{.Dir}}{{end}}{{end}}' ./cmd/motcua | sort -u |
+    while read -r module folder; do
+      mapfile -t files < <(find "$folder" -type f ! -name '*.go' ! -path '*/testdata/*' \
+        \( -iname '*licen[cs]e*' -o -iname 'copying*' -o -iname 'notice*' -o -iname patents \) | LC_ALL=C sort)
+      notice "$module" "${files[@]}"
+    done
+}
+
+# image ARCH FILE writes an OCI archive: the program on an empty base, with Mozilla's certificate
+# authorities, and Vietnam's time for the nightly backup.
+image() {
+  local root=$work/root-$1 layout=$work/image-$1 user=65532
+  install -D -t "$root/usr/bin" "$stage/motcua"
+  install -D -m 644 -t "$root/usr/share/doc/motcua" LICENSE "$stage/NOTICES.txt"
+  notice "Certificate authorities" /usr/share/doc/ca-certificates/copyright >>"$root/usr/share/doc/motcua/NOTICES.txt"
+  install -D -m 644 /usr/share/zoneinfo/Asia/Ho_Chi_Minh "$root/etc/localtime"
+  install -d "$root/etc/ssl/certs" "$root/data"
+  install -d -m 1777 "$root/tmp"
+  cat /usr/share/ca-certificates/mozilla/*.crt >"$root/etc/ssl/certs/ca-certificates.crt"
+  local tar=(tar --sort=name --mtime="$created" --numeric-owner)
+  "${tar[@]}" --owner=0 --group=0 -cf "$root.tar" -C "$root" etc tmp usr
+  "${tar[@]}" --owner=$user --group=$user -rf "$root.tar" -C "$root" data
+  "$work/umoci" init --layout "$layout"
+  "$work/umoci" new --image "$layout:$version"
+  "$work/umoci" raw add-layer --image "$layout:$version" --history.created "$created" --history.created_by "build.sh $version" "$root.tar"
+  "$work/umoci" config --image "$layout:$version" --no-history --created "$created" --os linux --architecture "$1" \
+    --config.user $user:$user --config.workingdir /data --config.volume /data --config.entrypoint /usr/bin/motcua --config.cmd serve \
+    --config.env MOTCUA_LISTEN=:8080 --config.exposedports 8080/tcp \
+    --config.label org.opencontainers.image.version="$version" --config.label org.opencontainers.image.licenses=Apache-2.0
+  "$work/umoci" gc --layout "$layout"
+  "${tar[@]}" --owner=0 --group=0 --mode=a+rX -cf "$2" -C "$layout" blobs index.json oci-layout
+}
+
+written=()
+for platform in $platforms; do
+  os=${platform%/*} arch=${platform#*/}
+  name=motcua_${version#v}_${os}_$arch
+  stage=$work/$name program=motcua archive=$name.tar.gz
+  if [ "$os" = windows ]; then program=motcua.exe archive=$name.zip; fi
+  echo "building $name" >&2
+  GOOS=$os GOARCH=$arch go build -trimpath -ldflags "-s -w -X main.release=$version" -o "$stage/$program" ./cmd/motcua
+  notices "$os" "$arch" >"$stage/NOTICES.txt"
+  git -c tar.umask=022 archive --prefix="$name/" --output="$out/$archive" --add-file="$stage/$program" --add-file="$stage/NOTICES.txt" \
+    --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md adapters/postgres/README.md procedures/README.md
+  written+=("$archive")
+  if [ "$os" = linux ]; then
+    deb=motcua_${version#v}_$arch.deb
+    VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
+    image "$arch" "$out/$name.oci.tar"
+    written+=("$deb" "$name.oci.tar")
+  fi
+done
+cd "$out"
+sha256sum "${written[@]}" | tee SHA256SUMS
