@@ -136,5 +136,8 @@ func idArray(ids []int64) any {
 	for _, id := range ids {
 		a.int(id)
 	}
-	return a.bytes()
+	if len(ids) == 0 {
+		return a.bytes()
+	}
+	return districtIDs{ids[0], a.bytes()}
 }

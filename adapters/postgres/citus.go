@@ -111,7 +111,9 @@ func (s *Store) Directory(ctx context.Context) (all []store.Listing, err error) 
 	if !s.distributed {
 		return s.Reader.Directory(ctx)
 	}
-	err = s.all(ctx, &all, sqlHosts)
+	if err = s.all(ctx, &all, sqlHosts); err == nil {
+		s.shares.place(all)
+	}
 	return all, err
 }
 

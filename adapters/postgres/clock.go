@@ -62,6 +62,10 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 // wallNow returns the wall clock, truncated to microseconds.
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
+// sweepWait is how long a read waits for sweep bounds to move. They only save work, and a locked
+// district must stay readable.
+const sweepWait = 500 * time.Millisecond
+
 // moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The function locks the district's row first:
 // a case row that moved during a commit would look like a conflict to that commit.
 func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.SweptRow) error {
@@ -73,7 +77,12 @@ func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.Swe
 		cases.id(rows[i].CaseID.UUID)
 		seqs.int(rows[i].Seq)
 	}
-	_, err := call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
+	brief, cancel := context.WithTimeout(ctx, sweepWait)
+	defer cancel()
+	_, err := call[string](brief, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
+	if brief.Err() != nil && ctx.Err() == nil {
+		return nil
+	}
 	return err
 }
 
@@ -97,7 +106,7 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 		N       int64            `db:"n"`
 		SweepAt sqlstore.Instant `db:"sweep_at"`
 	}
-	if err := s.all(ctx, &found, sqlNextSweep, districts.bytes(), marks.bytes(), cases.bytes()); err != nil {
+	if err := s.all(ctx, &found, sqlNextSweep, districtIDs{ids[0], districts.bytes()}, marks.bytes(), cases.bytes()); err != nil {
 		return nil, err
 	}
 	next := make([]time.Time, len(sweeps))

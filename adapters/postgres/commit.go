@@ -79,8 +79,12 @@ func (s *Store) commit(ctx context.Context, batch []pending) error {
 		statement, args = sqlBatch, args[1:]
 	}
 	mixed := batch[0].district != batch[len(batch)-1].district
+	var district any
+	if !mixed {
+		district = batch[0].district
+	}
 	var result intArray
-	err := s.write(ctx, func(ctx context.Context) error {
+	err := s.write(ctx, district, func(ctx context.Context) error {
 		err := s.db.GetContext(ctx, &result, statement, args...)
 		if mixed && isTransient(err) { // not tried again: the engine sends each district alone
 			return fmt.Errorf("%w: one of several districts is busy: %s", store.ErrUnavailable, err.Error())
@@ -184,7 +188,7 @@ func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
 	}
 	results := make([]intArray, len(batch))
 	refused := make([]error, len(batch))
-	err := s.write(ctx, func(ctx context.Context) error {
+	err := s.write(ctx, batch[0].district, func(ctx context.Context) error {
 		t, err := s.db.BeginTxx(ctx, nil)
 		if err != nil {
 			return err

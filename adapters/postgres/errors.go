@@ -74,6 +74,13 @@ func isLost(err error) bool {
 	return e.Code.Class() == "08" || e.Code.Class() == "57" && e.Code != "57014" || e.Code == "25006"
 }
 
+// isOfWorker reports whether a coordinator says that a connection broke, and goes on with the session.
+// It was then its connection to a worker.
+func isOfWorker(err error) bool {
+	e := pq.As(err)
+	return e != nil && !e.Fatal() && e.Code != "25006"
+}
+
 // retry repeats do, with jittered pauses, while it fails with a transient error.
 func retry(ctx context.Context, do func() error) error {
 	pause := shortPause

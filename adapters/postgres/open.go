@@ -177,6 +177,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 		conn.setup = sqlRole + "; " + conn.setup
 	}
 	s := &Store{config: c, connector: conn, db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, distributed: distributed, apart: distributed, wall: c.Now}
+	s.shares.pool = c.Conns
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
 		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,

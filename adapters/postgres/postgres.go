@@ -16,6 +16,8 @@
 //	if err != nil { … }
 //	defer s.Close()
 //
+// A district that is locked, or a worker of Citus that hangs, holds only a share of the pool.
+//
 // # Setting up a server
 //
 // An administrator creates the owner, the application role and the database:
@@ -89,6 +91,7 @@ type Store struct {
 	config    Config
 	connector *connector
 	gate      gate
+	shares    shares
 	db        *sqlx.DB
 	idle      int // connections kept open
 	readOnly  bool
@@ -146,30 +149,34 @@ func (s *Store) checkUsable(ctx context.Context) error {
 
 // get reads one row. It returns ErrNotFound if there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
-	return s.read(ctx, func() error { return s.db.GetContext(ctx, dest, statement, args...) })
+	return s.read(ctx, statement, args, func() error { return s.db.GetContext(ctx, dest, statement, args...) })
 }
 
 // all reads rows into the slice at dest.
 func (s *Store) all(ctx context.Context, dest any, statement string, args ...any) error {
-	return s.read(ctx, func() error { return s.db.SelectContext(ctx, dest, statement, args...) })
+	return s.read(ctx, statement, args, func() error { return s.db.SelectContext(ctx, dest, statement, args...) })
 }
 
 // read runs a query, and repeats it once if the connection turns out to be broken.
-func (s *Store) read(ctx context.Context, do func() error) error {
+func (s *Store) read(ctx context.Context, statement string, args []any, do func() error) error {
 	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
-	err := retry(ctx, do)
-	if err != nil && s.dropIdleIfLost(err) {
-		err = retry(ctx, do)
-	}
-	return translate(err)
+	return translate(s.shares.onHost(ctx, statement, firstOf(args), func() error {
+		err := retry(ctx, do)
+		if err != nil && s.dropIdleIfLost(err) {
+			err = retry(ctx, do)
+		}
+		return err
+	}))
 }
 
-// write runs do, which changes rows. Cancelling ctx only stops the wait: do runs to its end, so
-// that one caller neither aborts a batch of others nor costs a connection. do may therefore outlive
-// the call, and must not touch memory that the caller still uses.
-func (s *Store) write(ctx context.Context, do func(context.Context) error) error {
+// write runs do, which changes rows. district is the id of the one that it writes, if it is one.
+//
+// Cancelling ctx only stops the wait: once started, do runs to its end, so that one caller neither
+// aborts a batch of others nor costs a connection. do may therefore outlive the call, and must not
+// touch memory that the caller still uses.
+func (s *Store) write(ctx context.Context, district any, do func(context.Context) error) error {
 	if s.readOnly {
 		return store.ErrReadOnly
 	}
@@ -180,11 +187,15 @@ func (s *Store) write(ctx context.Context, do func(context.Context) error) error
 		// The server's timeouts and the read deadline bound the call. A cancellable context would
 		// cost a timer and two goroutines each time.
 		detached := context.WithoutCancel(ctx)
-		err := retry(detached, func() error { return do(detached) })
-		if err != nil {
-			s.dropIdleIfLost(err)
-		}
-		return translate(err)
+		return translate(retry(ctx, func() error {
+			return s.shares.write(ctx, district, func() error {
+				err := do(detached)
+				if err != nil {
+					s.dropIdleIfLost(err)
+				}
+				return err
+			})
+		}))
 	}
 	if ctx.Done() == nil {
 		return run()
@@ -202,7 +213,7 @@ func (s *Store) write(ctx context.Context, do func(context.Context) error) error
 // call calls an SQL function that writes, and returns its result.
 func call[T any](ctx context.Context, s *Store, statement string, args ...any) (result T, err error) {
 	var got T
-	err = s.write(ctx, func(ctx context.Context) error { return s.db.GetContext(ctx, &got, statement, args...) })
+	err = s.write(ctx, firstOf(args), func(ctx context.Context) error { return s.db.GetContext(ctx, &got, statement, args...) })
 	if err == nil {
 		result = got
 	}
@@ -212,7 +223,7 @@ func call[T any](ctx context.Context, s *Store, statement string, args ...any) (
 // dropIdleIfLost reports whether err means a broken connection, and if so closes the idle ones.
 // They have probably broken too, and each would cause another error.
 func (s *Store) dropIdleIfLost(err error) bool {
-	if !isLost(err) || s.closed.Load() {
+	if !isLost(err) || s.closed.Load() || s.distributed && isOfWorker(err) {
 		return false
 	}
 	s.db.SetMaxIdleConns(-1)

@@ -396,12 +396,22 @@ func (n *Node) Run(ctx context.Context, poll time.Duration) {
 	}
 }
 
+// answering is a node's store, of which Districts leaves out those that do not answer.
+type answering struct {
+	store.Store
+	node *Node
+}
+
+func (s answering) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	return s.node.Logs(ctx, names...)
+}
+
 // watchStore leaves it to the loop to log that the store does not answer.
 func (n *Node) watchStore(ctx context.Context, poll time.Duration) {
 	server, isServer := n.Store.(store.Server)
 	for i := 1; isServer && sleep(ctx, poll); i++ {
 		if server.CheckServer(ctx) == nil && i%pollsPerComparison == 0 {
-			_ = n.compare(ctx, n.Store)
+			_ = n.compare(ctx, answering{n.Store, n})
 		}
 	}
 }
