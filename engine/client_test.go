@@ -365,6 +365,10 @@ func (p *probed) questions() []question {
 		}},
 		{"OpenCase", changing, func(ctx ctx, c client, _ string) (any, error) { return open(ctx, c, "") }},
 		{"OpenCase, a follower", ofCase | changing, open},
+		{"SaveDraft", ofCase | changing, func(ctx ctx, c client, ref string) (any, error) {
+			return nil, c.SaveDraft(ctx, ref, "consult", map[string][]string{"reason": {"so"}})
+		}},
+		{"Draft", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Draft(ctx, ref, "consult") }},
 		{"Receive", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Receive(ctx, strings.NewReader("form")) }},
 		{"Watch, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"Watch, a list of the same day that names Hoa", changing, list(listDay, "0.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},

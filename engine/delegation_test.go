@@ -111,6 +111,7 @@ func TestAWardKeepsItsOwnAffairs(t *testing.T) {
 func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
 	for by, returns := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
+		c.load(replaced(annex, "login: khue, ", "")) // or it would keep her login
 		_, err := c.tryLoad(host, engine.LoadOptions{On: april, By: by})
 		must(t, err)
 		l, err := c.tryLoad(replaced(host, "khue: {name: Khuê, login: khue,", "mai: {"), engine.LoadOptions{By: "linh"})
@@ -138,4 +139,45 @@ func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 			must(t, linh.Can(t.Context(), op, officer))
 		}
 	}
+}
+
+// Ich plans a file that keeps him in his post and adds Duc, and is dismissed before its date.
+func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
+	c := newDelegation(t)
+	_, err := c.as("host", "ich").LoadDistrict(t.Context(), districtFile(replaced(host, "oanh:", "duc: [administrator], oanh:")), engine.LoadOptions{On: april})
+	must(t, err)
+	l, err := c.tryLoad(replaced(host, "ich: [administrator], ", ""), engine.LoadOptions{By: "linh"})
+	must(t, err)
+	if len(l.Planned) > 0 || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "«ich»") {
+		t.Errorf("planned %v, warnings %v", l.Planned, l.Warnings)
+	}
+
+	// Linh loses her right in the guest by a file of the host, so it shows only on the date.
+	_, err = c.as("host", "linh").LoadDistrict(t.Context(), districtFile(replaced(guest, "{ich:", "{duc: [administrator], ich:")), engine.LoadOptions{On: april})
+	must(t, err)
+	c.load(replaced(replaced(host, "ich: [administrator], ", ""), "linh:", "mai:"))
+	if err := c.Advance(t.Context(), monday.AddDate(0, 2, 0)); !errors.Is(err, engine.ErrDenied) {
+		t.Error("on the date:", err)
+	}
+	must(t, c.Advance(t.Context(), monday.AddDate(0, 3, 0)))
+	for _, who := range [][2]string{{"host", "ich"}, {"host", "duc"}, {"guest", "duc"}} {
+		if c.as(who[0], who[1]).Can(t.Context(), engine.OpDistrictLoad, "") == nil {
+			t.Errorf("%s is an administrator", who)
+		}
+	}
+}
+
+func TestALoginCannotBeCopied(t *testing.T) {
+	c := newDelegation(t)
+	if err := c.loadAs("", replaced(host, "oanh: [auditor]", "oanh: {login: khue, roles: [auditor]}")); !errors.Is(err, engine.ErrInvalid) {
+		t.Error("within a file:", err)
+	}
+	withLogin := func(login string) string {
+		return replaced(guest, "ich: [administrator]", "ich: {login: "+login+", roles: [administrator]}")
+	}
+	if err := c.loadAs("ich", withLogin("khue")); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "in use") {
+		t.Error("from another district:", err)
+	}
+	must(t, c.loadAs("ich", withLogin("ich")))
+	must(t, c.loadAs("tam", annex)) // the operator has let it share one with the host
 }

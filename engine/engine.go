@@ -42,6 +42,7 @@ type caches struct {
 	recent    sync.Map // *cachedActivity by ward
 	districts sync.Map // *cachedDistrict by districtKey
 	outlines  sync.Map // outline by district
+	uploads   sync.Map // *uploads by Identity
 	lists     listCache
 	sealing   chan struct{} // semaphore of one slot
 }
@@ -261,6 +262,9 @@ type Config struct {
 	// Papers stores uploaded papers. If it is nil, only the commitments to them are kept,
 	// which suits simulations.
 	Papers store.Papers
+	// UploadQuota is how many bytes of one officer's uploads may wait to be handed in; the default is
+	// DefaultUploadQuota. A file counts as at least a 512th of it. Each engine counts what it has received.
+	UploadQuota int64
 	// Procedures returns the file of a procedure that the store does not hold yet. If there
 	// is none, it returns nil bytes or an error that matches fs.ErrNotExist. If Procedures
 	// is nil, only published procedures are known.
@@ -286,8 +290,9 @@ type Config struct {
 	// default is DefaultSkew. If it is negative, Now decides and is always believed: the store's
 	// clock is ignored, and the engine never holds.
 	Skew time.Duration
-	// Log receives the failures that no caller sees, such as those of Run, without personal
-	// data. If it is nil, they are discarded.
+	// Log receives the failures that no caller sees, such as those of Run, and a record of each
+	// look at personal values: who, through which channel, at which case. It gets no personal data.
+	// If it is nil, they are discarded.
 	Log *slog.Logger
 	// OnEpoch, if set, is called for each epoch that this engine begins, perhaps concurrently. It must
 	// not use the engine.
@@ -320,6 +325,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.Random == nil {
 		c.Random = rand.Reader
+	}
+	if c.UploadQuota == 0 {
+		c.UploadQuota = DefaultUploadQuota
 	}
 	if c.Poll == 0 {
 		c.Poll = DefaultPoll

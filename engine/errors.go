@@ -30,6 +30,8 @@ var (
 	ErrDenied = errors.New("denied")
 	// ErrInvalid means that the command, file or configuration itself is faulty.
 	ErrInvalid = errors.New("invalid")
+	// ErrQuota means that the officer has as many uploads or drafts as one person may have.
+	ErrQuota = errors.New("quota exceeded")
 	// ErrGone means that a position in a log belongs to a history that is lost. The error wraps a
 	// *LostError.
 	ErrGone = errors.New("lost history")

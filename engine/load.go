@@ -49,6 +49,7 @@ type LoadOptions struct {
 	// On is the date on which the file takes effect, or 0 for now. Register records cannot have
 	// a future date, so the file is checked at once and stored, in place of any other for that
 	// date. Run records it in the first minute of the date; without Run, the next command does.
+	// It is discarded if its author loses the right to load it before then.
 	On calendar.Date
 	// By is the author whom the register names: someone who serves in the ward before the change,
 	// or "district:officer" of another district. The first file of a ward may name any of its
@@ -251,6 +252,9 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		}
 	}
 	if err := orgs.checkDelegation(f, opts.by); err != nil {
+		return loaded{}, err
+	}
+	if err := orgs.checkLogins(f, opts.by); err != nil {
 		return loaded{}, err
 	}
 	cal, err := e.loadCalendar(f, local)

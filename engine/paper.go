@@ -100,7 +100,8 @@ type PaperFile struct {
 // caller must enforce any size limit; an error of r is returned unchanged, and nothing is
 // stored. The file's name in the store reveals nothing of its content. A retried command
 // needs no new upload. A paper that no command hands in within a day is removed. A client for
-// another instant stores nothing; its id serves [Client.Options] only.
+// another instant stores nothing; its id serves [Client.Options] only. An officer who exceeds
+// Config.UploadQuota gets ErrQuota.
 func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 	ctx, q, err := c.begin(ctx)
 	if err == nil {
@@ -112,6 +113,9 @@ func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 	papers := c.engine.config.Papers
 	if c.isRewound() {
 		papers = nil
+	}
+	if papers != nil && !c.isOperator {
+		return q.receiveWithinQuota(ctx, c.who, r)
 	}
 	return receive(ctx, r, papers, c.engine.config.Random)
 }

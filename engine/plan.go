@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -35,6 +36,9 @@ type plan struct {
 	Name  string            `json:"name"`
 	File  []byte            `json:"file"`
 	Local map[string][]byte `json:"beside,omitempty"`
+	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
+	Author Identity `json:"author,omitzero"`
+	Rights []string `json:"rights,omitempty"`
 
 	note store.Note
 }
@@ -64,6 +68,9 @@ func (e *Engine) planFile(ctx context.Context, on calendar.Date, by string, f *F
 			return newError(ErrInvalid, "ngày "+on.String()+" đã đến", on.String()+" has already begun").
 				withHint("nạp mà không nêu ngày", "load the file without a date")
 		}
+		if err := e.noteRights(ctx, &p); err != nil {
+			return err
+		}
 		value, err := json.Marshal(&p)
 		if err == nil {
 			err = e.store.PutNotes(ctx, district, []store.Note{{Kind: planKind, Name: on.String(), Value: value}})
@@ -72,6 +79,37 @@ func (e *Engine) planFile(ctx context.Context, on calendar.Date, by string, f *F
 		e.plans.next.Store(math.MinInt64) // check at the next opportunity
 		return wrap(err)
 	}}, f.Name, f.Text, recording)
+}
+
+// noteRights sets the author of a plan, and the districts of its file that they administer. The
+// operator may have named someone who administers none.
+func (e *Engine) noteRights(ctx context.Context, p *plan) error {
+	if p.By == register.CommandLine {
+		return nil
+	}
+	orgs, file := &organisations{engine: e, ctx: ctx}, source.District(p.Name, p.File).File
+	p.Author.District, p.Author.Officer = orgs.author(file, p.By)
+	for _, district := range append([]string{file.District}, file.Continues...) {
+		if orgs.administers(p.Author.District, p.Author.Officer, district) {
+			p.Rights = append(p.Rights, district)
+		}
+	}
+	return wrap(orgs.err)
+}
+
+// dropIfLapsed removes a plan whose author has lost the right to load it, and reports whether it did.
+func (e *Engine) dropIfLapsed(ctx context.Context, p *plan) (bool, error) {
+	orgs := &organisations{engine: e, ctx: ctx}
+	isLost := func(district string) bool { return !orgs.administers(p.Author.District, p.Author.Officer, district) }
+	if !slices.ContainsFunc(p.Rights, isLost) || orgs.err != nil {
+		return false, wrap(orgs.err)
+	}
+	return true, wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+}
+
+func (p *plan) lapsedText() i18n.Text {
+	return i18n.Textf("tệp chờ ngày %s bị bỏ vì «%s» không còn quyền nạp tệp; nếu vẫn cần, hãy nạp lại cho ngày đó",
+		"the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.note.Name, p.By)
 }
 
 // plannedDates returns the dates of a district's planned files.
@@ -203,6 +241,9 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 			return wrap(err)
 		}
 	}
+	if lapsed, err := e.dropIfLapsed(ctx, p); err != nil || lapsed {
+		return cmp.Or[error](err, &Error{Kind: ErrDenied, Message: p.lapsedText()})
+	}
 	l, err := e.load(ctx, loadOptions{by: p.By, planned: true}, p.Name, p.File, p.lookup)
 	if err == nil {
 		_, err = e.dropSuperseded(ctx, &l, p.At)
@@ -251,10 +292,23 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.note.Name))
 	}
 	plans, err := e.loadPlans(ctx, l.District)
-	if err != nil || len(plans) == 0 {
+	if err != nil {
 		return err
 	}
-	p := &plans[0]
+	var p *plan // the next that remains
+	for i := range plans {
+		switch lapsed, err := e.dropIfLapsed(ctx, &plans[i]); {
+		case err != nil:
+			return err
+		case lapsed:
+			warn(&plans[i], plans[i].lapsedText())
+		case p == nil:
+			p = &plans[i]
+		}
+	}
+	if p == nil {
+		return nil
+	}
 	checkOnly := func(string, string, *calendar.Calendar) error { return nil }
 	_, err = e.load(ctx, loadOptions{by: p.By, planned: true, instead: checkOnly}, p.Name, p.File, p.lookup)
 	if !errors.Is(err, ErrInvalid) && !errors.Is(err, ErrDenied) {

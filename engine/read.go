@@ -135,7 +135,7 @@ func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited
 }
 
 // addPrivate adds the personal values and reasons of a case, if the caller may read them. It is
-// the only way by which they reach a document. A leader reads by rank alone, so each look is logged.
+// the only way by which they reach a document.
 func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
 	if err := c.addProcedure(ctx, d); err != nil {
 		return err
@@ -147,13 +147,26 @@ func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
 	if info, err := c.backupInfo(ctx); err != nil || info.ForAudit {
 		return err
 	}
-	if access == casefile.LeaderAccess {
-		c.config.Log.InfoContext(ctx, "a leader read a case", "district", d.File.District, "case", d.File.ID, "officer", c.client.who.Officer)
-	}
 	k := keyOf(d.File.District, d.File.ID)
 	d.Private, err = c.store.Private(ctx, k.District, k.Case)
-	d.IsReadable = err == nil
+	if d.IsReadable = err == nil; len(d.Private) > 0 {
+		c.logLook(ctx, k.District, d.File.ID, access)
+	}
 	return wrap(err)
+}
+
+// logLook logs that the caller is given the personal values of a case or a watched dossier. A leader
+// reads by rank alone, and is marked.
+func (c *call) logLook(ctx context.Context, district, id string, access casefile.Access) {
+	who := c.client.who.District + "/" + c.client.who.Officer
+	if c.client.isOperator {
+		who = "operator"
+	}
+	attrs := []any{"who", who, "channel", string(c.client.who.Channel), "case", id, "personal", true, "district", district}
+	if access == casefile.LeaderAccess {
+		attrs = append(attrs, "leader", true)
+	}
+	c.config.Log.InfoContext(ctx, "personal values were read", attrs...)
 }
 
 // requirePrivate is addPrivate for a document that is nothing without them.

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
@@ -213,8 +214,9 @@ func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([
 // caller may read that.
 func (c *call) addListedApplicant(ctx context.Context, doc *view.Case, d *describe.Dossier) (bool, error) {
 	may, err := c.mayReadDossier(ctx, d)
-	if may {
-		doc.Watched.Applicant, doc.Watched.Phone = d.Last().Applicant, d.Last().Phone
+	if last := d.Last(); may && last.Applicant+last.Phone != "" {
+		doc.Watched.Applicant, doc.Watched.Phone = last.Applicant, last.Phone
+		c.logLook(ctx, d.Register.District, d.Code(), casefile.MemberAccess)
 	}
 	return may, err
 }

@@ -1,19 +1,15 @@
 package console
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -43,7 +39,7 @@ func (req *request) postCommand() error {
 	if err != nil {
 		return err
 	}
-	if err := req.deleteDraft(result.Case, cmd.Event); err != nil {
+	if err := req.client.SaveDraft(req.ctx(), result.Case, cmd.Event, nil); err != nil && !errors.Is(err, engine.ErrNotFound) { // a confidential case may have left their hands
 		return err
 	}
 	to := caseURL(result.Number)
@@ -156,33 +152,15 @@ func (req *request) isStaleID(result *engine.Result, err error) (bool, error) {
 	return false, nil
 }
 
-// Drafts are stored as notes, outside the district's register, like officers' names. So
-// they are left out of audit copies and can really be deleted.
-const (
-	draftKind = "draft"
-	draftTTL  = 7 * 24 * time.Hour
-)
-
-// draft is a form that a user has filled in but not submitted.
-type draft struct {
-	At   time.Time  `json:"at"`
-	Form url.Values `json:"form"`
-}
-
-// draftName returns the name of a draft's note. It includes the officer, so drafts are
-// private.
-func (req *request) draftName(caseID, event string) string {
-	return strings.Join([]string{req.user.Officer, caseID, event}, "/")
-}
-
-// postDraft saves the form of a move, and returns to it.
+// postDraft saves the form of a move, and returns to it. Its files can be handed in for a day only,
+// like any upload.
 func (req *request) postDraft(ref, event string) error {
 	c, err := req.client.Case(req.ctx(), ref)
-	if err == nil { // drafts are the console's own data, so no method of the client checks this
-		err = req.client.Within(c.District).Can(req.ctx(), engine.OpCaseDo, "")
-	}
 	if err == nil {
-		err = req.saveDraft(c.ID, event)
+		err = req.client.SaveDraft(req.ctx(), c.ID, event, commandFields(req.r.PostForm))
+	}
+	if isRefusal(err) {
+		return req.renderRefusal(ref, err)
 	}
 	if err != nil {
 		return err
@@ -191,52 +169,4 @@ func (req *request) postDraft(ref, event string) error {
 		return req.redirect("/?" + url.Values{"case": {c.Number}, "do": {event}}.Encode() + "#" + c.Number)
 	}
 	return req.redirect(formURL(c.Number, event))
-}
-
-// saveDraft saves the posted form, and deletes the district's expired drafts. Its files can be
-// handed in for a day only, like any upload.
-func (req *request) saveDraft(caseID, event string) error {
-	value, err := json.Marshal(draft{At: req.now, Form: commandFields(req.r.PostForm)})
-	if err != nil {
-		return fmt.Errorf("console: save draft: %w", err)
-	}
-	name := req.draftName(caseID, event)
-	notes := []store.Note{{Kind: draftKind, Name: name, Value: value}}
-	all, err := req.engine.Notes().Notes(req.ctx(), draftKind, req.home.District)
-	if err != nil {
-		return err
-	}
-	for _, n := range all {
-		if n.Name == name {
-			continue // it is being replaced
-		}
-		var old draft
-		if json.Unmarshal(n.Value, &old) != nil || req.now.Sub(old.At) > draftTTL {
-			notes = append(notes, store.Note{Kind: draftKind, Name: n.Name})
-		}
-	}
-	return req.engine.Notes().PutNotes(req.ctx(), req.home.District, notes)
-}
-
-// loadDraft returns the user's draft for a move, or nil if there is none or it has
-// expired.
-func (req *request) loadDraft(caseID, event string) (url.Values, error) {
-	value, err := req.engine.Notes().Note(req.ctx(), draftKind, req.home.District, req.draftName(caseID, event))
-	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
-		return nil, nil
-	}
-	var d draft
-	if err != nil || json.Unmarshal(value, &d) != nil || req.now.Sub(d.At) > draftTTL {
-		return nil, err
-	}
-	return d.Form, nil
-}
-
-// deleteDraft deletes the user's draft for a move, if there is one.
-func (req *request) deleteDraft(caseID, event string) error {
-	form, err := req.loadDraft(caseID, event)
-	if form == nil || err != nil {
-		return err
-	}
-	return req.engine.Notes().PutNotes(req.ctx(), req.home.District, []store.Note{{Kind: draftKind, Name: req.draftName(caseID, event)}})
 }

@@ -453,7 +453,7 @@ func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
 	}
 	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
 	form.From = "desk"
-	given, err := b.loadDraft(c.ID, form.Event)
+	given, err := b.client.Draft(b.ctx(), c.ID, form.Event)
 	if err != nil {
 		return nil, err
 	}

@@ -94,7 +94,7 @@ func (req *request) storeFile(part *multipart.Part) string {
 	case errors.Is(err, engine.ErrInvalid) || errors.As(err, new(*http.MaxBytesError)):
 		err = badRequest(nil, "chưa ghi gì: tệp «"+name+"» trống hoặc lớn hơn 64 MB; hãy chọn tệp khác",
 			"nothing was recorded: the file «"+name+"» is empty or larger than 64 MB; choose another")
-	case !errors.Is(err, engine.ErrDenied):
+	case !errors.Is(err, engine.ErrDenied) && !errors.Is(err, engine.ErrQuota):
 		req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
 		err = &engine.Error{Kind: engine.ErrUnavailable, Message: text("chưa ghi gì: chưa lưu được tệp «"+name+"»; hãy chọn lại tệp rồi gửi lần nữa",
 			"nothing was recorded: the file «"+name+"» could not be stored; choose it again and send the form again")}
@@ -105,5 +105,6 @@ func (req *request) storeFile(part *multipart.Part) string {
 
 // isRefusal reports whether an error refuses a form that can be shown again with its input.
 func isRefusal(err error) bool {
-	return errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict) || web.IsHold(err)
+	return errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict) ||
+		errors.Is(err, engine.ErrQuota) || web.IsHold(err)
 }

@@ -1,10 +1,11 @@
 package eventlog
 
 import (
-	"encoding/csv"
 	"io"
 	"os"
 	"strconv"
+
+	"github.com/motcua/motcua/engine/view"
 )
 
 const caseTableHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
@@ -17,7 +18,7 @@ type CaseTable struct{ groups []rowGroup }
 type rowGroup struct {
 	rule  string
 	spool *os.File
-	rows  *csv.Writer
+	rows  *view.CSV
 }
 
 // NewCaseTable returns an empty table for the rules of AnalysisOptions.Units. The caller must close it.
@@ -29,7 +30,7 @@ func NewCaseTable(rules []UnitRule) (*CaseTable, error) {
 			t.Close()
 			return nil, err
 		}
-		t.groups = append(t.groups, rowGroup{rule.Name, spool, csv.NewWriter(spool)})
+		t.groups = append(t.groups, rowGroup{rule.Name, spool, view.NewCSV(spool)})
 	}
 	return t, nil
 }
@@ -49,7 +50,7 @@ func (t *CaseTable) AddRow(rule int, r CaseRow) error {
 	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.PingPongs, r.Disjoint, r.LongestAlternation, r.MaxDistance} {
 		cells = append(cells, strconv.Itoa(n))
 	}
-	return g.rows.Write(cells)
+	return g.rows.Write(cells...)
 }
 
 // Write writes the header and the rows. If the figures have no units, it writes only the header.
@@ -58,8 +59,7 @@ func (t *CaseTable) Write(w io.Writer, f *Figures) error {
 		return err
 	}
 	for _, g := range t.groups {
-		g.rows.Flush()
-		if err := g.rows.Error(); err != nil {
+		if err := g.rows.Flush(); err != nil {
 			return err
 		}
 		if _, err := g.spool.Seek(0, io.SeekStart); err != nil {

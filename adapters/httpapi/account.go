@@ -15,7 +15,7 @@ func (c *call) listTokens(in *struct {
 
 func (c *call) createToken(in *struct {
 	Body struct {
-		Days int `json:"days" minimum:"1" maximum:"3660" doc:"How many days the token is valid" example:"90"`
+		Days int `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
 	}
 }) (doc view.Token, err error) {
 	return c.Access.As(c.caller, c.lang).NewToken(c.ctx(), "", "", time.Duration(in.Body.Days)*24*time.Hour)
@@ -65,5 +65,8 @@ func (c *call) createInvitation(in *struct {
 		District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
 	}
 }) (doc view.Invitation, err error) {
-	return c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r))
+	if doc, err = c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r)); err == nil {
+		stateOf(c.r).invited = doc.District + "/" + doc.Officer
+	}
+	return doc, err
 }

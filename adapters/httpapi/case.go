@@ -39,7 +39,6 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 	if err != nil {
 		return doc, err
 	}
-	stateOf(c.r).noteDocument(detail)
 	switch { // in both cases, an empty list would say that there are none
 	case detail.Watched != nil:
 		return doc, newProblem(string(casefile.CodeWatched), c.lang)

@@ -1,8 +1,6 @@
 package httpapi_test
 
 import (
-	"bytes"
-	"log/slog"
 	"maps"
 	"net/http"
 	"reflect"
@@ -11,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -108,42 +105,6 @@ func TestValuesAreThoseThatTheCallerMayRead(t *testing.T) {
 			if strings.Contains(a.Body.String(), "Minh") != mayRead {
 				t.Errorf("%s may read: %t, and gets %s", who, mayRead, a.Body)
 			}
-		}
-	}
-}
-
-// The log says which case a request was about, and whether personal data went out.
-func TestTheLogTellsWhoReadWhat(t *testing.T) {
-	w := newFixture(t)
-	var log bytes.Buffer
-	var err error
-	w.Handler, err = httpapi.New(w.Engine, httpapi.Config{Access: w.people, Log: slog.New(slog.NewTextHandler(&log, nil))})
-	check(t, err)
-	var sent view.ReceivedPaper
-	var c view.Answer
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "%PDF-1.7 a scan").expect(http.StatusCreated, &sent)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
-		`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.Document+`"}}`).expect(http.StatusCreated, &c)
-	at, named := "/cases/"+c.Number, " case="+c.ID
-	for _, r := range []struct{ who, method, path, body, ends string }{
-		{"xa-a/an", http.MethodGet, at, "", named + " personal=true"},
-		{"xa-a/an", http.MethodGet, at + "/documents/declaration", "", named + " personal=true"},
-		{"xa-a/an", http.MethodGet, "/find?text=do+minh", "", " personal=true"},
-		{"xa-a/an", http.MethodGet, "/cases", "", ""},
-		{"xa-a/an", http.MethodGet, at + "/due", "", named},
-		{"xa-a/an", http.MethodGet, at + "/audit", "", named},
-		{"xa-a/an", http.MethodPost, at + "/options", `{}`, named},
-		{"xa-a/chi", http.MethodGet, at, "", named},
-		{"xa-a/chi", http.MethodGet, at + "/values", "", named},
-		{"xa-a/chi", http.MethodGet, "/find?text=0001", "", ""},
-		{"xa-a/chi", http.MethodPost, at + "/commands", `{"event": "submit"}`, named},
-		{"xa-b/an", http.MethodGet, at, "", ""},
-		{"xa-a/an", http.MethodPost, at + "/commands", `{"event": "submit"}`, named},
-	} {
-		log.Reset()
-		id := w.send(t, r.who, r.method, "/api/v1"+r.path, r.body).Header().Get("X-Request-Id")
-		if !strings.HasSuffix(log.String(), " channel=token"+r.ends+" request_id="+id+"\n") {
-			t.Errorf("%s %s by %s is logged as %s", r.method, r.path, r.who, &log)
 		}
 	}
 }

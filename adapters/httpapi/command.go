@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"errors"
 	"regexp"
 	"strconv"
 
@@ -129,9 +128,6 @@ func (c *call) doCommand(in *struct {
 		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `must be an ETag of the case, such as "3"`)
 	}
 	result, err := c.client.Do(c.ctx(), in.Case, cmd)
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		stateOf(c.r).caseID = refused.Case
-	}
 	return c.answer(result, err)
 }
 

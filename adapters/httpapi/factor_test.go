@@ -76,8 +76,8 @@ func TestTheLinkDoesNotRevealTheSecondFactor(t *testing.T) {
 	expectPage(t, newBrowser(w, base).send(t, "/password", form), 422, "the code is wrong")
 	officer.Handler = w
 	expectPage(t, officer.send(t, "/password", form), 303)
-	if len(officer.cookies) != 1 {
-		t.Errorf("more than the session is left in the browser: %v", officer.cookies)
+	if len(officer.cookies) != 2 || officer.cookies["motcua-device"] == nil {
+		t.Errorf("more than the session and the browser's mark is left in the browser: %v", officer.cookies)
 	}
 
 	check(t, w.Advance(t.Context(), monday.Add(time.Hour)))

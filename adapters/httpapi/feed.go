@@ -62,6 +62,34 @@ type tailKey struct {
 type tails struct {
 	mu  sync.Mutex
 	all map[tailKey]*tail
+	// open counts the feeds of each officer.
+	open map[string]int
+}
+
+// DefaultFeeds is how many feeds one officer may have open on one server. Each page of theirs has one.
+const DefaultFeeds = 32
+
+// admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.
+func (c *call) admitFeed() error {
+	who, most := c.caller.District+"/"+c.caller.Officer, cmp.Or(c.Feeds, DefaultFeeds)
+	c.tails.mu.Lock()
+	defer c.tails.mu.Unlock()
+	if c.tails.open[who] >= most {
+		return &engine.Error{
+			Kind: engine.ErrQuota, Message: i18n.Textf("mỗi người chỉ mở được %d luồng nhật ký", "one person can have only %d feeds open", most),
+			Hint: text("đóng bớt trang hoặc kết nối", "close some pages or connections"),
+		}
+	}
+	if c.tails.open == nil {
+		c.tails.open = map[string]int{}
+	}
+	c.tails.open[who]++
+	context.AfterFunc(c.r.Context(), func() {
+		c.tails.mu.Lock()
+		defer c.tails.mu.Unlock()
+		c.tails.open[who]--
+	})
+	return nil
 }
 
 // subscribe returns the tail for k. If there is none yet, it starts one at position
@@ -172,6 +200,9 @@ func mountFeed(s *server, op huma.Operation) {
 			after = &seen
 		}
 		start, err := c.within(district).FeedStart(ctx, after)
+		if err == nil {
+			err = c.admitFeed()
+		}
 		if err != nil {
 			return nil, c.toProblem(err)
 		}

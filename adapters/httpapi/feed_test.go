@@ -95,6 +95,34 @@ func TestFeedsResumeWithoutGap(t *testing.T) {
 	}
 }
 
+func TestFeedsHaveAQuota(t *testing.T) {
+	stop := make(chan struct{})
+	w := newFixture(t, stop)
+	server := httptest.NewServer(w)
+	defer server.Close()
+	defer close(stop)
+	for range httpapi.DefaultFeeds {
+		w.follow(t, server.URL, "xa-a/an", "0")
+	}
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed", "").expect(http.StatusTooManyRequests)
+	w.follow(t, server.URL, "xa-b/an", "0")
+
+	server.CloseClientConnections()
+	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/api/v1/feed", http.NoBody)
+		check(t, err)
+		r.Header.Set("Authorization", "Bearer "+w.tokens["xa-a/an"])
+		a, err := http.DefaultClient.Do(r)
+		check(t, err)
+		if check(t, a.Body.Close()); a.StatusCode == http.StatusOK {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatal("closed feeds still count")
+		}
+	}
+}
+
 // A revoked token receives no more events, and cannot have created another token.
 func TestARevokedTokenIsWorthNothing(t *testing.T) {
 	stop := make(chan struct{})
@@ -122,7 +150,10 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 // memory for each subscriber, client side included.
 func BenchmarkFeeds(b *testing.B) {
 	stop := make(chan struct{})
-	w := newFixture(b, stop)
+	w := newFixture(b)
+	var err error
+	w.Handler, err = httpapi.New(w.Engine, httpapi.Config{Access: w.people, Stopping: stop, Feeds: 2000})
+	check(b, err)
 	server := httptest.NewServer(w)
 	defer server.Close()
 	defer close(stop) // first, or the server waits for its feeds

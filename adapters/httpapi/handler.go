@@ -94,7 +94,6 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			if err != nil {
 				return nil, c.toProblem(err)
 			}
-			stateOf(c.r).noteDocument(out.Body)
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // protect is the outermost middleware. It sets security headers, rejects foreign hosts
@@ -118,44 +117,8 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 // requestState holds the caller of a request and the facts to log about it. It never
 // holds raw input.
 type requestState struct {
-	caller       engine.Identity
-	caseID       string // the case that was accessed
-	invited      string // the officer for whom an invitation was created
-	readPersonal bool   // the caller was allowed to see personal values and reasons
-}
-
-// noteDocument records which case a response is about, and whether it has personal data.
-func (s *requestState) noteDocument(doc any) {
-	switch doc := doc.(type) {
-	case view.CaseDetail:
-		s.caseID, s.readPersonal = doc.ID, doc.IsReadable
-	case *engine.PaperFile:
-		s.caseID, s.readPersonal = doc.Case, true
-	case view.Answer:
-		s.caseID = doc.ID
-	case view.CaseDues:
-		s.caseID = doc.ID
-	case view.Options:
-		s.caseID = doc.Case
-	case view.CaseAudit:
-		s.caseID = doc.Case
-	case view.Cases:
-		s.readPersonal = slices.ContainsFunc(doc.Cases, func(c view.ListedCase) bool {
-			return c.Applicant != "" || c.Watched != nil && c.Watched.Applicant+c.Watched.Phone != ""
-		})
-	case view.Report:
-		s.readPersonal = quotesAnswer(&doc)
-	case view.Invitation:
-		s.invited = doc.District + "/" + doc.Officer
-	}
-}
-
-// quotesAnswer reports whether a report has the words of an answer to a finding.
-func quotesAnswer(r *view.Report) bool {
-	hasWords := func(e view.Entry) bool { return e.ReasonText != "" }
-	return slices.ContainsFunc(r.Districts, func(d view.DistrictReport) bool {
-		return slices.ContainsFunc(d.Findings, func(f view.CaseFinding) bool { return slices.ContainsFunc(f.Answers, hasWords) })
-	})
+	caller  engine.Identity
+	invited string // the officer for whom an invitation was created
 }
 
 type requestStateKey struct{}
@@ -198,12 +161,6 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 	}
 	if state.invited != "" {
 		attrs = append(attrs, slog.String("invited", state.invited))
-	}
-	if state.caseID != "" {
-		attrs = append(attrs, slog.String("case", state.caseID))
-	}
-	if state.readPersonal {
-		attrs = append(attrs, slog.Bool("personal", true))
 	}
 	s.Log.LogAttrs(r.Context(), slog.LevelInfo, "answered", attrs...)
 }

@@ -19,6 +19,8 @@ import (
 var notServed = map[string]string{
 	"ConfirmClock": "a person must read the time from another clock",
 	"District":     "GET /districts/{district} has the same document, and says what it rests on",
+	"Draft":        "a program keeps its own drafts",
+	"SaveDraft":    "likewise",
 	"Duplicates":   "the notice in the answer to an opening names them",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
 	"Overview":     "it is the picture on one page; a program has /reports and /coverage",

@@ -72,7 +72,6 @@ func mountDownload(s *server, op huma.Operation) {
 		if err != nil {
 			return nil, c.toProblem(err)
 		}
-		stateOf(c.r).noteDocument(paper)
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer paper.Close()
 			r, w := humago.Unwrap(ctx)

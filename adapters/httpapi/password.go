@@ -150,7 +150,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 // who used a session gets a new one.
 func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string) error {
 	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{
-		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr,
+		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr, Device: s.device(r),
 	}, newPassword)
 	if err != nil || who.Channel != engine.SignedIn {
 		return err

@@ -33,6 +33,8 @@ type Config struct {
 	// TrustedProxies are the machines whose X-Forwarded-For and X-Request-Id are believed. If
 	// there are none, that is this machine. Failed sign-ins are counted by the client's address.
 	TrustedProxies []netip.Prefix
+	// Feeds is how many feeds one officer may have open. Zero means DefaultFeeds.
+	Feeds int
 	// Log receives a record for each request and each failure, without personal data. If it
 	// is nil, nothing is logged.
 	Log *slog.Logger

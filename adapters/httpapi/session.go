@@ -79,9 +79,34 @@ func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret s
 	if err := s.endSession(r); err != nil {
 		return err
 	}
+	device, err := s.Access.RememberDevice(r.Context(), who, s.device(r))
+	if err != nil {
+		return err
+	}
 	stateOf(r).caller = who
 	http.SetCookie(w, s.newCookie(r, s.cookieName(r), secret))
+	if device != "" {
+		c := s.newCookie(r, s.cookieName(r)+deviceCookieSuffix, device)
+		c.MaxAge = deviceLife
+		http.SetCookie(w, c)
+	}
 	return nil
+}
+
+// A cookie tells in which browsers an officer has signed in, so that a stranger's guesses cannot
+// lock them out. It lasts deviceLife seconds after the last sign-in.
+const (
+	deviceCookieSuffix = "-device"
+	deviceLife         = 366 * 24 * 60 * 60
+)
+
+// device returns the browser's value of access.Credentials.Device.
+func (s *server) device(r *http.Request) string {
+	c, err := r.Cookie(s.cookieName(r) + deviceCookieSuffix)
+	if err != nil {
+		return ""
+	}
+	return c.Value
 }
 
 // endSession ends the browser's session, if it has one.

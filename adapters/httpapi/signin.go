@@ -116,7 +116,7 @@ func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 	} else {
 		secret, who, err = s.Access.SignIn(r.Context(), access.Credentials{
 			District: r.PostForm.Get("district"), Login: strings.TrimSpace(r.PostForm.Get("login")),
-			Password: r.PostForm.Get("password"), Code: stripSpaces(r.PostForm.Get("code")), Address: r.RemoteAddr,
+			Password: r.PostForm.Get("password"), Code: stripSpaces(r.PostForm.Get("code")), Address: r.RemoteAddr, Device: s.device(r),
 		})
 	}
 	if err == nil {

@@ -114,8 +114,8 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	expectPage(t, b.send(t, "/api/v1/mine", nil), 200)
 	expectPage(t, b.send(t, "/api/v1/cases", url.Values{}, "Sec-Fetch-Site: cross-site"), 403)
 	expectPage(t, b.send(t, "/sign-out", url.Values{}), 303)
-	if len(b.cookies) != 0 {
-		t.Errorf("cookies are left: %v", b.cookies)
+	if len(b.cookies) != 1 || b.cookies[c.Name+"-device"] == nil {
+		t.Errorf("other cookies than the browser's mark are left: %v", b.cookies)
 	}
 	b.cookies[c.Name] = c // a copy of the old cookie
 	expectPage(t, b.send(t, "/api/v1/mine", nil), 401)
@@ -129,9 +129,6 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 
 	opened := w.open(t)
 	expectPage(t, b.send(t, "/api/v1/cases/"+opened.Number+"/values", nil), 200, "Đỗ Minh")
-	if !strings.Contains(log.String(), "channel=sign-in case="+opened.ID+" personal=true") {
-		t.Errorf("the log does not tell who saw personal values: %s", &log)
-	}
 	if !strings.Contains(log.String(), `route="POST /password" status=303 ms=`) || strings.Count(log.String(), "who=xa-a/binh") < 4 {
 		t.Errorf("the log does not tell who came in: %s", &log)
 	}

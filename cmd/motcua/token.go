@@ -57,13 +57,13 @@ or when the officer no longer holds a post.`),
 // parseLifetime parses a number of days, such as 90d, or a Go duration.
 func parseLifetime(typed string) (time.Duration, error) {
 	if days, ok := strings.CutSuffix(typed, "d"); ok {
-		if n, err := strconv.Atoi(days); err == nil && n > 0 && n <= 3660 {
+		if n, err := strconv.Atoi(days); err == nil && n > 0 && n <= 366 {
 			return time.Duration(n) * 24 * time.Hour, nil
 		}
 	} else if d, err := time.ParseDuration(typed); err == nil && d > 0 {
 		return d, nil
 	}
-	return 0, cli.BadInput("--for phải như 90d hoặc 12h, nhiều nhất 3660d", "--for must be a duration like 90d or 12h, at most 3660d")
+	return 0, cli.BadInput("--for phải như 90d hoặc 12h, nhiều nhất 366d", "--for must be a duration like 90d or 12h, at most 366d")
 }
 
 func tokenListCmd(a *app) *cobra.Command {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"runtime"
 	"time"
 
@@ -17,12 +18,14 @@ import (
 // failed recently. Retry after a minute.
 var ErrTooManyAttempts = errors.New("too many attempts")
 
-// Config sets the lifetime of sessions.
+// Config configures an Access.
 type Config struct {
 	// Session is the maximum length of a session. Zero means DefaultSession.
 	Session time.Duration
 	// Idle is the time without a request after which a session ends. Zero means DefaultIdle.
 	Idle time.Duration
+	// Log receives each failed sign-in, with the address and the officer. If it is nil, they are discarded.
+	Log *slog.Logger
 }
 
 // Defaults of Config.
@@ -47,6 +50,7 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("Session, Idle không được âm", "Session and Idle cannot be negative")}
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
+	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	return &Access{engine: e, notes: e.Notes(), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 

@@ -35,21 +35,34 @@ func (a *Access) Operator(lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.Operator(), lang: lang}
 }
 
+// MaxTokenLife is the longest that a token is valid.
+const MaxTokenLife = 366 * 24 * time.Hour
+
 // idLength is the number of hex digits of the hash that form a token's id.
 const idLength = 12
 
 // NewToken creates a token with which a program acts as an officer, the caller for "". Its secret
 // is in the document, and cannot be retrieved later. The token is valid for life, unless it is
-// revoked or the officer loses their post.
+// revoked or the officer loses their post. If they made it themselves, it is also refused once they
+// gain a post that requires a second factor. life is at most MaxTokenLife.
 func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
 	district, officer = cmp.Or(district, c.who.District), cmp.Or(officer, c.who.Officer)
 	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {
 		return view.Token{}, err
 	}
-	if life <= 0 {
-		return view.Token{}, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token's lifetime must be greater than zero")}
+	if life <= 0 || life > MaxTokenLife {
+		return view.Token{}, &engine.Error{
+			Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
+		}
 	}
-	secret, g, err := c.access.issue(ctx, tokenKind, grant{district: district, Officer: officer}, life)
+	g := grant{district: district, Officer: officer}
+	if c.who.Officer != "" {
+		needs, err := c.access.needsFactor(ctx, c.who)
+		if g.PasswordOnly = !needs; err != nil {
+			return view.Token{}, err
+		}
+	}
+	secret, g, err := c.access.issue(ctx, tokenKind, g, life)
 	if err != nil {
 		return view.Token{}, err
 	}
@@ -84,7 +97,10 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		if err != nil {
 			return doc, err
 		}
-		if roster.HasServedSince(g.Officer, g.Created) && now.Before(g.Expires) {
+		if err = c.access.checkFactor(ctx, g); err != nil && !errors.Is(err, engine.ErrUnauthenticated) {
+			return doc, err
+		}
+		if err == nil && roster.HasServedSince(g.Officer, g.Created) && now.Before(g.Expires) {
 			doc.Tokens = append(doc.Tokens, c.describe(g, roster))
 		}
 	}

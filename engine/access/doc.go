@@ -17,8 +17,8 @@
 //     its backups are created so that only their owner can read them.
 //   - Revocation, sign-out, a new password and the end of a post take effect with the next
 //     request, on every node. Someone who returns to a post needs a new password and new
-//     tokens. A session started with a password alone is refused while its officer has a post
-//     that requires a second factor.
+//     tokens. A session started with a password alone, or a token made in it, is refused while its
+//     officer has a post that requires a second factor. A token lasts a year at most.
 //   - A restore revives no session, invitation or token: see [engine.Engine.BeginEpoch] and
 //     [Client.ApproveToken]. It does revive the passwords and posts of the backup's time.
 //   - Access by token ends with the token: a token cannot create another token or an
@@ -26,7 +26,12 @@
 //   - An invitation does not reveal the second factor. Each browser that opens the link is
 //     offered a random secret of its own.
 //   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong
-//     codes get the same answer after the same time, and are rate-limited alike.
+//     codes get the same answer after the same time, and are rate-limited alike. Each
+//     failure is logged with its address and officer.
+//   - Nobody's failures keep an officer from signing in with a browser in which they have done so
+//     before. After three wrong codes with the right password, each further one doubles a delay,
+//     from 30 seconds up to a day. Common passwords are refused.
+//   - An administrator cannot give out a login that is in use in a ward that is not theirs.
 //   - An officer's id means nothing in another district, so nobody moves a case there. Only
 //     an administrator of both districts can make one continue the other.
 //   - A ward's administrator gains no right in another district through their own file. A
@@ -61,9 +66,10 @@
 //   - Passwords do not follow a merger, because an old district's administrator could have
 //     set one for any id. Officers need an invitation to the ward that continues theirs.
 //     Their sessions and tokens stay valid until they use it.
-//   - Each node counts failed attempts separately.
-//   - A stolen session is valid until it ends; devices are not recognised.
-//   - A token gains the rights that its officer gains later. A file that keeps a serving
+//   - Each node counts failed attempts separately, and forgets them when it stops.
+//   - Someone who keeps guessing can keep an officer out of a new browser. An invitation lets them in.
+//   - A stolen session is valid until it ends, in any browser.
+//   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving
 //     officer's id, also in a merger, declares that this is the same person.
 //   - Lists from official systems are trusted as officers upload them.
 package access

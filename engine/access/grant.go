@@ -34,7 +34,8 @@ type grant struct {
 	Created time.Time       `json:"made"`
 	Expires time.Time       `json:"until"`
 	By      engine.Identity `json:"by,omitzero"` // who issued an invitation; zero for the command line
-	// PasswordOnly marks a session that started without a second factor.
+	// PasswordOnly marks a session that started without a second factor, or a token whose officer
+	// made it when their post required none.
 	PasswordOnly bool `json:"password_only,omitempty"`
 	// Epoch is the district's epoch when the grant was issued or approved. It is valid in no other.
 	Epoch string `json:"epoch,omitempty"`
@@ -249,16 +250,26 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Ide
 	if err == nil {
 		seen, err = a.loadGrant(ctx, seenKind, g.district, g.name)
 	}
+	if err == nil {
+		err = a.checkFactor(ctx, &g)
+	}
 	if err != nil {
 		return who, seen, err
 	}
-	who = engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}
-	if g.PasswordOnly { // the officer may have gained a post that needs a second factor
-		if needs, err := a.needsFactor(ctx, who); err != nil || needs {
-			return engine.Identity{}, seen, cmp.Or(err, errUnauthenticated())
-		}
+	return engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}, seen, nil
+}
+
+// checkFactor returns ErrUnauthenticated for a grant that a password alone has earned, if its
+// officer now has a post that requires a second factor.
+func (a *Access) checkFactor(ctx context.Context, g *grant) error {
+	if !g.PasswordOnly {
+		return nil
 	}
-	return who, seen, nil
+	needs, err := a.needsFactor(ctx, engine.Identity{District: g.district, Officer: g.Officer})
+	if err == nil && needs {
+		return errUnauthenticated()
+	}
+	return err
 }
 
 // StartSession starts a session without checking credentials, and returns the secret for its
@@ -296,6 +307,9 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 // AuthenticateToken returns the officer of a bearer token, or ErrUnauthenticated.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
 	g, err := a.authenticate(ctx, tokenKind, secret)
+	if err == nil {
+		err = a.checkFactor(ctx, &g)
+	}
 	if err != nil {
 		return engine.Identity{}, err
 	}

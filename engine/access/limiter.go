@@ -1,6 +1,7 @@
 package access
 
 import (
+	"maps"
 	"net/netip"
 	"sync"
 	"time"
@@ -12,24 +13,45 @@ type rate struct {
 	interval time.Duration
 }
 
-// Failures are limited per login and address, per address, and per login. A few typos do not
-// lock out an office behind one address, and a stranger cannot lock out an officer except from
-// many addresses at once.
+// Failures are limited per login and address, per address, and per login. A browser in which the
+// officer has signed in before is limited by itself instead, so nobody else's failures count
+// against it.
 var (
 	perLoginAndAddress = rate{5, time.Minute}
 	perAddress         = rate{50, 10 * time.Second}
 	perLogin           = rate{100, time.Minute}
+	perDevice          = rate{5, time.Minute}
 )
 
-// limiter counts failed attempts in token buckets. Each process counts separately, so n nodes
-// allow n times as many. It is safe for concurrent use.
-type limiter struct {
-	mu      sync.Mutex
-	buckets map[string]bucket
+// source says whose failures are counted together. Fields that do not matter are empty.
+type source struct {
+	rate                   rate
+	login, address, device string
+	isReceipt              bool // a look-up, whose login is a case number
 }
 
+// sourcesOf returns what an attempt counts against. in.Device is the officer's own mark, or "".
+// The district plays no part: an officer has one login, with or without it.
+func sourcesOf(in Credentials) []source {
+	if in.Device != "" {
+		return []source{{rate: perDevice, device: in.Device}}
+	}
+	from := addressKey(in.Address)
+	return []source{
+		{rate: perLoginAndAddress, login: in.Login, address: from}, {rate: perAddress, address: from}, {rate: perLogin, login: in.Login},
+	}
+}
+
+// limiter counts failed attempts. Each process counts separately, so n nodes allow n times as
+// many. It is safe for concurrent use.
+type limiter struct {
+	mu      sync.Mutex
+	buckets map[source]bucket
+	codes   map[codeSource]wrongCodes
+}
+
+// bucket holds the failures that a source has left.
 type bucket struct {
-	rate
 	tokens  float64
 	updated time.Time
 }
@@ -50,49 +72,83 @@ const maxBuckets = 10_000
 
 // take charges an attempt as a failure in advance, so that parallel attempts cannot evade the
 // limit. If any bucket is empty, it charges nothing and returns false.
-func (l *limiter) take(now time.Time, rates map[string]rate) bool {
+func (l *limiter) take(now time.Time, sources []source) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.buckets) > maxBuckets {
-		for key, b := range l.buckets {
-			if b.tokensAt(now) >= b.burst {
-				delete(l.buckets, key)
-			}
-		}
+		maps.DeleteFunc(l.buckets, func(s source, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
 	}
-	for key, r := range rates {
-		if l.available(key, r, now) < 1 {
+	for _, s := range sources {
+		if l.available(s, now) < 1 {
 			return false
 		}
 	}
-	l.add(now, rates, -1)
+	l.add(now, sources, -1)
 	return true
 }
 
 // refund undoes take for an attempt that did not fail.
-func (l *limiter) refund(now time.Time, rates map[string]rate) {
+func (l *limiter) refund(now time.Time, sources []source) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.add(now, rates, 1)
+	l.add(now, sources, 1)
 }
 
-func (l *limiter) add(now time.Time, rates map[string]rate, delta float64) {
+func (l *limiter) add(now time.Time, sources []source, delta float64) {
 	if l.buckets == nil {
-		l.buckets = map[string]bucket{}
+		l.buckets = map[source]bucket{}
 	}
-	for key, r := range rates {
-		l.buckets[key] = bucket{r, min(r.burst, l.available(key, r, now)+delta), now}
+	for _, s := range sources {
+		l.buckets[s] = bucket{min(s.rate.burst, l.available(s, now)+delta), now}
 	}
 }
 
-func (b bucket) tokensAt(now time.Time) float64 {
-	return min(b.burst, b.tokens+float64(now.Sub(b.updated))/float64(b.interval))
+// available returns the tokens of a source at now. A bucket that was never used is full.
+func (l *limiter) available(s source, now time.Time) float64 {
+	b, ok := l.buckets[s]
+	if !ok {
+		return s.rate.burst
+	}
+	return min(s.rate.burst, b.tokens+float64(now.Sub(b.updated))/float64(s.rate.interval))
 }
 
-// available returns the tokens under key at now. A bucket that was never used is full.
-func (l *limiter) available(key string, r rate, now time.Time) float64 {
-	if b, ok := l.buckets[key]; ok {
-		return b.tokensAt(now)
+// Whoever knows a password may get freeCodes codes wrong. From then on the next code is looked at
+// only after a delay, which begins at factorStep and doubles up to maxCodeDelay.
+const (
+	freeCodes    = 3
+	maxCodeDelay = 24 * time.Hour
+)
+
+// codeSource says whose wrong codes are counted together: those sent with one password, named by
+// its salt, from one known browser or from all others.
+type codeSource struct{ salt, device string }
+
+type wrongCodes struct {
+	count int
+	next  time.Time // when the next code is looked at
+}
+
+// takeCode counts a code as wrong in advance. It returns false if the code comes too soon.
+func (l *limiter) takeCode(now time.Time, s codeSource) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	wrong := l.codes[s]
+	if now.Before(wrong.next) {
+		return false
 	}
-	return r.burst
+	if wrong.count++; wrong.count > freeCodes {
+		wrong.next = now.Add(min(factorStep<<min(wrong.count-freeCodes-1, 20), maxCodeDelay))
+	}
+	if l.codes == nil {
+		l.codes = map[codeSource]wrongCodes{}
+	}
+	l.codes[s] = wrong
+	return true
+}
+
+// forgetCodes ends the delay after a right code.
+func (l *limiter) forgetCodes(s codeSource) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.codes, s)
 }

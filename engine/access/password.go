@@ -15,7 +15,6 @@ import (
 	"net/url"
 	"strconv"
 	"time"
-	"unicode/utf8"
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
@@ -86,7 +85,8 @@ type Credentials struct {
 	Login    string // the login in the district file, or the id of an officer without one
 	Password string
 	Code     string // the TOTP code; "" without a second factor
-	Address  string // the client's address, for rate limiting
+	Address  string // the client's address, for rate limiting and the log
+	Device   string // what the browser has kept from [Access.RememberDevice], or ""
 }
 
 // SignIn starts a session and returns the secret for its cookie. An unknown login, a wrong
@@ -112,31 +112,40 @@ func (a *Access) StartPasswordSession(ctx context.Context, who engine.Identity) 
 	return a.startSession(ctx, who.District, who.Officer, acc.Factor == nil)
 }
 
-// verify is checkCredentials with rate limiting.
+// verify is checkCredentials with rate limiting. It logs each failure, but never the login that was
+// typed, which may be a password in the wrong field.
 func (a *Access) verify(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return who, acc, err
 	}
-	login, from := in.District+"/"+in.Login, addressKey(in.Address)
-	rates := map[string]rate{from + " " + login: perLoginAndAddress, from: perAddress, login: perLogin}
 	if len(in.Login) > 200 || len(in.Password) > maxPasswordBytes {
-		return who, acc, errBadCredentials()
+		in.Login, in.Password = "", "" // nobody has them
 	}
-	if !a.limiter.take(now, rates) {
-		return who, acc, errTooManyAttempts()
+	if who, acc, err = a.findAccount(ctx, in); err != nil {
+		return engine.Identity{}, account{}, err
 	}
-	who, acc, err = a.checkCredentials(ctx, in, now)
-	if errors.Is(err, engine.ErrUnauthenticated) {
-		return engine.Identity{}, account{}, errBadCredentials()
+	in.Device = acc.markIn(in.Device)
+	sources, failure := sourcesOf(in), "too many attempts"
+	if !a.limiter.take(now, sources) {
+		err = errTooManyAttempts()
+	} else if failure, err = a.checkCredentials(ctx, who, &acc, in, now); failure == "" {
+		a.limiter.refund(now, sources)
+		return who, acc, err
+	} else {
+		err = errBadCredentials()
 	}
-	a.limiter.refund(now, rates)
-	return who, acc, err
+	attrs := []any{"reason", failure, "address", in.Address}
+	if who.Officer != "" {
+		attrs = append(attrs, "who", who.District+"/"+who.Officer)
+	}
+	a.config.Log.WarnContext(ctx, "a sign-in failed", attrs...)
+	return engine.Identity{}, account{}, err
 }
 
-// checkCredentials returns the officer and their account if the password and code are right.
-// It hashes the password even for an unknown login, so that timing reveals nothing.
-func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.Time) (who engine.Identity, acc account, err error) {
+// findAccount returns the officer with a login, or the zero Identity, and their account. Without an
+// account it returns one that no password fits, but that takes as long to try.
+func (a *Access) findAccount(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
 	who, err = a.FindByLogin(ctx, in.District, in.Login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		who, err = a.findOfficer(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
@@ -145,44 +154,63 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 		acc, err = a.loadAccount(ctx, who)
 	}
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		acc = cost
-	} else if err != nil {
-		return who, acc, err
+		return who, cost, nil
 	}
-	key, err := a.deriveKey(ctx, &acc, in.Password)
-	if err != nil || !hmac.Equal(key, acc.Key) {
-		return who, acc, cmp.Or(err, errUnauthenticated())
+	return who, acc, err
+}
+
+// checkCredentials returns what is wrong with a password and a code, for the log, or "".
+func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
+	key, err := a.deriveKey(ctx, acc, in.Password)
+	switch {
+	case err != nil:
+		return "", err
+	case !hmac.Equal(key, acc.Key):
+		return "wrong login or password", nil
+	case acc.Factor != nil:
+		return a.checkCode(ctx, who, acc, in, now)
 	}
-	if acc.Factor == nil {
-		needs, err := a.needsFactor(ctx, who)
-		if err == nil && needs {
-			err = &engine.Error{
-				Kind: engine.ErrDenied,
-				Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
-					"this post requires an authenticator code, but no authenticator has been set up"),
-				Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
-			}
+	needs, err := a.needsFactor(ctx, who)
+	if err == nil && needs {
+		err = &engine.Error{
+			Kind: engine.ErrDenied,
+			Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
+				"this post requires an authenticator code, but no authenticator has been set up"),
+			Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
 		}
-		return who, acc, err
 	}
+	return "", err
+}
+
+// checkCode is checkCredentials once the password is right.
+func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
 	hold, err := a.engine.Hold(ctx)
 	if err != nil {
-		return who, acc, err
+		return "", err
+	}
+	source, clock := codeSource{string(acc.Salt), in.Device}, now
+	if hold != nil { // the trusted instant stands still, so no delay would end
+		clock = hold.Seen
+	}
+	if !a.limiter.takeCode(clock, source) {
+		return "right password, too soon after wrong codes", nil
 	}
 	step := matchStep(acc.Factor, in.Code, now)
-	if step == 0 && hold != nil { // if the doubted clock is right, an administrator must sign in to say so
-		now = hold.Seen
-		step = matchStep(acc.Factor, in.Code, now)
+	if step == 0 { // if a doubted clock is right, an administrator must sign in to say so
+		step = matchStep(acc.Factor, in.Code, clock)
 	}
 	if step == 0 {
-		return who, acc, errUnauthenticated()
+		return "right password, wrong code", nil
 	}
 	used := grant{Officer: who.Officer, district: who.District, name: hash(who.Officer + " " + strconv.FormatInt(step, 10))}
-	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); !errors.Is(err, engine.ErrUnauthenticated) {
-		return who, acc, errors.Join(err, errUnauthenticated()) // a code is valid only once
+	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); err == nil {
+		return "right password, used code", nil
+	} else if !errors.Is(err, engine.ErrUnauthenticated) {
+		return "", err
 	}
+	a.limiter.forgetCodes(source)
 	_, err = a.saveGrant(ctx, seenKind, used, 4*factorStep)
-	return who, acc, err
+	return "", err
 }
 
 func errTooManyAttempts() error {
@@ -197,6 +225,8 @@ func errBadCredentials() error {
 	return &engine.Error{
 		Kind:    engine.ErrUnauthenticated,
 		Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
+		Hint: text("sau vài lần sai mã, phải chờ lâu dần mới thử lại được",
+			"after a few wrong codes, you must wait longer and longer before the next try"),
 	}
 }
 
@@ -368,30 +398,6 @@ func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password 
 		return err
 	}
 	return a.deleteGrants(ctx, sessionKind, who.District, theirs)
-}
-
-// The bounds on the length of a password.
-const (
-	minPasswordRunes = 12
-	maxPasswordBytes = 1000
-)
-
-// checkStrength requires a password of valid length with at least five distinct characters. It
-// has no rules about character classes.
-func checkStrength(password string) error {
-	different := map[rune]bool{}
-	for _, r := range password {
-		different[r] = true
-	}
-	if utf8.RuneCountInString(password) >= minPasswordRunes && len(password) <= maxPasswordBytes && len(different) > 4 {
-		return nil
-	}
-	return &engine.Error{
-		Kind: engine.ErrInvalid,
-		Message: text("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại",
-			"a password must have at least 12 characters and must not just repeat a few"),
-		Hint: text("dùng vài từ không liên quan với nhau", "use a few unrelated words"),
-	}
 }
 
 // The second factor is a TOTP code (RFC 6238), which an authenticator app computes from a

@@ -228,7 +228,10 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 func TestWeakPasswordsAreRefused(t *testing.T) {
 	o := newOffice(t)
 	secret := o.invite(o.As(gam, i18n.EN), "ward", "binh")
-	for _, weak := range []string{"", "short", "aaaaaaaaaaaaaaaa", "121212121212"} {
+	for _, weak := range []string{
+		"", "short", "aaaaaaaaaaaaaaaa", "121212121212", "123456789012", "password1234", "P@ssw0rd2026!", "qwertyuiop123", "1qaz2wsx3edc",
+		"1q2w3e4r5t6y", "passwordpassword", "Mật khẩu 123456", "iloveyou12345", "001095012345",
+	} {
 		if _, err := o.SetPassword(t.Context(), secret, "", weak, ""); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%q is taken: %v", weak, err)
 		}

@@ -16,12 +16,14 @@ func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i1
 	if err != nil {
 		return doc, err
 	}
-	rates := map[string]rate{"receipts " + addressKey(from): perAddress, "receipt " + engine.ReceiptKey(number): perLogin}
-	if !a.limiter.take(now, rates) {
+	sources := []source{
+		{rate: perAddress, address: addressKey(from), isReceipt: true}, {rate: perLogin, login: engine.ReceiptKey(number), isReceipt: true},
+	}
+	if !a.limiter.take(now, sources) {
 		return doc, errTooManyAttempts()
 	}
 	if doc, err = a.engine.Receipt(ctx, number, code, lang); !errors.Is(err, engine.ErrUnauthenticated) {
-		a.limiter.refund(now, rates)
+		a.limiter.refund(now, sources)
 	}
 	return doc, err
 }

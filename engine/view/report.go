@@ -1,7 +1,6 @@
 package view
 
 import (
-	"encoding/csv"
 	"fmt"
 	"io"
 	"slices"
@@ -263,12 +262,12 @@ var reportColumns = []string{
 
 // WriteCSV writes one row per finding, reading value and time account.
 func (r Report) WriteCSV(out io.Writer) error {
-	w := csv.NewWriter(out)
-	_ = w.Write(reportColumns) // w.Error reports failures at the end
+	w := NewCSV(out)
+	_ = w.Write(reportColumns...) // Flush reports failures at the end
 	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
 	row := func(cells ...string) {
 		cells = append(cells, make([]string, len(reportColumns)-1-len(cells))...)
-		_ = w.Write(append(cells, stamp(r.AsOf.At)))
+		_ = w.Write(append(cells, stamp(r.AsOf.At))...)
 	}
 	number := func(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 	for _, d := range r.Districts {
@@ -300,8 +299,7 @@ func (r Report) WriteCSV(out io.Writer) error {
 				number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
 		}
 	}
-	w.Flush()
-	return w.Error()
+	return w.Flush()
 }
 
 // answerCell joins the answers to a finding into one cell.

@@ -30,6 +30,7 @@ const (
 	CodeNotFound        = "not_found"
 	CodeNoRoute         = "no_route"
 	CodeOrigin          = "origin"
+	CodeQuota           = "quota"
 	CodeSlow            = "slow"
 	CodeContentType     = "content_type"
 	CodeSignedOut       = "signed_out"
@@ -55,6 +56,7 @@ var kinds = map[string]struct {
 	CodeNotFound:        {http.StatusNotFound, text("Không tìm thấy", "Not found")},
 	CodeNoRoute:         {http.StatusNotFound, text("Không có địa chỉ này; xem /api/v1/docs", "There is no such address; see /api/v1/docs")},
 	CodeOrigin:          {http.StatusForbidden, text("Trang của nơi khác không được gửi yêu cầu này", "Cross-site requests are not allowed")},
+	CodeQuota:           {http.StatusTooManyRequests, text("Đã dùng hết hạn mức của một người", "One person's quota is used up")},
 	CodeSlow:            {http.StatusRequestTimeout, text("Gửi quá chậm", "The request was sent too slowly")},
 	CodeContentType:     {http.StatusUnsupportedMediaType, text("Kiểu nội dung này không nhận được", "Unsupported content type")},
 	CodeSignedOut:       {http.StatusUnauthorized, text("Chưa đăng nhập", "Not signed in")},
@@ -91,6 +93,7 @@ var errorCodes = []struct {
 	{engine.ErrUnauthenticated, CodeSignedOut},
 	{engine.ErrDenied, CodeDenied},
 	{access.ErrTooManyAttempts, CodeTooManyAttempts},
+	{engine.ErrQuota, CodeQuota},
 	{engine.ErrNotFound, CodeNotFound},
 	{engine.ErrGone, CodeGone},
 	{engine.ErrConflict, CodeConflict},

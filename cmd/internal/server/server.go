@@ -47,6 +47,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if settings.Demo { // sessions expire by the simulated clock, which is fast
 		sessions = access.Config{Session: demoSession, Idle: demoSession}
 	}
+	sessions.Log = log
 	auth, err := access.New(b.Engine, sessions)
 	if err != nil {
 		return nil, err

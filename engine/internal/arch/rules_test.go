@@ -70,6 +70,11 @@ var bans = []ban{
 		except: []string{"adapters/httpapi/feed.go", "adapters/console/demo_scenario.go", "adapters/console/editor_trial.go"},
 	},
 	{
+		rule: "no exported cell is a formula; write tables with view.CSV",
+		in:   []string{"engine", "adapters", "cmd"}, except: []string{"engine/view/csv.go"},
+		uses: []string{"csv.NewWriter", "excelize.NewFile"},
+	},
+	{
 		rule: "one table, in package web, turns errors into statuses",
 		in:   []string{"adapters/httpapi", "adapters/console"},
 		uses: []string{"http.StatusForbidden", "http.StatusNotFound", "http.StatusConflict", "http.StatusPreconditionFailed", "http.StatusUnprocessableEntity"},

@@ -2,7 +2,11 @@ package node
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strings"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -11,7 +15,7 @@ import (
 
 // Erase carries out an Erased entry. It removes the values to which the entry commits,
 // with the applicant's handle if the applicant is among them, and erases the same values
-// in the case's relatives. Repeating it changes nothing.
+// in the case's relatives. Their drafts go too. Repeating it changes nothing.
 func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error {
 	c, err := n.readCase(ctx, k)
 	if err != nil {
@@ -19,6 +23,9 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 	}
 	// Papers go first: once the private values are gone, nothing shows that work is left.
 	if err := n.removePapers(ctx, n.Papers, k.Case, e); err != nil {
+		return err
+	}
+	if err := n.eraseDrafts(ctx, k); err != nil {
 		return err
 	}
 	if err := n.eraseOwn(ctx, k, e); err != nil {
@@ -43,6 +50,32 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 		if err := n.Erase(ctx, relative, &casefile.Entry{At: e.At, Documents: shared}); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// DraftKind is the kind of the notes that hold forms which an officer has not sent yet.
+const DraftKind = "draft"
+
+// DraftName returns the name of such a note.
+func DraftName(id uuid.UUID, officer, event string) string {
+	return id.String() + "/" + officer + "/" + event
+}
+
+// eraseDrafts removes all drafts of a case, because any of them may quote what is erased.
+func (n *Node) eraseDrafts(ctx context.Context, k store.Key) error {
+	all, err := n.Store.Notes(ctx, DraftKind, k.District)
+	var gone []store.Note
+	for _, note := range all {
+		if strings.HasPrefix(note.Name, k.Case.String()) {
+			gone = append(gone, store.Note{Kind: DraftKind, Name: note.Name})
+		}
+	}
+	if len(gone) == 0 {
+		return err
+	}
+	if err := n.Store.PutNotes(ctx, k.District, gone); !errors.Is(err, store.ErrReadOnly) { // a projection shows no drafts
+		return err
 	}
 	return nil
 }

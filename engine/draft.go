@@ -1,0 +1,145 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The limits of one officer's drafts.
+const (
+	draftLife     = 7 * 24 * time.Hour
+	maxDrafts     = 50
+	maxDraftBytes = 64 << 10
+)
+
+// draft is the value of a note of node.DraftKind.
+type draft struct {
+	At      time.Time           `json:"at"`
+	Officer string              `json:"officer"`
+	Form    map[string][]string `json:"form"`
+}
+
+// SaveDraft keeps a form that the caller has filled in for an event of a case, but not sent. A nil
+// form deletes the draft. Nobody else can read a draft. It is gone after a week, or when anything
+// in the case is erased.
+//
+// The error is ErrInvalid for an event that is not among the case's next ones or a form of more
+// than 64 KiB, and ErrQuota if the caller has 50 other drafts.
+func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {
+	ctx, q, err := c.beginUnheld(ctx)
+	if err != nil {
+		return err
+	}
+	k, err := q.findOwnCase(ctx, ref, OpCaseDo)
+	if err == nil {
+		q.now, err = q.Now(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	note := store.Note{Kind: node.DraftKind, Name: node.DraftName(k.Case, c.who.Officer, event)}
+	if form == nil {
+		if old, err := q.readDraft(ctx, k, event); old == nil {
+			return err
+		}
+		return wrap(q.store.PutNotes(ctx, k.District, []store.Note{note}))
+	}
+	if err := c.checkIsNext(ctx, k, event); err != nil {
+		return err
+	}
+	note.Value, _ = json.Marshal(draft{q.now, c.who.Officer, form}) // strings cannot fail
+	if len(note.Value) > maxDraftBytes {
+		return newError(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
+			withHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or hand in the long text as a file")
+	}
+	expired, err := q.makeRoomForDraft(ctx, k.District, note.Name)
+	if err != nil {
+		return err
+	}
+	return wrap(q.store.PutNotes(ctx, k.District, append(expired, note)))
+}
+
+// checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
+func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) error {
+	ctx, q, err := c.beginCaseQuery(ctx)
+	if err != nil {
+		return err
+	}
+	d, err := q.readCase(ctx, k)
+	if err != nil {
+		return err
+	}
+	next, err := q.nextMoves(ctx, d)
+	if err == nil && !slices.ContainsFunc(next, func(o view.Option) bool { return o.Event == event }) {
+		return newError(ErrInvalid, "hồ sơ hiện không có bước này nên không lưu nháp được", "the case has no such move now, so no draft can be kept for it")
+	}
+	return err
+}
+
+// makeRoomForDraft checks that the caller may keep a draft under a name. It returns the notes that
+// delete the district's expired drafts.
+func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Note, err error) {
+	all, err := c.store.Notes(ctx, node.DraftKind, district)
+	own := 0
+	for _, n := range all {
+		var old draft
+		switch {
+		case n.Name == name: // it is being replaced
+		case json.Unmarshal(n.Value, &old) != nil || c.now.Sub(old.At) > draftLife:
+			expired = append(expired, store.Note{Kind: n.Kind, Name: n.Name})
+		case old.Officer == c.client.who.Officer:
+			own++
+		}
+	}
+	if own >= maxDrafts {
+		return nil, &Error{
+			Kind: ErrQuota, Message: i18n.Textf("mỗi người chỉ giữ được %d bản nháp", "one person can keep only %d drafts", maxDrafts),
+			Hint: bilingual("gửi bớt; bản nháp tự xóa sau một tuần", "send some of them; a draft is deleted after a week"),
+		}
+	}
+	return expired, wrap(err)
+}
+
+// Draft returns the form that the caller has kept with [Client.SaveDraft], or nil.
+func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]string, error) {
+	ctx, q, err := c.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	k, err := q.findOwnCase(ctx, ref, OpCaseShow)
+	if err == nil {
+		q.now, err = q.Now(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if p, err := q.post(ctx, k.District); err != nil || p.org == nil && !c.isOperator { // in another ward their id is somebody else's
+		return nil, err
+	}
+	d, err := q.readDraft(ctx, k, event)
+	if d == nil || q.now.Sub(d.At) > draftLife {
+		return nil, err
+	}
+	return d.Form, nil
+}
+
+// readDraft returns the caller's draft, expired or not. It returns nil if none can be read.
+func (c *call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
+	value, err := c.store.Note(ctx, node.DraftKind, k.District, node.DraftName(k.Case, c.client.who.Officer, event))
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return nil, wrap(err)
+	}
+	var d draft
+	if json.Unmarshal(value, &d) != nil {
+		return nil, nil
+	}
+	return &d, nil
+}

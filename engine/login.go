@@ -1,0 +1,61 @@
+package engine
+
+import (
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// checkLogins returns ErrInvalid if a valid file gives one login to two officers. Its author must
+// also administer every other ward in which a new login is in use, because its owner could no longer
+// sign in without naming their district. by is as in [LoadOptions].
+func (o *organisations) checkLogins(file *organisation.File, by string) error {
+	people, owners := file.People(), map[string]string{}
+	for _, id := range sortedKeys(people) {
+		login := people[id].Login
+		if owner, isTaken := owners[login]; isTaken && login != "" {
+			return errLoginTaken(i18n.Textf("«%s» và «%s» có cùng tên đăng nhập «%s»", "«%s» and «%s» have the same login «%s»", owner, id, login))
+		}
+		owners[login] = id
+	}
+	if by == register.CommandLine {
+		return nil
+	}
+	for _, district := range append(o.allContinued(file), file.District) {
+		for _, login := range o.logins(district) {
+			delete(owners, login) // it is not new
+		}
+	}
+	if delete(owners, ""); len(owners) == 0 {
+		return wrap(o.err)
+	}
+	wards, err := o.engine.wards(o.ctx)
+	if err != nil {
+		return err
+	}
+	home, officer := o.author(file, by)
+	for _, ward := range wards {
+		for _, login := range o.logins(ward) {
+			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, ward) && o.err == nil {
+				return errLoginTaken(i18n.Textf("tên đăng nhập «%s» của «%s» đã có người dùng ở địa phương khác",
+					"the login «%s» of «%s» is in use in another district", login, id))
+			}
+		}
+	}
+	return wrap(o.err)
+}
+
+// logins returns the logins of the officers who serve in a district.
+func (o *organisations) logins(district string) (logins []string) {
+	o.engine.names.Delete(district) // another engine may have changed one
+	if org, people := o.withNames(district); org != nil {
+		for _, id := range org.People() {
+			logins = append(logins, people[id].Login)
+		}
+	}
+	return logins
+}
+
+func errLoginTaken(message i18n.Text) error {
+	return &Error{Kind: ErrInvalid, Message: message, Hint: bilingual("chọn tên đăng nhập khác", "choose another login")}
+}

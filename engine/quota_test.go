@@ -1,0 +1,75 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/procedures"
+)
+
+func TestUploadsHaveAQuota(t *testing.T) {
+	var ahead time.Duration
+	c := openCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Papers: &memory.Papers{}, Procedures: file, Calendars: procedures.Calendar,
+		UploadQuota: 1 << 20, Now: func() time.Time { return time.Now().Add(ahead) },
+	})
+	c.load(ward)
+	c.load(police)
+	upload := func(officer string, size int, want error) engine.Paper {
+		t.Helper()
+		p, err := c.as("ward", officer).Receive(t.Context(), strings.NewReader(strings.Repeat("x", size)))
+		if !errors.Is(err, want) {
+			t.Fatalf("%d bytes by %s: %v, want %v", size, officer, err, want)
+		}
+		return p
+	}
+	scan := upload("an", 600<<10, nil)
+	upload("an", 600<<10, engine.ErrQuota)
+	upload("binh", 600<<10, nil)
+
+	o := opening("")
+	o.Documents["form"] = scan.ID
+	_, err := c.OpenCase(t.Context(), o)
+	must(t, err)
+	for range 512 { // what was handed in does not count
+		upload("an", 1, nil)
+	}
+	upload("an", 1, engine.ErrQuota)
+	ahead = 25 * time.Hour
+	upload("an", 1<<20, nil)
+}
+
+func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
+	c, ctx := staffedCity(t), t.Context()
+	an, form := c.as("ward", "an"), map[string][]string{"value.reason": {markedReason}}
+	var ids []string
+	for i := range 51 {
+		ids = append(ids, c.open(fmt.Sprint(i)).Case)
+	}
+	if err := an.SaveDraft(ctx, ids[0], "invented", form); !errors.Is(err, engine.ErrInvalid) {
+		t.Error("under an invented event:", err)
+	}
+	if err := an.SaveDraft(ctx, ids[0], "consult", map[string][]string{"a": {strings.Repeat("x", 1<<20)}}); !errors.Is(err, engine.ErrInvalid) {
+		t.Error("of a megabyte:", err)
+	}
+	for _, id := range ids[:50] {
+		must(t, an.SaveDraft(ctx, id, "consult", form))
+	}
+	if err := an.SaveDraft(ctx, ids[50], "consult", form); !errors.Is(err, engine.ErrQuota) {
+		t.Error("one too many:", err)
+	}
+	must(t, an.SaveDraft(ctx, ids[0], "consult", form))
+
+	_, err := c.Do(ctx, ids[0], engine.Command{Event: engine.Erase, Actor: "an", Field: "name", Values: map[string]string{engine.Reason: "asked"}})
+	must(t, err)
+	for i, isKept := range []bool{false, true} {
+		if got, err := an.Draft(ctx, ids[i], "consult"); err != nil || (got != nil) != isKept {
+			t.Errorf("after an erasure in case 0, case %d has the draft %v, %v", i, got, err)
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// DefaultUploadQuota is how many bytes of one officer's uploads may wait to be handed in.
+const DefaultUploadQuota = 512 << 20
+
+// minUploadShare is the part of the quota that even the smallest file takes, so that the number of
+// files is limited too.
+const minUploadShare = 512
+
+// uploads are the papers that one officer has sent to this engine and no command has handed in.
+type uploads struct {
+	mu   sync.Mutex
+	all  []*upload
+	used int64 // bytes
+}
+
+type upload struct {
+	name    string // in the store of papers; "" while it arrives
+	began   time.Time
+	charged int64 // bytes
+}
+
+// receiveWithinQuota is receive for an officer.
+func (e *Engine) receiveWithinQuota(ctx context.Context, who Identity, r io.Reader) (Paper, error) {
+	who.Channel = ""
+	stored, _ := e.uploads.LoadOrStore(who, new(uploads))
+	own, quota := stored.(*uploads), e.config.UploadQuota
+	if err := e.releaseUploads(ctx, own); err != nil {
+		return Paper{}, err
+	}
+	u := &upload{began: e.config.Now()}
+	own.mu.Lock()
+	own.all = append(own.all, u)
+	own.mu.Unlock()
+	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.config.Papers, e.config.Random)
+	if err != nil {
+		own.release(func(other *upload) bool { return other == u })
+		return p, err
+	}
+	files, _ := parsePaper(p.ID)
+	own.mu.Lock()
+	defer own.mu.Unlock()
+	u.name = node.PaperName(files[0].Commitment())
+	return p, nil
+}
+
+// releaseUploads forgets the uploads that have expired. Once a quarter of the quota is used, it also
+// asks the store which have been handed in, through any engine.
+func (e *Engine) releaseUploads(ctx context.Context, own *uploads) error {
+	now := e.config.Now()
+	var waiting []string
+	own.release(func(u *upload) bool {
+		if u.name != "" && own.used > e.config.UploadQuota/4 {
+			waiting = append(waiting, u.name)
+		}
+		return u.name != "" && now.Sub(u.began) >= node.PaperLife
+	})
+	gone := map[string]bool{}
+	for _, name := range waiting {
+		p, err := e.config.Papers.Open(ctx, name)
+		if gone[name] = err != nil || p.Attached; err == nil {
+			err = p.Close()
+		}
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return paperStoreError(err)
+		}
+	}
+	own.release(func(u *upload) bool { return gone[u.name] })
+	return nil
+}
+
+// release forgets the uploads that match. It calls match with the lock held.
+func (own *uploads) release(match func(*upload) bool) {
+	own.mu.Lock()
+	defer own.mu.Unlock()
+	own.all = slices.DeleteFunc(own.all, match)
+	own.used = 0
+	for _, u := range own.all {
+		own.used += u.charged
+	}
+}
+
+// chargingReader charges an upload as it arrives, so that parallel ones cannot evade the quota.
+type chargingReader struct {
+	r           io.Reader
+	to          *uploads
+	upload      *upload
+	read, quota int64
+}
+
+func (c *chargingReader) Read(b []byte) (int, error) {
+	n, err := c.r.Read(b)
+	c.read += int64(n)
+	c.to.mu.Lock()
+	defer c.to.mu.Unlock()
+	more := max(c.read, c.quota/minUploadShare) - c.upload.charged
+	if c.to.used+more > c.quota {
+		return 0, &Error{
+			Kind: ErrQuota,
+			Message: i18n.Textf("các tệp đã gửi lên mà chưa nộp vào hồ sơ vượt quá %d MB hoặc %d tệp",
+				"your uploads that no case has taken yet exceed %d MB or %d files", c.quota>>20, minUploadShare),
+			Hint: bilingual("nộp các tệp ấy vào hồ sơ, hoặc chờ một ngày để chúng tự xóa", "hand them in, or wait a day until they are removed"),
+		}
+	}
+	c.to.used, c.upload.charged = c.to.used+more, c.upload.charged+more
+	return n, err
+}
