@@ -15,7 +15,7 @@ import (
 )
 
 func benchCmd(a *cli.App) *cobra.Command {
-	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Events: 500_000}
+	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Events: 500_000, Sealed: 10_000_000}
 	stores, districts, callers := "sqlite,postgres", "1,20,200", "1,16,64,256"
 	var timers bool
 	c := &cobra.Command{
@@ -38,6 +38,7 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
 			"  motcua-lab bench --store postgres --districts 20 --history 1000000\n" +
+			"  motcua-lab bench --audit 100000\n" +
 			"  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
 		Args: cobra.NoArgs,
 	}
@@ -54,6 +55,10 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city)", "With --city, start this motcua program")
 	f.Add(&o.Steady, "--steady DURATION", "rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
 		"With --city, keep the server under load for this long and record its memory")
+	f.Range(&o.Audit, 400, 180_000, "--audit N", "chỉ đo việc kiểm tra lại một địa phương có bấy nhiêu mục, rồi niêm phong nó",
+		"Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
+	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "kéo nhật ký ấy dài đến bấy nhiêu mục trước khi niêm phong (với --audit)",
+		"With --audit, lengthen the log to N entries before it is sealed")
 	f.Add(&timers, "--timers", "đo cả hạn giờ", "Also measure timers")
 	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
 	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
@@ -65,10 +70,10 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 		if o.City > 0 && !given("callers") {
 			callers = "4" // callers never pause, so four exceed the load of a city
 		}
-		if o.City > 0 && !given("events") {
+		if (o.City > 0 || o.Audit > 0) && !given("events") {
 			o.Events = 0
 		}
-		if o.City == 0 || given("districts") {
+		if o.City == 0 && o.Audit == 0 || given("districts") {
 			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
 				return err
 			}

@@ -39,6 +39,9 @@ type Options struct {
 	Steady  time.Duration
 	// Pending, if not 0, turns the timer benchmark on; see TimerResult.
 	Pending, Storm int
+	// Audit, if not 0, is the number of entries of a ward that is audited, and Sealed the length at which it is
+	// then sealed; see AuditResult. With Audit, Districts has no default.
+	Audit, Sealed int
 	// Events, if not 0, turns the reading benchmark on, and is the size of its foreign log.
 	Events int
 	// Progress, if set, is called after each step.
@@ -49,7 +52,7 @@ type Options struct {
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
-	if len(o.Districts) == 0 && o.City == 0 {
+	if len(o.Districts) == 0 && o.City == 0 && o.Audit == 0 {
 		o.Districts = []int{1, 20, 200}
 	}
 	if len(o.Callers) == 0 {
@@ -69,6 +72,7 @@ type Report struct {
 	Rows    []Row          `json:"rows"`
 	Timers  []TimerResult  `json:"timers,omitempty"`
 	Served  []ServerResult `json:"served,omitempty"`
+	Audits  []AuditResult  `json:"audits,omitempty"`
 	// Reading is null if it was not requested.
 	Reading *ReadResult `json:"reading"`
 }
@@ -135,6 +139,13 @@ func measureStore(ctx context.Context, o Options, p database, r *Report, steps *
 		return err
 	}
 	r.Machine.Stores = append(r.Machine.Stores, p.name()+" "+version)
+	if o.Audit > 0 {
+		a, err := measureAudit(ctx, o, p, steps)
+		if err != nil {
+			return fmt.Errorf("audit: %w", err)
+		}
+		r.Audits = append(r.Audits, a)
+	}
 	for _, districts := range o.Districts {
 		rows, err := compare(ctx, o, p, districts, steps)
 		if err != nil {
@@ -254,6 +265,9 @@ func (s *progress) step() {
 
 func (o Options) stepCount() int {
 	each := len(o.Districts) * (1 + o.Rounds*(1+len(o.Callers)))
+	if o.Audit > 0 {
+		each += auditSteps
+	}
 	if o.Pending > 0 {
 		each += timerSteps
 	}

@@ -55,6 +55,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for i := range r.Served {
 		printServed(p, &r.Served[i])
 	}
+	for i := range r.Audits {
+		printAudit(p, &r.Audits[i])
+	}
 	printReading(p, r.Reading)
 	return p.String()
 }

@@ -1,0 +1,249 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"runtime"
+	"runtime/metrics"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// AuditResult is the cost of auditing and of sealing one ward.
+type AuditResult struct {
+	Store string `json:"store"`
+	// Audits are of the same ward, at a quarter of its length and at all of it.
+	Audits []AuditRow `json:"audits"`
+	// Sealed is the length of a log to which an hour has added hourOfEntries. SealSeconds is the median
+	// time in which a new engine then makes its seal, with the proof from the seal before.
+	Sealed      int64   `json:"sealed_entries"`
+	SealSeconds float64 `json:"seal_seconds"`
+}
+
+// AuditRow is the cost of an audit against a seal.
+type AuditRow struct {
+	Entries int64 `json:"entries"`
+	// PerSecond is entries audited, and Floor entries that are only read and hashed. Ratio is the one
+	// to the other. All are medians of the rounds.
+	PerSecond float64 `json:"per_second"`
+	Floor     float64 `json:"floor_per_second"`
+	Ratio     float64 `json:"ratio"`
+	// Heap is the most memory that the audit kept in use, in bytes.
+	Heap int64 `json:"heap_bytes"`
+}
+
+const (
+	auditedWard = "audited"
+	auditSteps  = 3
+	// hourOfEntries is ten times what a busy ward writes in an hour.
+	hourOfEntries = 2000
+)
+
+// measureAudit must have the database to itself, because an audit reads all of it.
+func measureAudit(ctx context.Context, o Options, p database, steps *progress) (r AuditResult, err error) {
+	r.Store = p.name()
+	for _, more := range []int{o.Audit / 4, o.Audit - o.Audit/4} {
+		if err := growWard(ctx, p, more); err != nil {
+			return r, err
+		}
+		row, err := measureOneAudit(ctx, p, o.Rounds)
+		if err != nil {
+			return r, err
+		}
+		r.Audits = append(r.Audits, row)
+		steps.step()
+	}
+	err = measureSeal(ctx, o, p, &r)
+	steps.step()
+	return r, err
+}
+
+// growWard adds cases with that many entries to the ward, and lets the readers catch up.
+func growWard(ctx context.Context, p database, entries int) error {
+	e, s, err := openEngine(ctx, p, nil)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	if err := loadDistrict(ctx, e, auditedWard, districtFile); err != nil {
+		return err
+	}
+	if err := (&fixture{districts: []string{auditedWard}}).writeHistory(ctx, e, entries); err != nil {
+		return err
+	}
+	return errors.Join(e.Settle(ctx), p.vacuum(ctx))
+}
+
+// takeSeal seals the ward with a new engine, and returns the time that it took.
+func takeSeal(ctx context.Context, p database, last seal.Seal) (seal.Seal, time.Duration, error) {
+	e, s, err := openEngine(ctx, p, nil)
+	if err != nil {
+		return last, 0, err
+	}
+	defer s.Close()
+	from := time.Now()
+	doc, err := e.Seal(ctx, auditedWard, view.SealSizes{Entries: last.Log.N, Records: last.Register.N})
+	took := time.Since(from)
+	if err != nil {
+		return last, 0, err
+	}
+	next, err := seal.Parse(doc.Signed)
+	if err == nil && last.Text != "" {
+		err = next.Extends(last, &seal.Consistency{Log: doc.Proof, Register: doc.RegisterProof})
+	}
+	return next, took, err
+}
+
+// oneSeal is a witness that has a single seal.
+type oneSeal seal.Kept
+
+func (s oneSeal) Districts() ([]string, error)      { return []string{s.District}, nil }
+func (s oneSeal) Seals(string) ([]seal.Kept, error) { return []seal.Kept{seal.Kept(s)}, nil }
+
+func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow, err error) {
+	sealed, _, err := takeSeal(ctx, p, seal.Seal{})
+	if err != nil {
+		return row, err
+	}
+	s, err := p.open(ctx)
+	if err != nil {
+		return row, err
+	}
+	defer s.Close()
+	row.Entries = sealed.Log.N
+	var rates, floors, ratios []float64
+	for range rounds {
+		from := time.Now()
+		for rec, err := range s.Log(ctx, auditedWard, 0) {
+			if err != nil || sha256.Sum256(rec.Bytes) != rec.Hash {
+				return row, cmp.Or(err, store.ErrCorrupt)
+			}
+		}
+		floor := float64(row.Entries) / time.Since(from).Seconds()
+		stop := watchHeap()
+		from = time.Now()
+		v, err := engine.AuditSealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from})
+		rate := float64(v.Entries) / time.Since(from).Seconds()
+		if row.Heap = max(row.Heap, stop()); err == nil && !v.OK {
+			err = v.FirstDiscrepancy
+		}
+		if err != nil {
+			return row, err
+		}
+		rates, floors, ratios = append(rates, rate), append(floors, floor), append(ratios, rate/floor)
+	}
+	row.PerSecond, row.Floor, row.Ratio = median(rates), median(floors), median(ratios)
+	return row, nil
+}
+
+// watchHeap returns a function that stops watching, and returns by how many bytes the live heap has
+// grown at most.
+func watchHeap() (stop func() int64) {
+	live := func() int64 {
+		sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+		metrics.Read(sample)
+		return int64(sample[0].Value.Uint64())
+	}
+	runtime.GC()
+	before, done, peak := live(), make(chan struct{}), make(chan int64)
+	go func() {
+		most := before
+		for ticks := time.Tick(5 * time.Millisecond); ; most = max(most, live()) {
+			select {
+			case <-ticks:
+			case <-done:
+				peak <- most - before
+				return
+			}
+		}
+	}()
+	return func() int64 { close(done); return <-peak }
+}
+
+// measureSeal lengthens the ward's log to o.Sealed entries, and measures the seal of its last hour.
+func measureSeal(ctx context.Context, o Options, p database, r *AuditResult) error {
+	realTail := min(o.Audit, 10_000) // a seal and its proof read no further back
+	if err := writeFiller(ctx, p, int64(o.Sealed-realTail-hourOfEntries)); err != nil {
+		return err
+	}
+	if err := growWard(ctx, p, realTail); err != nil {
+		return err
+	}
+	last, _, err := takeSeal(ctx, p, seal.Seal{})
+	if err == nil {
+		err = growWard(ctx, p, hourOfEntries)
+	}
+	var seconds []float64
+	for i := 0; i < o.Rounds && err == nil; i++ {
+		var next seal.Seal
+		var took time.Duration
+		next, took, err = takeSeal(ctx, p, last)
+		r.Sealed, seconds = next.Log.N, append(seconds, took.Seconds())
+	}
+	if err == nil {
+		r.SealSeconds = median(seconds)
+	}
+	return err
+}
+
+// writeFiller lengthens the ward's log to a size with made-up entries, because deciding ten million
+// would take an hour. They are hashed into the tree like any others, but the other readers skip them.
+func writeFiller(ctx context.Context, p database, size int64) error {
+	s, err := p.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	found, err := s.Districts(ctx, auditedWard)
+	if err != nil || found[0].Log >= size {
+		return err
+	}
+	d := found[0]
+	for position := d.Log; position < size; {
+		change := store.Change{Register: d.Register, Row: store.Row{
+			District: auditedWard, Case: uuid.Must(uuid.NewV7()), Seq: min(10_000, size-position), At: d.Last, Outcome: "done", Doc: []byte{0},
+			Number: store.Number{Series: "filler.", Count: position + 1},
+		}}
+		for seq := range change.Row.Seq {
+			position++
+			text := strconv.AppendInt(nil, position, 10)
+			change.Entries = append(change.Entries, store.Record{Seq: seq + 1, Bytes: text, Hash: sha256.Sum256(text)})
+		}
+		out, err := s.Commit(ctx, []store.Change{change})
+		if err != nil || out[0].Kind != store.Won {
+			return cmp.Or(err, fmt.Errorf("filler: %+v", out))
+		}
+	}
+	for _, reader := range []string{"deliver", "summary"} {
+		from, err := s.Cursor(ctx, auditedWard, reader)
+		if err == nil {
+			err = s.SetCursor(ctx, auditedWard, reader, from, size)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// printAudit prints the audits, one on each line, and the seal.
+func printAudit(p *view.Printer, r *AuditResult) {
+	p.WriteString("\n")
+	for _, a := range r.Audits {
+		p.Line(p.Say("%s, kiểm tra lại %d mục: %.0f mục mỗi giây, bằng %.2f lần chỉ đọc và băm (%.0f); heap %.1f MB",
+			"%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); heap %.1f MB"),
+			r.Store, a.Entries, a.PerSecond, a.Ratio, a.Floor, float64(a.Heap)/1e6)
+	}
+	p.Line(p.Say("%s, niêm phong mỗi giờ của %d mục, kèm chứng minh: %.3f s", "%s, hourly seal of %d entries, with its proof: %.3f s"),
+		r.Store, r.Sealed, r.SealSeconds)
+}
