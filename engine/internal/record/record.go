@@ -51,6 +51,13 @@ func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
 	return r, err
 }
 
+// Key returns the store's key of a case that an entry names.
+func Key(district, id string) (k store.Key, err error) {
+	k.District = district
+	k.Case, err = uuid.Parse(id)
+	return k, err
+}
+
 // Summary returns the part of a case's summary that follows from its last entry. The caller adds
 // the fields that depend on the calendar, the findings and the current time.
 func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -277,11 +275,11 @@ func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casef
 // auditChildNumbers checks that the numbers of the case's children derive from its own.
 func (ca *caseAudit) auditChildNumbers() error {
 	for i, ch := range ca.c.Children {
-		id, err := uuid.Parse(ch.ID)
+		key, err := record.Key(cmp.Or(ch.District, ca.row.District), ch.ID)
 		if err != nil {
 			return ca.discrepancy(ca.chain.Seq(), journal.Unreadable(err))
 		}
-		rows, err := ca.Rows([]store.Key{{District: cmp.Or(ch.District, ca.row.District), Case: id}})
+		rows, err := ca.Rows([]store.Key{key})
 		if err != nil {
 			return ca.attribute(err, ch.ID, 1)
 		}

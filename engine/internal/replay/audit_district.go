@@ -208,5 +208,5 @@ func (a *audit) auditNames() error {
 		return nil
 	}
 	return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("thiếu họ tên của «%s» mà sổ đăng ký không ghi là đã xóa",
-		"the name of «%s» is missing, and the register records no erasure", slices.Min(slices.Collect(maps.Keys(missing))))))
+		"the name of «%s» is missing, and the register records no erasure", slices.Sorted(maps.Keys(missing))[0])))
 }

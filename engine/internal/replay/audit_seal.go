@@ -193,7 +193,7 @@ func (a *audit) addCover() {
 		case last == nil:
 			a.cover.Since = calendar.Later(a.cover.Since, s.Received)
 		default:
-			a.cover.LongestGap = max(a.cover.LongestGap, int64(s.Received.Sub(last.Received).Seconds()))
+			a.cover.LongestGap = max(a.cover.LongestGap, int64(s.Received.Sub(last.Received)/time.Second))
 		}
 		a.cover.Count++
 		last, sealed = s, max(sealed, s.Log.N)

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -87,12 +86,14 @@ func (a *audit) auditSummaries() error {
 		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(journal.Differs("position", a.summarised, a.district.Log))))
 	}
 	var keys []store.Key
-	counts := map[store.Group]store.Count{}
+	counts := [len(store.StoredGroupings)]groupCounts{{}, {}, {}}
 	for s, err := range a.Summaries(a.district.Name) {
 		if err != nil {
 			return a.attribute(err, "", 0)
 		}
-		addCount(counts, s.Group(), s.Count(), 1)
+		for i, by := range store.StoredGroupings {
+			counts[i].add(by.Reduce(s.Group()), s.Count(), 1)
+		}
 		if keys = append(keys, store.Key{District: a.district.Name, Case: s.Case}); len(keys) == summaryPage {
 			if err := a.auditListed(keys); err != nil {
 				return err
@@ -100,7 +101,7 @@ func (a *audit) auditSummaries() error {
 			keys = keys[:0]
 		}
 	}
-	return inOrder(func() error { return a.auditListed(keys) }, func() error { return a.auditCounts(counts) })
+	return inOrder(func() error { return a.auditListed(keys) }, func() error { return a.auditCounts(counts[:]) })
 }
 
 // auditListed checks that cases exist.
@@ -113,21 +114,17 @@ func (a *audit) auditListed(keys []store.Key) error {
 	return a.attribute(err, "", 0)
 }
 
-// auditCounts compares the stored counts with those of the summaries, in the finest grouping.
-func (a *audit) auditCounts(finest map[store.Group]store.Count) error {
-	for _, by := range store.StoredGroupings {
+// auditCounts compares the stored counts with those of the summaries, for each stored grouping.
+func (a *audit) auditCounts(counts []groupCounts) error {
+	for i, by := range store.StoredGroupings {
 		stored, err := a.Count(a.district.Name, by)
 		if err != nil {
 			return a.attribute(err, "", 0)
 		}
-		difference := map[store.Group]store.Count{}
-		for group, c := range finest {
-			addCount(difference, by.Reduce(group), c, 1)
-		}
 		for _, c := range stored {
-			addCount(difference, c.Group, c, -1)
+			counts[i].add(c.Group, c, -1)
 		}
-		if slices.ContainsFunc(slices.Collect(maps.Values(difference)), func(c store.Count) bool { return c != store.Count{} }) {
+		if len(counts[i]) > 0 {
 			return failed(view.CheckSummary, a.discrepancy("", 0, i18n.Text{
 				VI: "số liệu tổng hợp không khớp danh sách hồ sơ", EN: "the totals for overviews do not add up to the cases in the lists",
 			}))
@@ -136,8 +133,16 @@ func (a *audit) auditCounts(finest map[store.Group]store.Count) error {
 	return nil
 }
 
-// addCount adds sign times the stored figures of c to a group.
-func addCount(to map[store.Group]store.Count, group store.Group, c store.Count, sign int64) {
-	sum := to[group]
-	to[group] = store.Count{Cases: sum.Cases + sign*c.Cases, Settled: sum.Settled + sign*c.Settled, SettledLate: sum.SettledLate + sign*c.SettledLate}
+// groupCounts holds the figures of each group in which they are not all zero.
+type groupCounts map[store.Group]store.Count
+
+// add adds sign times the stored figures of c to a group.
+func (g groupCounts) add(group store.Group, c store.Count, sign int64) {
+	sum := g[group]
+	sum.Cases += sign * c.Cases
+	sum.Settled += sign * c.Settled
+	sum.SettledLate += sign * c.SettledLate
+	if g[group] = sum; sum == (store.Count{}) {
+		delete(g, group)
+	}
 }
