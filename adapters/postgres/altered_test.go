@@ -36,15 +36,13 @@ procedures: {certified-copy: {version: 1}, certified-signature: {version: 1}}
 // unchecked are the columns, by table, in which an audit cannot detect a change, because a store
 // could have written the new value. Altering them must not make the audit itself fail.
 var unchecked = map[string]string{
-	"summary":  "case_id seq edition again_at month opened_at changed_at due_at late_at settled_at late found asked", // recomputed
-	"tally":    "grouping_id procedure month unit outcome found cases settled late",
+	"summary":  "edition again_at asked",        // they are not compared with the journal
 	"reader":   "reader",                        // others keep it
 	"district": "fence lease_owner lease_until", // who works on the district
 }
 
-// lost are the tables from which a row may vanish unnoticed: private values, cursors and recomputed
-// data.
-var lost = map[string]bool{"private": true, "reader": true, "summary": true, "tally": true}
+// lost are the tables from which a row may vanish unnoticed: search values and cursors.
+var lost = map[string]bool{"private": true, "reader": true}
 
 // archive is a database with one fully populated district, a store that audits it, and a direct
 // connection.
@@ -215,6 +213,9 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 				t.Fatalf("%s.%s: how is %s altered?", table, column, kind)
 			}
 			for _, offset := range []int{0, len(rows) - 1} {
+				if table == "tally" && offset == 0 && (column == "procedure" || column == "month" || column == "unit") {
+					continue // the first grouping does not read them
+				}
 				for _, value := range alterations[kind] {
 					where := fmt.Sprintf("(%[1]s) = (select %[1]s from public.kept_%[2]s order by %[1]s limit 1 offset %[3]d)", key, table, offset)
 					if column == "sweep_at" {

@@ -154,6 +154,8 @@ const (
 				then 'reader.position'
 			when d.fence < 0 or (d.fence > 0) <> (d.lease_owner is not null) or (d.fence > 0) <> (d.lease_until is not null)
 				then 'district.lease_owner'
+			when d.epoch_at is distinct from (select max(r.at) from motcua.register r where r.district_id = d.district_id and r.kind = 'epoch')
+				then 'district.epoch_at'
 			else '' end as wrong
 		from motcua.district d order by d.district_id`
 	sqlKeysOfCases = `select case_id, seq, case

@@ -16,10 +16,10 @@ import (
 var unchecked = map[string]string{
 	"cases":            "sweep_at",
 	"reader":           "district_id reader position",
-	"summary":          "district_id case_id seq edition again_at month opened_at changed_at due_at late_at settled_at late found asked",
-	"copy":             "one at audit", // it has a row in a copy only
+	"summary":          "edition again_at asked",
+	"tally":            "procedure month unit", // not every grouping reads them
+	"copy":             "one at audit",         // it has a row in a copy only
 	"note":             "district_id district kind name value",
-	"tally":            "district_id grouping_id procedure month unit outcome found cases settled late",
 	"district":         "fence lease_owner lease_until epoch_at",
 	"clock":            "one", // its schema allows one value
 	"goose_db_version": "id version_id is_applied tstamp",

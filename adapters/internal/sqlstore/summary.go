@@ -98,6 +98,9 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 	}
 	rows := make([]store.Summary, len(found))
 	for i, f := range found {
+		if f.DueAt.Invalid || f.LateAt.Invalid || f.SettledAt.Invalid { // it would read as none, but not sort as none
+			return nil, &store.CorruptError{District: q.District, Case: f.CaseID.UUID, Why: InvalidColumn("summary")}
+		}
 		rows[i] = store.Summary{
 			Case: f.CaseID.UUID, Seq: f.Seq, Edition: f.Edition, RefreshAt: f.AgainAt.orZero(),
 			Procedure: f.Procedure, State: f.State, Outcome: f.Outcome, Unit: f.Unit, Officer: f.Officer, Month: f.Month,

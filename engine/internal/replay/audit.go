@@ -209,7 +209,7 @@ const clockTolerance = 5 * time.Minute
 // readClock reads what the store says of its clock and of itself.
 func (a *audit) readClock() (err error) {
 	if a.now, a.isVirtual, err = a.Clock(); err != nil {
-		return err
+		return a.attribute(err, "", 0)
 	}
 	info, err := a.Copy()
 	if a.isCopy, a.isAuditCopy = !info.At.IsZero(), info.ForAudit; a.isCopy {

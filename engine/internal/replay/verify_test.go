@@ -6,6 +6,9 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -128,6 +131,35 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	w.seals["ward"][1].Log.Hash[0]++
 	if _, err := prove("good", engine.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("a seal that disagrees: %v", err)
+	}
+}
+
+// The checker in Python was written from the guide alone, by somebody who had seen neither this code
+// nor a proof. The guide's example stays valid too, as every proof in a court's files must.
+func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
+	example, err := os.ReadFile("testdata/proof.json")
+	must(t, err)
+	if v, err := engine.VerifyProof(example, nil); err != nil || !v.OK {
+		t.Errorf("the example: %+v, %v", v, err)
+	}
+	python, err := exec.LookPath("python3")
+	if err != nil {
+		t.Skip("SKIPPED: the checker in Python is not tested: there is no python3")
+	}
+	path := filepath.Join(t.TempDir(), "proof.json")
+	check := func(name string, file []byte, status int, want string) {
+		must(t, os.WriteFile(path, file, 0o600))
+		run := exec.CommandContext(t.Context(), python, "-IS", "check_proof.py", path)
+		if out, _ := run.CombinedOutput(); run.ProcessState.ExitCode() != status || !bytes.HasPrefix(out, []byte(want)) {
+			t.Errorf("%s: %v: %s", name, run.ProcessState, out)
+		}
+	}
+	_, doc := proved(t)
+	file := marshal(t, doc)
+	check("the example", example, 0, "Proved")
+	check("a new proof", file, 0, "Proved")
+	for name, altered := range alteredFiles(t, file) {
+		check(name, altered, 1, "NOT PROVED")
 	}
 }
 
