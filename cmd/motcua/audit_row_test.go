@@ -22,6 +22,7 @@ var unchecked = map[string]string{
 	"note":             "district_id district kind name value",
 	"district":         "fence lease_owner lease_until epoch_at",
 	"clock":            "one", // its schema allows one value
+	"compatibility":    "version oldest",
 	"goose_db_version": "id version_id is_applied tstamp",
 	"sqlite_sequence":  "name seq",
 }
@@ -64,6 +65,9 @@ func (d *desk) alterRow(table, column string, offset int) string {
 	value := altered(column)
 	if table == "clock" { // a later time would be legitimate
 		value = "0"
+	}
+	if table == "summary" && column == "late" { // no other number can be read
+		value = "1 - late"
 	}
 	return fmt.Sprintf("update %[1]s set %[2]s = %[3]s where (%[4]s) = (select %[4]s from %[1]s order by %[4]s limit 1 offset %[5]d)",
 		table, column, value, key, offset)

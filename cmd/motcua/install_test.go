@@ -18,8 +18,8 @@ import (
 
 const moduleRoot = "../.."
 
-// release is the version as which the tests publish the checkout.
-var release = module.Version{Path: "github.com/motcua/motcua", Version: "v0.12.3"}
+// published is the version as which the tests publish the checkout.
+var published = module.Version{Path: "github.com/motcua/motcua", Version: "v0.12.3"}
 
 // These are the conditions of `go install …@VERSION` that can be checked without a build.
 func TestModuleCanBePublished(t *testing.T) {
@@ -28,7 +28,7 @@ func TestModuleCanBePublished(t *testing.T) {
 	if len(mod.Exclude)+len(mod.Replace) > 0 {
 		t.Error("go install refuses a module whose go.mod has exclude or replace; require another version instead")
 	}
-	must(t, zip.Create(io.Discard, release, checkoutFiles(t)))
+	must(t, zip.Create(io.Discard, published, checkoutFiles(t)))
 }
 
 func TestGoInstall(t *testing.T) {
@@ -41,7 +41,7 @@ func TestGoInstall(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		got, err := exec.CommandContext(t.Context(), binary, "version").CombinedOutput()
-		if want := "motcua " + release.Version + " " + runtime.Version() + "\n"; err != nil || string(got) != want {
+		if want := "motcua " + published.Version + " " + runtime.Version() + "\n"; err != nil || string(got) != want {
 			t.Errorf("got %q, want %q: %v", got, want, err)
 		}
 	})
@@ -66,14 +66,14 @@ func goInstall(t *testing.T, goMod []byte) (binary, output string, err error) {
 		}
 	}
 	var archive bytes.Buffer
-	must(t, zip.Create(&archive, release, files))
-	versions := filepath.Join(proxy, release.Path, "@v")
+	must(t, zip.Create(&archive, published, files))
+	versions := filepath.Join(proxy, published.Path, "@v")
 	must(t, os.MkdirAll(versions, 0o700))
 	for name, content := range map[string][]byte{
-		"list":                    []byte(release.Version + "\n"),
-		release.Version + ".info": []byte(`{"Version": "` + release.Version + `"}`),
-		release.Version + ".mod":  goMod,
-		release.Version + ".zip":  archive.Bytes(),
+		"list":                      []byte(published.Version + "\n"),
+		published.Version + ".info": []byte(`{"Version": "` + published.Version + `"}`),
+		published.Version + ".mod":  goMod,
+		published.Version + ".zip":  archive.Bytes(),
 	} {
 		must(t, os.WriteFile(filepath.Join(versions, name), content, 0o600))
 	}
@@ -81,7 +81,7 @@ func goInstall(t *testing.T, goMod []byte) (binary, output string, err error) {
 	must(t, err)
 	downloads := filepath.Join(strings.TrimSpace(string(cache)), "cache", "download")
 
-	cmd := exec.CommandContext(t.Context(), "go", "install", release.Path+"/cmd/motcua@"+release.Version)
+	cmd := exec.CommandContext(t.Context(), "go", "install", published.Path+"/cmd/motcua@"+published.Version)
 	cmd.Dir = bin
 	cmd.Env = append(os.Environ(),
 		"GOPROXY=file://"+proxy+",file://"+downloads, "GONOPROXY=none", "GOSUMDB=off",
