@@ -72,12 +72,12 @@ var scenarios = []scenario{
 				"This is the leader's own work. “Workload” helps to share work evenly.")},
 		}},
 	{"auditor", text("Mối nghi của người kiểm tra", "An auditor's suspicion"),
-		text("nhật ký có bị sửa không, hồ sơ này đã qua tay ai", "whether the journal was altered, and who handled a case"),
+		text("nhật ký có đúng quy tắc không, hồ sơ này đã qua tay ai", "whether the journal follows the rules, and who handled a case"),
 		officerWithRole(organisation.Auditor),
 		[]scenarioStep{
 			{"/audit", nil, text(
-				"Có ai sửa nhật ký không? Bấm “Kiểm tra ngay”: mọi mục được quyết định lại từ đầu.",
-				"Has anyone altered the journal? Click “Audit now”: every entry is recomputed from scratch.")},
+				"Nhật ký có đúng quy tắc không? Bấm “Kiểm tra ngay”: mọi mục được quyết định lại từ đầu.",
+				"Does the journal follow the rules? Click “Audit now”: every entry is recomputed from scratch.")},
 			{"/audit?now", nil, text(
 				"Câu lớn là kết quả. “Bản sao để kiểm tra” mang về kiểm tra lại được ở máy khác. Bước tiếp là một hồ sơ đáng xem.",
 				"The headline is the result. The “Audit copy” can be audited again on another machine. The next step shows a case worth a look.")},

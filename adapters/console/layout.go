@@ -63,8 +63,8 @@ var tabs = []struct {
 		"Chọn ai làm và lúc nào, rồi bấm một bước: hồ sơ thử đi tiếp như thật, thời hạn cũng tính như thật.",
 		"Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},
 	{"/audit", text("Kiểm tra", "Audit"), text(
-		"Kiểm tra xem có ai sửa nhật ký không; trang này chỉ đọc, không ghi gì.",
-		"Check whether anyone has altered the journal; this page changes nothing.")},
+		"Kiểm tra xem nhật ký có đúng quy tắc không; trang này chỉ đọc, không ghi gì.",
+		"Check whether the journal follows the rules; this page changes nothing.")},
 }
 
 // helpCookie holds the indexes of the tabs whose help the user has seen.

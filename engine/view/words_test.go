@@ -59,7 +59,7 @@ var offices = map[string]string{
 	"số hồ sơ trên giấy hẹn":          "mã hồ sơ",
 	"thư xin lỗi":                     "phiếu xin lỗi và hẹn lại ngày trả kết quả",
 	"giấy tờ người dân nộp":           "thành phần hồ sơ",
-	"mục đúng quy tắc khi quyết định": "đã kiểm tra lại … bước: đúng quy trình, nhật ký không bị sửa",
+	"mục đúng quy tắc khi quyết định": "mọi mục nhật ký đều đúng quy tắc",
 	"uỷ ban":                          "ủy ban",
 	"thành uỷ":                        "thành ủy",
 	"văn hoá":                         "văn hóa",
