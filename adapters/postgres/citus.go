@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/jmoiron/sqlx"
@@ -117,78 +118,107 @@ func (s *Store) Directory(ctx context.Context) (all []store.Listing, err error) 
 	return all, err
 }
 
-// workerFindings are the settings of workers that are refused or warned of, and the workers that
-// did not answer.
-type workerFindings struct{ refused, warned, silent []Setting }
-
-// worker is a server of Citus that holds shards.
-type worker struct {
-	Name string `db:"nodename"`
-	Port int    `db:"nodeport"`
+// CheckWorkers lists, with Alarm, the workers of Citus that do not answer or have unsafe settings,
+// and without it those whose standbys all lag. It takes at most three seconds, and finds nothing in
+// a database on one server.
+func (s *Store) CheckWorkers(ctx context.Context) ([]Setting, error) {
+	found, err := s.checkWorkers(ctx)
+	return slices.Concat(found.refused, found.troubles), err
 }
 
-// checkWorkers applies the rules for a server to every worker, all at once. A worker that does not
-// answer is not an error: the districts on the others must be served.
+// workerFindings are the settings of workers that are refused, those that only cost speed, and
+// whatever else is wrong with them.
+type workerFindings struct{ refused, warned, troubles []Setting }
+
+// checkWorkers applies the rules for a server to every worker. One that does not answer is not
+// refused, because the districts on the others must be served.
 func (s *Store) checkWorkers(ctx context.Context) (found workerFindings, err error) {
-	if !s.distributed {
-		return found, nil
+	asked := s.wall()
+	answers, err := askWorkers[facts](ctx, s, sqlWorkerFacts)
+	answered := s.wall()
+	for _, a := range answers {
+		if a.err != nil {
+			found.troubles = append(found.troubles, Setting{Name: a.host, Value: a.err.Error(), Wanted: "ok", Alarm: true,
+				Why: reason("máy thợ không trả lời, nên các địa phương trên đó không làm việc được", "the worker does not answer, so its districts cannot work")})
+			continue
+		}
+		f := a.value
+		f["TimeZone"] = "UTC" // instants travel between the servers with their offsets
+		now, _ := f.clock()   // it was read at some point during the call
+		if now.Before(asked) {
+			now = asked
+		} else if now.After(answered) {
+			now = answered
+		}
+		refused, warned := f.evaluate(now)
+		found.refused, found.warned = append(found.refused, onHost(a.host, refused, true)...), append(found.warned, onHost(a.host, warned, false)...)
+		found.troubles = append(found.troubles, onHost(a.host, serverOf(f).checkStandbys(), false)...)
 	}
-	var workers []worker
-	if err := s.all(ctx, &workers, sqlWorkers); err != nil {
-		return found, err
-	}
-	each := make([]workerFindings, len(workers))
-	var wg sync.WaitGroup
-	for i, w := range workers {
-		wg.Go(func() { each[i] = s.checkWorker(ctx, w) })
-	}
-	wg.Wait()
-	for _, f := range each {
-		found = workerFindings{append(found.refused, f.refused...), append(found.warned, f.warned...), append(found.silent, f.silent...)}
-	}
-	return found, nil
+	return found, err
 }
 
-func (s *Store) checkWorker(ctx context.Context, w worker) (found workerFindings) {
-	host := fmt.Sprintf("%s:%d", w.Name, w.Port)
-	asked := s.wall()
-	f, err := s.workerFacts(ctx, w)
-	if err != nil {
-		return workerFindings{silent: []Setting{{Name: host, Value: err.Error(), Wanted: "ok", Alarm: true,
-			Why: reason("máy thợ không trả lời, nên các địa phương trên đó không làm việc được", "the worker does not answer, so its districts cannot work")}}}
+// onHost puts the name of a worker before those of its settings.
+func onHost(host string, settings []Setting, alarm bool) []Setting {
+	for i := range settings {
+		settings[i].Name, settings[i].Alarm = host+" "+settings[i].Name, alarm
 	}
-	f["TimeZone"] = "UTC" // instants travel between the servers with their offsets
-	// The worker read its clock at some point during the call.
-	now := s.wall()
-	if read, ok := f.clock(); ok && read.Before(now) {
-		if now = read; read.Before(asked) {
-			now = asked
+	return settings
+}
+
+// workerBlockers returns the rows of health_v1 on the workers that answer.
+func (s *Store) workerBlockers(ctx context.Context) (all []vacuumBlocker, err error) {
+	answers, err := askWorkers[[]vacuumBlocker](ctx, s, sqlWorkerHealth)
+	for _, a := range answers {
+		for _, b := range a.value {
+			if b.What != "" {
+				b.What, b.Since.NotNull = a.host+" "+b.What, !b.Since.IsZero()
+				all = append(all, b)
+			}
 		}
 	}
-	found.refused, found.warned = f.evaluate(now)
-	for i := range found.refused {
-		found.refused[i].Name, found.refused[i].Alarm = host+" "+found.refused[i].Name, true
-	}
-	for i := range found.warned {
-		found.warned[i].Name = host + " " + found.warned[i].Name
-	}
-	return found
+	return all, err
 }
 
-// workerFacts reads the facts of a worker through the coordinator.
-func (s *Store) workerFacts(ctx context.Context, w worker) (f facts, err error) {
-	ctx, cancel := context.WithTimeout(ctx, workerTimeout)
-	defer cancel()
-	var answer struct {
-		Success bool
-		Result  string
+// workerAnswer is a worker's answer to a statement, or why it gave none.
+type workerAnswer[T any] struct {
+	host  string
+	value T
+	err   error
+}
+
+// askWorkers has the coordinator send a statement that selects one JSON value to all workers at once.
+func askWorkers[T any](ctx context.Context, s *Store, statement string) ([]workerAnswer[T], error) {
+	if !s.distributed {
+		return nil, nil
 	}
-	if err := s.db.GetContext(ctx, &answer, sqlAskWorker, w.Name, w.Port, sqlWorkerFacts); err != nil {
+	var workers []struct {
+		Name string `db:"nodename"`
+		Port int    `db:"nodeport"`
+	}
+	if err := s.all(ctx, &workers, sqlWorkers); err != nil {
 		return nil, err
 	}
-	if !answer.Success {
-		return nil, errors.New(answer.Result)
+	ctx, cancel := context.WithTimeout(ctx, workerTimeout)
+	defer cancel()
+	answers := make([]workerAnswer[T], len(workers))
+	var wg sync.WaitGroup
+	for i, w := range workers {
+		wg.Go(func() {
+			var got struct {
+				Success bool
+				Result  string
+			}
+			a := &answers[i]
+			a.host = fmt.Sprintf("%s:%d", w.Name, w.Port)
+			switch a.err = s.db.GetContext(ctx, &got, sqlAskWorker, w.Name, w.Port, statement); {
+			case a.err != nil:
+			case !got.Success:
+				a.err = errors.New(got.Result)
+			default:
+				a.err = json.Unmarshal([]byte(got.Result), &a.value)
+			}
+		})
 	}
-	err = json.Unmarshal([]byte(answer.Result), &f)
-	return f, err
+	wg.Wait()
+	return answers, nil
 }

@@ -280,7 +280,7 @@ func TestCitusChecksEveryWorker(t *testing.T) {
 	c := pgtest.OwnCitus(t)
 	s := connectTo(t, c.Address("motcua"), false)
 	alarms := func(s *Store) (names []string) {
-		found, err := s.Health(ctx)
+		found, err := s.CheckWorkers(ctx)
 		must(t, err)
 		for _, f := range found {
 			if f.Alarm {
@@ -303,6 +303,17 @@ func TestCitusChecksEveryWorker(t *testing.T) {
 		}
 		restartWith("reset fsync")
 	}
+
+	// The rows are on the workers, so an old snapshot there matters most.
+	db := sqlx.MustOpen("postgres", "postgres://motcua@"+c.Workers[1].Host()+"/motcua?sslmode=disable")
+	defer db.Close()
+	holder := db.MustBegin()
+	holder.MustExec("select txid_current()")
+	blockers, err := s.workerBlockers(ctx)
+	if !slices.ContainsFunc(blockers, func(b vacuumBlocker) bool { return b.What == c.Workers[1].Host()+" session" && b.Since.NotNull }) {
+		t.Errorf("a transaction on a worker is not among %v (%v)", blockers, err)
+	}
+	must(t, holder.Rollback())
 
 	// A worker that is down is named, and keeps no node from starting.
 	must(t, c.Workers[0].Crash())

@@ -60,7 +60,7 @@
 //
 // In a database with the extension citus, the tables of districts are distributed by district, and
 // the store sends each write as one command to the worker that has the district. [Open] checks the
-// settings of every worker that answers, and [Store.Health] does so again each time.
+// settings of every worker that answers, and [Store.CheckWorkers] does so again.
 package postgres
 
 import (
@@ -111,15 +111,19 @@ type Store struct {
 	blockersSeen map[string]time.Time // see evaluateBlockers
 }
 
-// Warnings returns the settings that cost speed, as they were at Open, and the findings of Health
-// and CheckStandbys.
+// Warnings returns the settings that cost speed, as they were at Open, and the findings of Health,
+// CheckWorkers and CheckStandbys.
 func (s *Store) Warnings(ctx context.Context) ([]Setting, error) {
 	blockers, err := s.Health(ctx)
 	if err != nil {
 		return nil, err
 	}
+	workers, err := s.CheckWorkers(ctx)
+	if err != nil {
+		return nil, err
+	}
 	standbys, err := s.CheckStandbys(ctx)
-	return slices.Concat(s.warned, blockers, standbys), err
+	return slices.Concat(s.warned, blockers, workers, standbys), err
 }
 
 // Refused returns the unsafe settings that Config.Unsafe let pass.

@@ -223,13 +223,17 @@ func (s *Store) Standbys(ctx context.Context) (all, synchronous int, err error) 
 
 // CheckStandbys returns a warning if standbys are connected and none is synchronous.
 func (s *Store) CheckStandbys(ctx context.Context) ([]Setting, error) {
-	all, synchronous, err := s.Standbys(ctx)
-	if all == 0 || synchronous > 0 {
-		return nil, err
+	v, err := s.readServer(ctx)
+	return v.checkStandbys(), err
+}
+
+func (v server) checkStandbys() []Setting {
+	if v.standbys == 0 || v.synchronous > 0 {
+		return nil
 	}
 	return []Setting{{
 		Name: "synchronous_standby_names", Value: "''", Wanted: "'*'",
 		Why: reason("không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận",
 			"no standby is synchronous, so a failover can lose acknowledged commits"),
-	}}, nil
+	}}
 }

@@ -212,9 +212,7 @@ type vacuumBlocker struct {
 
 // Health lists whatever has kept dead rows from being removed for a minute or more, with Alarm from
 // five: a session with an old snapshot, a prepared transaction, a replication slot or a standby.
-// Dead rows slow every sweep and commit, more with each minute.
-//
-// On Citus it also lists, with Alarm, the workers that do not answer or have unsafe settings.
+// Dead rows slow every sweep and commit, more with each minute. On Citus this covers the workers.
 //
 // Slots and standbys have no start time. They are timed from the first call of Health that saw them
 // at the same transaction, so call it periodically. Commits never call it.
@@ -223,15 +221,15 @@ func (s *Store) Health(ctx context.Context) ([]Setting, error) {
 	if err := s.all(ctx, &rows, sqlHealth); err != nil {
 		return nil, err
 	}
-	workers, err := s.checkWorkers(ctx)
+	ofWorkers, err := s.workerBlockers(ctx)
 	if err != nil {
 		return nil, err
 	}
 	s.blockersMu.Lock()
 	defer s.blockersMu.Unlock()
 	var found []Setting
-	found, s.blockersSeen = evaluateBlockers(rows, s.blockersSeen)
-	return slices.Concat(found, workers.silent, workers.refused), nil
+	found, s.blockersSeen = evaluateBlockers(append(rows, ofWorkers...), s.blockersSeen)
+	return found, nil
 }
 
 // evaluateBlockers returns the blockers that are old enough to report. firstSeen holds the start

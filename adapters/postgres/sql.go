@@ -208,7 +208,8 @@ const (
 		from listed l join pg_dist_placement p using (shardid) join pg_dist_node n using (groupid)
 		where n.noderole = 'primary' order by l.name`
 
-	sqlWorkers     = `select nodename, nodeport from pg_dist_node where noderole = 'primary' and isactive and groupid <> 0 order by nodename, nodeport`
-	sqlAskWorker   = `select success, result from master_run_on_worker(array[$1::text], array[$2::integer], array[$3::text], false)`
-	sqlWorkerFacts = `select json_object_agg(name, value) from (` + sqlFacts + `) f (name, value)`
+	sqlWorkers      = `select nodename, nodeport from pg_dist_node where noderole = 'primary' and isactive and groupid <> 0 order by nodename, nodeport`
+	sqlAskWorker    = `select success, result from master_run_on_worker(array[$1::text], array[$2::integer], array[$3::text], false)`
+	sqlWorkerFacts  = `select json_object_agg(name, value) from (` + sqlFacts + ` union all ` + sqlServer + `) f (name, value)`
+	sqlWorkerHealth = `select json_agg(h) from (` + sqlHealth + `) h (what, since, holds, now, seen)`
 )
