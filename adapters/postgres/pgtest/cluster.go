@@ -41,12 +41,15 @@ type Cluster struct {
 // this process does, however that happens; it then stops the server and removes the files.
 const supervisor = `
 start() { "$1/postgres" -D "$2/data" >>"$2/log" 2>&1 </dev/null & pid=$!; }
-stop() { kill -"$1" $pid 2>/dev/null; wait $pid; }
+all() { kill -"$1" $pid && kill -"$1" $(grep -ls "^PPid:.$pid\$" /proc/[0-9]*/status | cut -d/ -f3); } 2>/dev/null
+stop() { [ -z "$frozen" ] || all CONT; kill -"$1" $pid 2>/dev/null; wait $pid; }
 while read -r word; do
 	case $word in
 	start) start "$1" "$2" ;;
 	crash) stop QUIT ;;
 	stop) stop INT ;;
+	freeze) all STOP; frozen=yes ;;
+	thaw) all CONT; frozen= ;;
 	esac
 	echo "$word"
 done
@@ -223,6 +226,12 @@ func (c *Cluster) Start() error {
 
 // Crash stops the server immediately, like a power cut. It recovers at the next Start.
 func (c *Cluster) Crash() error { return c.send("crash") }
+
+// Freeze suspends all processes of the server, so that it accepts connections and never answers.
+func (c *Cluster) Freeze() error { return c.send("freeze") }
+
+// Thaw lets a frozen server go on.
+func (c *Cluster) Thaw() error { return c.send("thaw") }
 
 // Stop ends every session and shuts the server down cleanly.
 func (c *Cluster) Stop() error { return c.send("stop") }

@@ -83,6 +83,12 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "No standby is synchronous, so a failover would lose acknowledged work."}
 
+      - alert: MotcuaWorkerAtFault
+        expr: max by (job) (motcua_postgres_worker_faults) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "A worker of Citus does not answer, or has unsafe settings."}
+
       - alert: MotcuaVacuumBlocked
         expr: max by (job) (motcua_postgres_vacuum_blockers) > 0
         for: 30m

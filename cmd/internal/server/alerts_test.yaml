@@ -156,6 +156,17 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'motcua_postgres_worker_faults{job="motcua",instance="a"}', values: 0x9 1x10}
+    alert_rule_test:
+      - {alertname: MotcuaWorkerAtFault, eval_time: 11m}
+      - alertname: MotcuaWorkerAtFault
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: motcua}
+            exp_annotations: {summary: "A worker of Citus does not answer, or has unsafe settings."}
+
+  - interval: 1m
+    input_series:
       - {series: 'motcua_postgres_vacuum_blockers{job="motcua",instance="a"}', values: 0x39 1x40}
     alert_rule_test:
       - {alertname: MotcuaVacuumBlocked, eval_time: 69m}

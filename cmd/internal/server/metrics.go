@@ -17,6 +17,7 @@ import (
 
 	"github.com/VictoriaMetrics/metrics"
 
+	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -86,11 +87,10 @@ func (s *Server) writeSurvey(ctx context.Context, e exposition) {
 			e.gauge("motcua_postgres_synchronous_standbys", "The standbys for which a commit waits.", float64(synchronous))
 		}
 		if found, err := pg.Health(ctx); !failed("vacuum", err) {
-			blockers := 0.0
-			for _, f := range found {
-				blockers += number(f.Alarm)
-			}
-			e.gauge("motcua_postgres_vacuum_blockers", "What has kept dead rows from being removed for five minutes.", blockers)
+			e.gauge("motcua_postgres_vacuum_blockers", "What has kept dead rows from being removed for five minutes.", alarms(found))
+		}
+		if found, err := pg.CheckWorkers(ctx); !failed("workers", err) {
+			e.gauge("motcua_postgres_worker_faults", "The workers of Citus that do not answer, and the unsafe settings of the others.", alarms(found))
 		}
 	}
 	if totals, err := s.Engine.Totals(ctx); !failed("districts", err) {
@@ -102,6 +102,14 @@ func (s *Server) writeSurvey(ctx context.Context, e exposition) {
 			e.gauge("motcua_calendar_decided_until_timestamp_seconds", "When the first district's decided calendar ends.", float64(totals.DecidedUntil.Unix()))
 		}
 	}
+}
+
+// alarms counts the findings that are alarms.
+func alarms(found []postgres.Setting) (n float64) {
+	for _, f := range found {
+		n += number(f.Alarm)
+	}
+	return n
 }
 
 // writeDisks writes the space of the disks that hold the backend's folders. For a folder that is not created yet, that
