@@ -49,11 +49,14 @@ type translator struct {
 	m       *Mapping
 	p       *procedure.Machine
 	Skipped skippedEvents
-	events  []observedEvent // reused
+	events  []observedEvent   // reused
+	names   map[string]string // the first spelling of each officer and unit, by plainName
 }
 
 // newTranslator returns a translator. The mapping must have passed Check.
-func newTranslator(m *Mapping, p *procedure.Machine) *translator { return &translator{m: m, p: p} }
+func newTranslator(m *Mapping, p *procedure.Machine) *translator {
+	return &translator{m: m, p: p, names: map[string]string{}}
+}
 
 // Translate sorts a trace in place with [Trace.Sort] and converts its events. The result
 // is valid until the next call.
@@ -129,14 +132,25 @@ func lookupText(trace *Trace, e *Event, key string) string {
 	return ""
 }
 
+// firstSpelling returns the first name of the log that looks the same. Beyond maxNames it
+// remembers no more, and returns the plain form.
+func (t *translator) firstSpelling(name string) string {
+	plain := plainName(name)
+	if _, ok := t.names[plain]; !ok && plain != "" && len(t.names) < maxNames {
+		t.names[plain] = name
+	}
+	return cmp.Or(t.names[plain], plain)
+}
+
 func (t *translator) setActor(s *observedEvent, trace *Trace, e *Event) {
-	s.Person = lookupText(trace, e, t.m.Officer)
-	s.Unit = lookupText(trace, e, t.m.Unit)
+	s.Person = t.firstSpelling(lookupText(trace, e, t.m.Officer))
+	s.Unit = t.firstSpelling(lookupText(trace, e, t.m.Unit))
 	value := lookupText(trace, e, t.m.Role)
 	switch {
 	case value == "":
 	case t.m.Roles != nil:
-		s.HasRoles, s.Roles = true, t.m.Roles[value]
+		s.HasRoles = true
+		s.Roles, _ = lookupName(t.m.Roles, value)
 	default:
 		s.HasRoles, s.Roles = true, []string{value}
 	}

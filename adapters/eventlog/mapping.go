@@ -202,16 +202,19 @@ func (u *UnitRule) Text(t *Trace, e *Event) string {
 // unit.
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
-	if IsMissing(text) {
+	if IsMissing(plainName(text)) {
 		return "", false
 	}
 	known := u.Match == nil && u.Values == nil
 	if u.Match != nil {
-		if at := u.Match.FindStringSubmatchIndex(text); at != nil {
-			text, known = string(u.Match.ExpandString(nil, u.As, text, at)), true
+		for _, spelt := range [...]string{text, plainName(text)} {
+			if at := u.Match.FindStringSubmatchIndex(spelt); at != nil {
+				text, known = string(u.Match.ExpandString(nil, u.As, spelt, at)), true
+				break
+			}
 		}
 	}
-	if v, ok := u.Values[text]; ok {
+	if v, ok := lookupName(u.Values, text); ok {
 		text, known = v, true
 	} else if u.Values != nil {
 		known = false
@@ -221,4 +224,21 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	}
 	text = strings.TrimSpace(text)
 	return text, !IsMissing(text)
+}
+
+// plainName returns what all the spellings of a name have in common if they look the same.
+func plainName(name string) string { return strings.TrimSpace(i18n.Plain(name)) }
+
+// lookupName returns what a table has for a name or, failing that, for one that looks the same.
+func lookupName[V any](table map[string]V, name string) (value V, ok bool) {
+	if value, ok = table[name]; ok || len(table) == 0 {
+		return value, ok
+	}
+	plain := plainName(name)
+	for _, key := range sortedKeys(table) {
+		if plainName(key) == plain {
+			return table[key], true
+		}
+	}
+	return value, false
 }

@@ -52,11 +52,13 @@ func (r *unitCounter) unit(t *Trace, m *timedEvent) (finding.UnitIndex, bool) {
 	return u, true
 }
 
+// index returns the index of a unit. Names that look the same are one unit, in its first spelling.
 func (r *unitCounter) index(name string) finding.UnitIndex {
-	u, ok := r.byName[name]
+	plain := plainName(name)
+	u, ok := r.byName[plain]
 	if !ok {
 		u = finding.UnitIndex(len(r.names))
-		r.names, r.byName[name] = append(r.names, name), u
+		r.names, r.byName[plain] = append(r.names, name), u
 	}
 	return u
 }

@@ -2,6 +2,7 @@ package eventlog
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -92,5 +93,33 @@ func TestMappingOfTheDescription(t *testing.T) {
 		if name, _ := m.Units[1].Unit(c.text); name != c.want {
 			t.Errorf("%q is of %q, want %q", c.text, name, c.want)
 		}
+	}
+}
+
+// Names that look the same are one office or officer, shown as the log first spells them.
+func TestLookAlikeNamesAreOne(t *testing.T) {
+	spellings := []string{"\u00d0ịa chính", "Địa chính", "Địa\u00a0chính\u200b", "Đị\u0430 chính"}
+	for _, rule := range []UnitRule{
+		AttributeRule("u"),
+		{From: []string{"u"}, Values: map[string]string{spellings[0]: "Land"}, Else: new("")},
+		{From: []string{"u"}, Match: regexp.MustCompile("^Địa chính$"), As: "$0", Else: new("")},
+	} {
+		counter := newUnitCounter(rule, &AnalysisOptions{})
+		for _, name := range spellings {
+			if u, _ := counter.unit(&Trace{}, &timedEvent{event: &Event{Attrs: []Attribute{{Key: "u", Text: name}}}}); u != 0 {
+				t.Errorf("%+v: %+q is unit %d of %q", rule, name, u, counter.names)
+			}
+		}
+	}
+	translator := newTranslator(&Mapping{Officer: "u", Unit: "u", Role: "u", Roles: map[string][]string{spellings[1]: {"land"}}}, nil)
+	for _, name := range spellings {
+		var got observedEvent
+		translator.setActor(&got, &Trace{}, &Event{Attrs: []Attribute{{Key: "u", Text: name}}})
+		if got.Person != spellings[0] || got.Unit != spellings[0] || len(got.Roles) != 1 {
+			t.Errorf("%+q: %+v", name, got)
+		}
+	}
+	if other := translator.firstSpelling("Dia chinh"); other != "Dia chinh" {
+		t.Errorf("a name without accents became %q", other)
 	}
 }
