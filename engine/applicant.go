@@ -44,11 +44,11 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	voided, err := c.voidedCases(ctx, r)
+	named, err := c.casesByName(ctx, r)
 	if err != nil {
 		return err
 	}
-	for _, k := range voided {
+	for _, k := range named {
 		if !slices.Contains(keys, k) {
 			keys = append(keys, k)
 		}
@@ -88,9 +88,9 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 	return keys, nil
 }
 
-// voidedCases returns the cases of an opening's applicant, under any procedure, that were recently
-// voided and that no case follows.
-func (c *call) voidedCases(ctx context.Context, r *request) (found []store.Key, err error) {
+// casesByName returns recent cases of an opening's applicant that no case follows, and that the handle
+// may not find: voided ones of any procedure, and those in which the applicant was corrected.
+func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, err error) {
 	who := c.applicantOfOpening(ctx, r)
 	var keys []store.Key
 	for _, text := range slices.Concat(who.ids, who.names) {
@@ -113,14 +113,15 @@ func (c *call) voidedCases(ctx context.Context, r *request) (found []store.Key, 
 	}
 	for i := range rows {
 		row := &rows[i]
-		if procedure.Outcome(row.Outcome) != procedure.Cancelled || r.now.Sub(row.At) > resubmissionWindow {
+		outcome := procedure.Outcome(row.Outcome)
+		if outcome != procedure.Cancelled && (!mayResubmit(outcome) || len(who.ids) == 0) || r.now.Sub(row.At) > resubmissionWindow {
 			continue
 		}
-		voided, err := c.decodeRow(ctx, row)
+		earlier, err := c.decodeRow(ctx, row)
 		if err != nil {
 			return nil, err
 		}
-		theirs, err := c.applicantOf(ctx, voided, voided.Seq)
+		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
 		if err != nil {
 			return nil, err
 		}
@@ -129,7 +130,8 @@ func (c *call) voidedCases(ctx context.Context, r *request) (found []store.Key, 
 		if err != nil {
 			return nil, err
 		}
-		if voided.Voided && !isFollowed && who.is(theirs) {
+		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
+		if !isFollowed && (isRenamed || earlier.Voided && who.is(theirs)) {
 			found = append(found, k)
 		}
 	}
@@ -183,6 +185,11 @@ func (c *call) applicantOf(ctx context.Context, l loadedCase, seq int64) (a appl
 	for _, p := range private {
 		if p.Seq <= seq {
 			a.add(d, p.Name, string(p.Value))
+		}
+	}
+	for _, list := range [...][]string{a.numbers, a.names} { // correcting the value that Opening.Applicant repeats corrects both
+		if len(a.ids) > 0 && len(list) > 0 && list[0] == a.ids[0] {
+			a.ids = append(a.ids, list[1:]...)
 		}
 	}
 	return a, wrap(err)

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -124,4 +125,56 @@ func TestErasureEndsRecognition(t *testing.T) {
 		t.Errorf("it follows %q", deref(second.Follows))
 	}
 	c.checkAudit()
+}
+
+func TestAnApplicantIsRecognisedByTheOldNameAndTheCorrectedOne(t *testing.T) {
+	for name, isSame := range map[string]bool{"Trần Thị B": true, "trần thị bê": true, "Trần Thị Bê Ba": false} {
+		c := licenceCity(t)
+		o := openLicence(3, monday)
+		o.Applicant = o.Values["name"]
+		first, err := c.OpenCase(t.Context(), o)
+		must(t, err)
+		c.expect("", first.Case, because(engine.Correct, "binh", march(2, 10), "name", "Trần Thị Bê"))
+		c.do(first.Case, "withdraw", "binh", march(6, 16))
+		o = openLicence(3, march(9, 9))
+		o.Applicant, o.Values["name"] = name, name
+		second, err := c.OpenCase(t.Context(), o)
+		must(t, err)
+		if isSame {
+			c.wantBlame(second.Case, "refiled held office")
+		} else {
+			c.wantBlame(second.Case)
+		}
+		c.checkAudit()
+	}
+}
+
+// The case, the report and the officer's work list agree on whether a late void stands.
+func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
+	c := licenceCity(t)
+	id := c.licence()
+	check := func(want bool) {
+		t.Helper()
+		must(t, c.Engine.Settle(t.Context()))
+		report, err := c.Report(t.Context(), view.ReportQuery{})
+		must(t, err)
+		listed, err := c.Cases(t.Context(), engine.Query{Mine: "em", Ended: true})
+		must(t, err)
+		inReport := slices.ContainsFunc(report.Districts[0].Findings, func(f view.CaseFinding) bool { return f.Indicator == "late-void" })
+		if inReport != want || len(listed.Cases) > 0 != want {
+			t.Errorf("in the report: %v; listed: %d; want %v", inReport, len(listed.Cases), want)
+		}
+	}
+	c.do(id, engine.Claim, "em", march(2, 10))
+	c.expect("", id, because(engine.Void, "binh", march(4, 16)))
+	c.do(id, engine.Confirm, "chi", march(4, 16))
+	c.wantBlame(id, "late-void held office")
+	check(true)
+
+	o := openLicence(3, march(5, 9))
+	o.Follows = id
+	_, err := c.OpenCase(t.Context(), o)
+	must(t, err)
+	c.wantBlame(id)
+	check(false)
 }

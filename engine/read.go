@@ -112,6 +112,9 @@ func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
 	if err := c.addProcedure(ctx, d); err != nil {
 		return err
 	}
+	if d.IsReplaced, err = c.node.IsReplaced(ctx, d.Register, d.File); err != nil {
+		return wrap(err)
+	}
 	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At))
 	return wrap(err)
 }

@@ -46,6 +46,13 @@ func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
 	return err != nil || !opened.After(last)
 }
 
+// MayBeReplaced reports whether the case was voided so recently that one which is opened at an
+// instant may still count from its receipt.
+func (c *Case) MayBeReplaced(cal *calendar.Calendar, at time.Time) bool {
+	p := Predecessor{Receipt: c.Arrived, Ended: c.Visit.Stopped}
+	return c.Voided && p.TakesOver(cal, at)
+}
+
 // keptStart returns the earlier instant from which a timer that starts now is counted, or zero.
 // Only the first clocks of a case that follows a voided one have one: its receipt if they start
 // at the opening, and otherwise the start of its own clock.

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 )
@@ -61,6 +63,47 @@ func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
 	}
 }
 
+// lateVoid finds a case that was voided, and not as a duplicate, when at most a share of a clock's
+// time was left: a real mistake is noticed soon, and a voided case needs no answer. What counts is
+// when the void was asked for, however long the head took. The holder at that time gains by it and
+// is answerable. The finding stands until another case replaces the voided one, which then counts
+// from its receipt. It cannot know when the mistake could first have been noticed.
+type lateVoid struct{ left int }
+
+func (d lateVoid) find(s *search) {
+	i := slices.IndexFunc(s.Entries, func(e history.Entry) bool { return e.Kind == casefile.Voided })
+	if i < 0 || s.Entries[i].Correction.Twin != "" {
+		return
+	}
+	e := &s.Entries[i]
+	asked := &s.Entries[cmp.Or(e.Correction.Request, e.Seq)-1]
+	for j := range asked.Before.Clocks {
+		if k := &asked.Before.Clocks[j]; k.Active && d.isLate(asked.DayCalendar, k, asked.At) {
+			s.report(e, Finding{
+				Cites: []int64{asked.Seq}, From: k.Started, To: asked.At, Lost: runningTime(s.Calendar, k.Started, asked.At, k.Pauses),
+				Timer: k.Name, Parties: []Party{holder(Held, asked)}, UntilReplaced: true,
+			})
+			return
+		}
+	}
+}
+
+// isLate reports whether too little of a clock is left. A paused clock has no due, and is measured
+// against the time that it had at first.
+func (d lateVoid) isLate(cal *calendar.Calendar, k *casefile.Timer, at time.Time) bool {
+	if !k.Paused() || k.FirstDue.IsZero() {
+		return isNearlyOut(cal, k, at, d.left)
+	}
+	all := cal.Between(k.FirstStarted, k.FirstDue)
+	return isSpent(all-runningTime(cal, k.Started, at, k.Pauses), all, d.left)
+}
+
+// Replaced returns the findings that remain of a voided case once another case counts from its
+// receipt. It reuses the slice.
+func Replaced(found []Finding) []Finding {
+	return slices.DeleteFunc(found, func(f Finding) bool { return f.UntilReplaced })
+}
+
 // isExcused reports whether a case was voided and counts in no rate, even if no case follows it:
 // it was not late yet, or it duplicates a case that counts.
 func (f *caseCount) isExcused() bool {
@@ -68,8 +111,8 @@ func (f *caseCount) isExcused() bool {
 	return f.Case.Voided && (f.judge(dueInForce, f.Until) != endedLate || slices.ContainsFunc(f.Entries, hasTwin))
 }
 
-// lateVoid is what a case that was voided after its due added to the tallies.
-type lateVoid struct {
+// overdueVoid is what a case that was voided after its due added to the tallies.
+type overdueVoid struct {
 	procedure string
 	isCarried bool
 }
@@ -84,11 +127,11 @@ func (s *Sum) takeOver(c *casefile.Case) {
 		s.followed = map[string]bool{}
 	}
 	s.followed[c.Follows] = true
-	v, ok := s.lateVoids[c.Follows]
+	v, ok := s.overdueVoids[c.Follows]
 	if !ok {
 		return
 	}
-	delete(s.lateVoids, c.Follows)
+	delete(s.overdueVoids, c.Follows)
 	i := slices.IndexFunc(s.Procedures, func(p ProcedureTally) bool { return p.Name == v.procedure })
 	for _, t := range [...]*Tally{&s.Filed, &s.Procedures[i].Filed} {
 		if v.isCarried {
@@ -111,9 +154,9 @@ func (s *Sum) countsVoided(f *caseCount) bool {
 	if f.isExcused() || s.followed[c.ID] {
 		return false
 	}
-	if s.lateVoids == nil {
-		s.lateVoids = map[string]lateVoid{}
+	if s.overdueVoids == nil {
+		s.overdueVoids = map[string]overdueVoid{}
 	}
-	s.lateVoids[c.ID] = lateVoid{c.Procedure, c.Opened.Before(s.From)}
+	s.overdueVoids[c.ID] = overdueVoid{c.Procedure, c.Opened.Before(s.From)}
 	return true
 }

@@ -36,6 +36,9 @@ type Finding struct {
 	Count int `json:"count,omitempty"`
 	// Designed marks a round that the procedure designs in. See [Find].
 	Designed bool `json:"designed,omitempty"`
+	// UntilReplaced marks a finding about a voided case that falls away once another case counts
+	// from its receipt. Its own journal cannot show that. See [Replaced].
+	UntilReplaced bool `json:"until_replaced,omitempty"`
 	// Timer is the clock concerned, procedure.VisitClock for a visit's limit.
 	Timer string `json:"timer,omitempty"`
 	// Parties are the units and officers involved. If anybody is answerable, it is the

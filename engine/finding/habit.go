@@ -2,6 +2,7 @@ package finding
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -15,39 +16,45 @@ import (
 
 // closingBatch finds an officer who settles many cases in quick succession, each just
 // before its clock runs out. A leader's weekly signing session does not count,
-// because those cases are still within the limit of their step. It cannot know
-// whether the result behind a closed case exists.
+// because those cases are still within the limit of their step. Nor does an ending
+// that was reopened. It cannot know whether the result behind a closed case exists.
 type closingBatch struct {
 	cases int            // the smallest batch that is reported
 	apart calendar.Limit // the longest gap between two closings
 	left  calendar.Limit // the most time left on the clock
 
 	open []batch // at most one for each officer, the oldest first
+	full []batch // those that have ended with enough cases; a reopening may still shorten them
 }
 
 // batch is a series of closings by one officer that may continue until ends.
 type batch struct {
-	OfficeFinding
-	ends time.Time
+	unit, officer string
+	closings      window
+	ends          time.Time
 }
 
 func (d *closingBatch) fresh() officeDetector { return new(*d) }
 
 func (d *closingBatch) observe(s *officeScan) {
-	d.flush(s)
+	d.endBatches(s)
+	for _, batches := range [...][]batch{d.open, d.full} {
+		for i := range batches {
+			batches[i].closings.dropReopened(s)
+		}
+	}
 	e := s.entry
 	if !e.Settles || !e.ByOfficer() || !d.isLastMinute(s) {
 		return
 	}
-	i := slices.IndexFunc(d.open, func(b batch) bool { return b.Officer == e.Actor })
+	i := slices.IndexFunc(d.open, func(b batch) bool { return b.officer == e.Actor })
 	if i < 0 {
 		i = len(d.open)
-		d.open = append(d.open, batch{OfficeFinding: OfficeFinding{From: s.now, Unit: e.Before.Holder.Unit, Officer: e.Actor}})
+		d.open = append(d.open, batch{unit: e.Before.Holder.Unit, officer: e.Actor})
 	}
 	b := &d.open[i]
-	b.At, b.To, b.ends = s.now, s.now, s.dueAfter(d.apart, s.now)
-	b.Count++
-	b.Cites = append(b.Cites, Citation{e.Before.ID, e.Seq})
+	b.closings.add(s, true, math.MaxInt)
+	b.ends = s.dueAfter(d.apart, s.now)
 }
 
 // isLastMinute reports whether the current case is settled just before it is due, and
@@ -57,17 +64,29 @@ func (d *closingBatch) isLastMinute(s *officeScan) bool {
 	return k != nil && !s.now.After(k.Due) && !s.dueAfter(d.left, s.now).Before(k.Due) && (visit.Expired || visit.Due.IsZero())
 }
 
-// flush ends the batches that can no longer continue.
-func (d *closingBatch) flush(s *officeScan) {
+// endBatches ends the batches that can no longer continue.
+func (d *closingBatch) endBatches(s *officeScan) {
 	kept := d.open[:0]
 	for _, b := range d.open {
 		if !s.now.After(b.ends) {
 			kept = append(kept, b)
-		} else if b.Count >= d.cases {
-			s.report(b.OfficeFinding)
+		} else if len(b.closings) >= d.cases {
+			d.full = append(d.full, b)
 		}
 	}
 	d.open = kept
+}
+
+// flush reports the batches that have ended and are still long enough.
+func (d *closingBatch) flush(s *officeScan) {
+	d.endBatches(s)
+	for _, b := range d.full {
+		if n := len(b.closings); n >= d.cases {
+			f := b.closings.finding(b.closings[n-1].at)
+			f.Unit, f.Officer = b.unit, b.officer
+			s.report(f)
+		}
+	}
 }
 
 // tooGood finds a long series of cases of which none is late, yet most are settled
@@ -112,6 +131,9 @@ func (d *tooGood) observe(s *officeScan) {
 // noticed soon, and trial runs end before the first real case. Withdrawals do not
 // count, nor do cancellations with a notice or by another office. If one case in 100
 // is a mistake noticed late, 5 of 50 occur by chance once in 6,800 series.
+//
+// It looks at a procedure's own moves, which name no twin and keep no receipt. The
+// correction that voids a case does both, so lateVoid judges it case by case.
 type voidRate struct {
 	cases int // the fewest voided cases that are reported
 	of    int // among this many of the office's cases, in the order in which they ended
@@ -145,6 +167,9 @@ func (d *voidRate) observe(s *officeScan) {
 	delete(d.receiver, s.history)
 	if unit == "" {
 		return // received before this scan began
+	}
+	if e.Kind == casefile.Voided {
+		return
 	}
 	ended, late := d.ended[unit], d.isVoidedLate(s, unit)
 	if late && len(ended) == 0 {

@@ -56,6 +56,7 @@ var detectorKinds = []kind{
 	{"empty-step", func(p *params) any { return emptyStep{p.limit("under")} }},
 	{"late-apology", func(*params) any { return lateApology{} }},
 	{"late-supplement", func(p *params) any { return lateSupplement{p.limit("within")} }},
+	{"late-void", func(p *params) any { return lateVoid{p.percent("left")} }},
 	{"lifted-overdue", func(*params) any { return liftedOverdue{} }},
 	{"missing-apology", func(*params) any { return missingApology{} }},
 	{"mutual-refusal", func(p *params) any { return mutualRefusal{p.limit("within")} }},

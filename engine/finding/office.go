@@ -46,11 +46,11 @@ type officeDetector interface {
 	observe(*officeScan)
 }
 
-// flusher is an officeDetector whose findings become complete when time passes.
+// flusher is an officeDetector whose findings are complete only when the scan ends.
 type flusher interface{ flush(*officeScan) }
 
 // officeScan runs the office detectors of one framework over a district's log. Its
-// memory is bounded by the number of units and open cases.
+// memory is bounded by the number of units, open cases and findings.
 type officeScan struct {
 	framework *Framework
 	detectors []configured[officeDetector]
@@ -91,6 +91,7 @@ func (s *officeScan) finish(until time.Time) []OfficeFinding {
 			f.flush(s)
 		}
 	}
+	slices.SortStableFunc(s.found, func(a, b OfficeFinding) int { return a.At.Compare(b.At) })
 	return s.found
 }
 

@@ -50,6 +50,23 @@ func TestManyClosedAtTheLastMinute(t *testing.T) {
 	w.offices("17/03/2026 08:00", "closing-batch leader leader 15/15 16/03 16:20-16/03 16:34")
 }
 
+// An ending that was reopened, even days later, is part of no batch.
+func TestClosedAtTheLastMinuteAndReopened(t *testing.T) {
+	for reopened, want := range map[int][]string{2: {"closing-batch leader leader 10/10 16/03 16:22-16/03 16:31"}, 3: nil} {
+		w := newTown(t)
+		for i := range 12 {
+			id := fmt.Sprintf("c%02d", i)
+			w.open(id, "permit", at("02/03/2026 09:00"))
+			w.do(id, at("02/03/2026 10:00"), "expert", "submit")
+			w.do(id, at("16/03/2026 16:20").Add(time.Duration(i)*time.Minute), "leader", "refuse", "reason=x")
+			if i < reopened {
+				w.do(id, at("18/03/2026 09:00"), "leader", "correction.reopen", "reason=x")
+			}
+		}
+		w.offices("19/03/2026 08:00", want...)
+	}
+}
+
 // Sixty signed on a Friday afternoon, all due that day, each within the two days
 // that the procedure gives the leader (LAW 5.4, story 12).
 func TestALeadersFridaySessionIsNoBatch(t *testing.T) {

@@ -28,3 +28,31 @@ func TestADossierEnteredOnTheNextWorkingDay(t *testing.T) {
 		})
 	}
 }
+
+// The three days for a request run from the receipt, and whoever used them up answers.
+func TestARequestForPapersCountsFromTheReceipt(t *testing.T) {
+	const ask = " appraiser ask reason lacks=drawings"
+	for name, c := range map[string]struct {
+		story string
+		want  []string
+	}{
+		"in time":                {earlier("03/03/2026 10:00", "02/03/2026_10:00") + "\n05/03/2026 10:00" + ask, nil},
+		"the holder was slow":    {earlier("03/03/2026 10:00", "02/03/2026_10:00") + "\n06/03/2026 10:00" + ask, []string{"held appraiser"}},
+		"the desk had it longer": {earlier("06/03/2026 09:00", "02/03/2026_10:00") + "\n06/03/2026 10:00" + ask, []string{"held desk/desk2"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play(c.story)
+			w.wantParties("late-supplement", c.want...)
+		})
+	}
+	w := newWorld(t, "permit", standard(t))
+	w.play(`
+		02/03/2026 10:00 desk open
+		02/03/2026 11:00 appraiser2 claim
+		06/03/2026 09:00 desk correction.void reason
+		06/03/2026 09:00 appraiser correction.confirm`)
+	w.follow()
+	w.play("06/03/2026 09:10 desk open\n06/03/2026 10:00" + ask)
+	w.wantParties("late-supplement", "held appraiser/appraiser2")
+}

@@ -89,8 +89,18 @@ func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
 }
 
 // holderUntil returns the unit that held the case until an instant before e. The officer
-// is named only if the case has not changed hands since.
+// is named only if the case has not changed hands since. In a gap it is whoever is charged
+// with that, and no reproach if they only waited.
 func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
+	for i := range s.Entries[:e.Seq-1] {
+		if x := &s.Entries[i]; x.Gap.From.Before(until) && until.Before(x.Gap.To) {
+			p := gapHolder(x)
+			if x.Gap.Wait != "" {
+				p.Part = Received
+			}
+			return []Party{p}
+		}
+	}
 	if s.arrivalBefore(e).EffectiveAt().Before(until) {
 		return []Party{holder(Held, e)}
 	}

@@ -110,12 +110,24 @@ func (x *span) pauses() []calendar.Pause {
 // isTouch reports whether an entry shows that the case is not forgotten.
 func isTouch(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
 
-// allowedUntil returns when the step's limit expires, or zero if it has none.
-func (x *span) allowedUntil() time.Time {
-	if x.state.Visit.Due.IsZero() {
+// allowedUntil returns when the step's limit expires, or zero if it has none. If it runs out at a
+// vacant desk, the holder keeps what was left of it when the vacancy began.
+func (s *search) allowedUntil(x *span) time.Time {
+	due, h := x.state.Visit.Due, &x.state.Holder
+	if due.IsZero() {
 		return time.Time{}
 	}
-	return x.state.Visit.Due.Add(calendar.Tick)
+	if due.Before(x.end) {
+		for _, v := range s.Register.Organisation().Vacancies(h.Unit, h.Role, x.state.Visit.Started, x.end) {
+			if v.From.Before(due) && !v.To.Before(due) {
+				left := calendar.Limit{N: max(1, int64(s.Calendar.Between(v.From, due)/time.Minute)), Unit: calendar.WorkingMinute}
+				if later, _, err := s.Calendar.Due(left, v.To, nil); err == nil {
+					return later.Add(calendar.Tick)
+				}
+			}
+		}
+	}
+	return due.Add(calendar.Tick)
 }
 
 // idle finds a holder who owes work and has not touched the case for a time, after the
@@ -129,7 +141,7 @@ type idle struct{ after calendar.Limit }
 func (d idle) find(s *search) {
 	s.eachSpan(isTouch, func(x span) {
 		if isWorkOwed(x.state) && !x.followsSupply() {
-			s.reportIfLong(x, d.after, x.allowedUntil(), x.pauses())
+			s.reportIfLong(x, d.after, s.allowedUntil(&x), x.pauses())
 		}
 	})
 }
@@ -194,7 +206,7 @@ func (d warningIgnored) find(s *search) {
 			}
 			pauses := s.withVacancies(&x, warned.At, x.pauses())
 			expires := s.expiry(d.after, warned.At, x.end, pauses)
-			if at := calendar.Later(expires, x.allowedUntil()); !expires.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
+			if at := calendar.Later(expires, s.allowedUntil(&x)); !expires.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
 				s.add(at, Finding{
 					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.idleParty(&x, d.after, warned.At, pauses)},
 					Lost: runningTime(s.Calendar, warned.At, at, pauses),

@@ -291,3 +291,18 @@ func TestADeskOfOne(t *testing.T) {
 		15/05/2026 08:00 expert submit draft`)
 	w.wantFindings("unclaimed")
 }
+
+// The step is due on 18 March. The whole unit falls ill with three days of it left, and has
+// those three days when it is back.
+func TestAStepThatRunsOutAtAVacantDeskIsNotIdle(t *testing.T) {
+	for until, want := range map[string][]string{"25/03/2026 16:00": nil, "26/03/2026 09:00": {"held appraiser/appraiser"}} {
+		w := newWorld(t, "permit", standard(t))
+		w.play("02/03/2026 09:00 desk open\n02/03/2026 10:00 appraiser claim")
+		from, _ := calendar.ParseDate("2026-03-16")
+		w.reorganise("13/03/2026 18:00", func(f *organisation.File) {
+			f.Leave = []organisation.Leave{{Officer: "appraiser", From: from, To: from + 4}, {Officer: "appraiser2", From: from, To: from + 4}}
+		})
+		w.do(until + " appraiser submit")
+		w.wantParties("idle", want...)
+	}
+}

@@ -30,8 +30,8 @@ type Sum struct {
 	// Corrections is sorted like Units, and has only the units that have any.
 	Corrections []Corrections
 
-	lateVoids map[string]lateVoid // by id, the voided cases that count as late
-	followed  map[string]bool     // the ids of the voided cases that another case has replaced
+	overdueVoids map[string]overdueVoid // by id, the voided cases that count as late
+	followed     map[string]bool        // the ids of the voided cases that another case has replaced
 }
 
 // ProcedureTally holds the tallies of one procedure.
@@ -139,6 +139,8 @@ type UnitWork struct {
 	InTime int `json:"in_time"`
 	Late   int `json:"late"`
 	Open   int `json:"open"` // steps that it holds now
+	// Items counts the papers that it requested in free words, which the procedure does not list.
+	Items int `json:"items"`
 	// Worked is the working time in which it owed work, summed over its cases.
 	Worked time.Duration `json:"worked"`
 }
@@ -167,6 +169,9 @@ func (s *Sum) unit(x unitKey) *UnitWork {
 // countStep charges an entry to the unit that held the case until then.
 func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	c, moved := e.Before, e.Kind.ChangesState()
+	if len(e.Items) > 0 && !e.At.Before(s.From) {
+		s.unit(unitKey{f.district, cmp.Or(c.Holder.Unit, e.Holder.Unit)}).Items += len(e.Items)
+	}
 	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
 		return
 	}

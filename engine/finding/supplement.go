@@ -2,6 +2,7 @@ package finding
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -10,10 +11,11 @@ import (
 )
 
 // lateSupplement finds a first request for papers that came later than the law allows:
-// within 3 working days of receipt (Decree 61/2018 art. 19.4). A case is received when
-// it is opened, so leaving it on the desk does not stop the time. The longest holder
-// until the request is answerable. It cannot know of a special law with another limit;
-// the limit is a parameter.
+// within 3 working days of receipt (Decree 61/2018 art. 19.4). Leaving a case on the
+// desk does not stop the time, nor does entering it late, or voiding it and entering it
+// again. The longest holder until the request is answerable or, if most of the time passed
+// before the opening, whoever had the dossier then. It cannot know of a special law with
+// another limit; the limit is a parameter.
 type lateSupplement struct{ within calendar.Limit }
 
 func (d lateSupplement) find(s *search) {
@@ -21,10 +23,31 @@ func (d lateSupplement) find(s *search) {
 	if i <= 0 {
 		return
 	}
-	e, received := &s.Entries[i], s.Case.Opened
-	if due, _, err := s.Calendar.Due(d.within, received, nil); err == nil && e.EffectiveAt().After(due) {
-		s.report(e, Finding{Cites: []int64{1}, From: received, Parties: []Party{s.longestHolder(e, received, e.EffectiveAt(), nil)}})
+	e := &s.Entries[i]
+	received, proof, earlier := s.receipt()
+	asked, opened := e.EffectiveAt(), s.Case.Opened
+	if due, _, err := s.Calendar.Due(d.within, received, nil); err != nil || !asked.After(due) {
+		return
 	}
+	f := Finding{Cites: []int64{1, e.Seq, proof.Seq}, From: received, To: asked, Parties: []Party{s.longestHolder(e, opened, asked, nil)}}
+	if s.Calendar.Between(received, opened) > s.Calendar.Between(opened, asked) {
+		f.Parties = []Party{earlier}
+	}
+	s.report(&s.Entries[max(e.Seq, proof.Seq)-1], f)
+}
+
+// receipt returns the instant from which the case counts, the entry that proves it, and who had
+// the dossier from then until the opening, if that is later.
+func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
+	if b := &s.Case.Predecessor; !b.Receipt.IsZero() && b.Receipt.Before(s.Case.Arrived) {
+		return b.Receipt, &s.Entries[0], lastHolder(b)[0]
+	}
+	for i := len(s.Entries) - 1; i > 0; i-- {
+		if e := &s.Entries[i]; e.Kind == casefile.ReceivedEarlier {
+			return s.Case.Arrived, e, gapHolder(e)
+		}
+	}
+	return s.Case.Opened, &s.Entries[0], Party{}
 }
 
 // supplementAtDeadline finds a request for papers that stopped or paused a clock that
@@ -46,8 +69,9 @@ func (d supplementAtDeadline) find(s *search) {
 			if t == nil || u.Kind != casefile.TimerStop && u.Kind != casefile.TimerPause || !isNearlyOut(e.DayCalendar, t, e.EffectiveAt(), d.left) {
 				continue
 			}
+			received, _, _ := s.receipt()
 			s.report(e, Finding{
-				Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer,
+				Cites: []int64{1}, From: received, Timer: u.Timer,
 				Parties: []Party{s.longestHolder(e, t.Started, e.EffectiveAt(), t.Pauses)},
 			})
 			break

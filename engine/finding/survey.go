@@ -54,6 +54,7 @@ type Survey struct {
 	open     map[string]*history.History
 	ended    []endedCase                  // those of open that have ended, in the order of the log
 	finished map[string]unitKey           // who held each finished case last, since a value may be corrected at any time
+	replaced map[string]bool              // the voided cases from whose receipt another counts, in all logs so far
 	answers  map[string][]*casefile.Entry // to findings, by case
 	pending  []pendingFinding             // one for each of the last Cases, until Finish
 	office   *officeScan                  // nil while no framework is in force
@@ -90,6 +91,12 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	}
 	if e.Kind.IsAnnotation() && s.answers != nil {
 		s.answers[id] = withAnswer(s.answers[id], e)
+	}
+	if o := e.Opening; o != nil && !o.Predecessor.Receipt.IsZero() {
+		if s.replaced == nil {
+			s.replaced = map[string]bool{}
+		}
+		s.replaced[o.Follows] = true
 	}
 	if unit, ok := s.finished[id]; ok && e.Kind == casefile.Corrected {
 		unit.district = cmp.Or(s.Register.Organisation().At(e.At).ContinuedBy(), unit.district)
@@ -177,6 +184,7 @@ func (s *Survey) Finish() error {
 		x.Answers = AnswersTo(p.found, p.index, s.answers[x.Case])
 	}
 	s.pending = nil
+	s.Cases = slices.DeleteFunc(s.Cases, func(f CaseFinding) bool { return f.UntilReplaced && s.replaced[f.Case] })
 	slices.SortStableFunc(s.Cases, func(a, b CaseFinding) int {
 		return cmp.Or(a.At.Compare(b.At), strings.Compare(a.Case, b.Case))
 	})

@@ -327,6 +327,14 @@ indicators:
     severity: serious
     weight: 3
     measures: [W12]
+  late-void:
+    title: Hủy hồ sơ khi đã để lâu | Voided late
+    detector: late-void
+    with: {left: 50%}
+    says: "Hồ sơ ở {holder} được đề nghị hủy lúc {to}, khi «{timer}» đã chạy {lost} làm việc; không có hồ sơ trùng, chưa có hồ sơ thay thế | The case was put up for voiding on {to} while {holder} had it, after «{timer}» had run for {lost} of working time; it is no duplicate, and no case has replaced it"
+    severity: warning
+    weight: 2
+    measures: [W12]
   mutual-refusal:
     title: "Các đơn vị cùng từ chối thẩm quyền | Every unit denies jurisdiction"
     detector: mutual-refusal

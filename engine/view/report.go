@@ -180,6 +180,7 @@ type UnitReport struct {
 	Late   int     `json:"late"`            // the number of steps whose limit ran out while it held the case
 	Open   int     `json:"open"`            // the number of steps that it still holds
 	Worked float64 `json:"working_seconds"` // the working time in which it owed work, in seconds, summed over its cases
+	Items  int     `json:"free_text_items"` // the number of papers that it requested in free words, which the procedure does not list
 }
 
 // ProcedureCount counts the cases of a procedure.

@@ -71,6 +71,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 	}
 	p.praise(d)
 	p.units(d)
+	p.items(d)
 	p.corrections(d)
 	p.cases(d)
 	if len(d.Watched) > 0 {
@@ -393,6 +394,19 @@ func (p *reportPrinter) units(d *DistrictReport) {
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
 	p.Table("  ", 2, rows...)
+}
+
+func (p *reportPrinter) items(d *DistrictReport) {
+	rows := Table{{p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỐ GIẤY TỜ", "PAPERS")}}
+	for _, u := range d.Units {
+		if u.Items > 0 {
+			rows.Row(u.Title, FormatCount(u.Items))
+		}
+	}
+	if len(rows) > 1 {
+		p.heading("YÊU CẦU BỔ SUNG GIẤY TỜ NGOÀI DANH MỤC CỦA THỦ TỤC", "PAPERS REQUESTED THAT THE PROCEDURE DOES NOT LIST")
+		p.Table("  ", 1, rows...)
+	}
 }
 
 // caseHeads returns the column headings for [CaseFlow.cells].

@@ -36,6 +36,8 @@ type Case struct {
 	// Entries are the journal, and History is made of them.
 	Entries []casefile.Entry
 	History *history.History
+	// IsReplaced is set if the case was voided and another counts from its receipt.
+	IsReplaced bool
 
 	// Private are the values that lie beside the journal. If IsReadable is false, there are
 	// none: the caller may not read them, or the store is an audit copy.

@@ -16,6 +16,9 @@ import (
 func (c *Case) Found() []finding.Finding {
 	if !c.hasFound {
 		c.found, c.hasFound = finding.Find(c.Register, c.History, false), true
+		if c.IsReplaced {
+			c.found = finding.Replaced(c.found)
+		}
 	}
 	return c.found
 }

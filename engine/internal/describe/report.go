@@ -179,7 +179,7 @@ func (s *Survey) addUnits(doc *view.DistrictReport) {
 		}
 		x := view.UnitReport{
 			District: u.District, Unit: u.Unit, Title: s.UnitTitle(u.Unit), Early: u.Early,
-			InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds(),
+			InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds(), Items: u.Items,
 		}
 		if former := s.Others[u.District]; former != nil {
 			x.Title = former.UnitTitle(u.Unit) + ", " + former.Title()

@@ -185,6 +185,30 @@ func (n *Node) Predecessor(ctx context.Context, k store.Key, procedure string, n
 	return b.Predecessor(procedure), err
 }
 
+// IsReplaced reports whether c was voided and another case counts from its receipt. state is the
+// register of c's district. That case may be in the district that continues it.
+func (n *Node) IsReplaced(ctx context.Context, state *register.State, c *casefile.Case) (bool, error) {
+	if !c.Voided {
+		return false, nil
+	}
+	for _, log := range []string{c.District, state.Timeline.Latest().ContinuedBy()} {
+		if log == "" {
+			break
+		}
+		ids, err := n.Store.Followers(ctx, log, uuid.MustParse(c.ID))
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return false, err
+		}
+		for _, id := range ids {
+			follower, err := n.readCase(ctx, store.Key{District: log, Case: id})
+			if err != nil || !follower.Case.Predecessor.Receipt.IsZero() {
+				return err == nil, err
+			}
+		}
+	}
+	return false, nil
+}
+
 func keyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }
 
 // relativeKey returns the key of a case that the case from names as a relative.

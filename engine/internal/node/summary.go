@@ -25,7 +25,7 @@ import (
 const (
 	// summaryEdition is the version of summaryOf and of the detectors that it calls. A
 	// program with a newer edition rebuilds all summaries, while work goes on.
-	summaryEdition = 2
+	summaryEdition = 3
 	// summaryPause is how long a running node lets entries accumulate, so that several
 	// changes of a case are summarised once.
 	summaryPause = 20 * time.Second
@@ -219,7 +219,16 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 		return store.Summary{}, err
 	}
 	found := finding.Find(state, h, false)
+	switch isReplaced, err := n.IsReplaced(ctx, state, c); {
+	case err != nil:
+		return store.Summary{}, err
+	case isReplaced:
+		found = finding.Replaced(found)
+	}
 	row, err := baseSummary(state, m, c, now)
+	if slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced }) && c.MayBeReplaced(state.LatestCalendar(), now) {
+		row.RefreshAt = now.Add(renewalInterval)
+	}
 	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
 	row.Settled, row.SettledLate = finding.SettledAt(h)
 	if c.Pending != nil {
