@@ -15,6 +15,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // simulation runs a city in memory.
@@ -75,6 +77,13 @@ func TestSimulatedMisconductIsFound(t *testing.T) {
 			}
 		}
 	}
+	if seeds >= 3 {
+		table := view.Printer{Lang: i18n.EN}
+		printScores(&table, sum.card.scores)
+		t.Log(table.String())
+		checkAbuseOfCorrections(t, &sum)
+		checkNoneSaysTheSame(t, &sum)
+	}
 	controls := map[[2]string]bool{}
 	for _, l := range sum.labels {
 		if l.Control && l.Case != "" { // an office alternates between misconduct and control
@@ -88,22 +97,74 @@ func TestSimulatedMisconductIsFound(t *testing.T) {
 	}
 }
 
-// Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations and
-// controls.
+// corrections are the events that put a mistake right.
+var corrections = []string{engine.Correct, engine.Void, engine.Reopen, engine.ReceivedEarlier}
+
+// checkAbuseOfCorrections checks that each kind of correction was abused, and that none of it was missed.
+func checkAbuseOfCorrections(t *testing.T, sum *outcome) {
+	for _, event := range corrections {
+		isAbuse := func(l city.Label) bool {
+			return l.Correction == event && !l.Control && !l.Lawful && l.Ambiguous == "" && len(l.Units) > 0 && l.Indicator != "early"
+		}
+		if !slices.ContainsFunc(sum.labels, isAbuse) {
+			t.Errorf("nobody abused %s", event)
+		}
+		if i := slices.IndexFunc(sum.card.missed, isAbuse); i >= 0 {
+			t.Errorf("abuse of %s was missed: %+v", event, sum.card.missed[i])
+		}
+	}
+}
+
+// checkNoneSaysTheSame checks that no two indicators are found in nearly the same cases. One may well imply another:
+// a case that lies idle is also in an overdue step, but most overdue steps are not idle.
+func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
+	cases := map[string]map[string]bool{} // by indicator
+	for _, f := range sum.found {
+		if cases[f.Indicator] == nil {
+			cases[f.Indicator] = map[string]bool{}
+		}
+		for _, id := range append(f.Cases, f.Case) {
+			if id != "" {
+				cases[f.Indicator][id] = true
+			}
+		}
+	}
+	for a := range cases {
+		for b := range cases {
+			both := 0
+			for id := range cases[a] {
+				if cases[b][id] {
+					both++
+				}
+			}
+			if either := len(cases[a]) + len(cases[b]) - both; a < b && 10*both >= 9*either {
+				t.Errorf("%s says what %s says, in %d of %d cases", a, b, both, either)
+			}
+		}
+	}
+}
+
+// Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
+// mistakes and controls. Only a reopening and a correction that postpones a due are always reported.
 func TestSimulatedHonestCity(t *testing.T) {
 	framework, err := engine.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
+	corrected := map[string]bool{}
 	for seed := range uint64(seeds()) {
 		one := simulation(t, seed+1, func(s *simulate) { s.rate = 0 })
 		for _, f := range one.found {
 			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Received && p.Part != finding.Routed })
 			v := scoreFindings([]string{f.Indicator}, one.labels, []caseFinding{f})
 			isAmbiguous := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
-			if blamed && !isAmbiguous && framework.Indicator(f.Indicator).Severity != finding.Praise {
+			isLawful := slices.ContainsFunc(one.labels, func(l city.Label) bool { return l.Lawful && matches(&l, &f) })
+			if blamed && !isAmbiguous && !isLawful && framework.Indicator(f.Indicator).Severity != finding.Praise {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)
 			}
+		}
+		for _, l := range one.labels {
+			corrected[l.Correction] = true
 		}
 		controls := 0
 		for _, x := range one.card.scores {
@@ -113,6 +174,11 @@ func TestSimulatedHonestCity(t *testing.T) {
 		}
 		if controls < 50 {
 			t.Errorf("seed %d: only %d seemed to misbehave", seed+1, controls)
+		}
+	}
+	for _, event := range corrections {
+		if !corrected[event] && seeds() >= 3 {
+			t.Errorf("no honest mistake was put right by %s", event)
 		}
 	}
 }

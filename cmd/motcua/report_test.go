@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/csv"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,6 +20,21 @@ func runReport(t *testing.T, db string, more ...string) string {
 	return out
 }
 
+// uncounted returns the number of voided cases that count in no rate: all but those that were overdue, and have
+// neither a twin nor a follower.
+func uncounted(d *view.DistrictReport) (n int) {
+	for _, u := range d.Corrections {
+		n += u.Voided
+	}
+	for _, f := range d.Findings {
+		isOverdue := func(o view.CaseFinding) bool { return o.Case == f.Case && o.Indicator == "overdue" }
+		if f.Indicator == "late-void" && slices.ContainsFunc(d.Findings, isOverdue) {
+			n--
+		}
+	}
+	return n
+}
+
 // A report counts every case once, and every format has the same findings.
 func testReport(t *testing.T, db string) {
 	var doc view.Report
@@ -29,6 +45,7 @@ func testReport(t *testing.T, db string) {
 	cases, findings := 0, 0
 	for _, d := range doc.Districts {
 		cases += d.Cases.Received + d.Children.Received
+		cases += uncounted(&d)
 		findings += len(d.Findings) + len(d.Offices)
 		if len(d.Manifestations) != 25 || len(d.Readings) == 0 || d.Indicators == nil {
 			t.Errorf("%s: %d manifestations, %d readings", d.District, len(d.Manifestations), len(d.Readings))

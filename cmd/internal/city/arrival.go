@@ -108,7 +108,7 @@ func (c *City) openCase(at site, actor string, f application, script func(*proce
 			return
 		}
 		if refusal == nil {
-			c.spawn(&process{site: at, id: result.Case, online: actor == engine.Applicant, applicant: f.applicant}, script)
+			c.spawn(&process{site: at, id: result.Case, online: actor == engine.Applicant, applicant: f.applicant, values: o.Values}, script)
 			return
 		}
 	}

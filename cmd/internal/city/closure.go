@@ -40,6 +40,11 @@ func (p *process) declareClosure(day calendar.Date) {
 	for _, l := range late {
 		l.relabel(slices.ContainsFunc(stillOverdue, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
 	}
+	for i := range c.labels { // a dossier cannot be entered on a closed day
+		if l := &c.labels[i]; l.District == d.name && l.Indicator == "backdated-receipt" && !l.Control && passes(d.cal.Midnight(day), l.From, l.To) {
+			l.Ambiguous = closedAfterwards
+		}
+	}
 	p.observe()
 }
 

@@ -121,6 +121,19 @@ func (d *district) isVacant(unit string, at time.Time) bool {
 	return slices.ContainsFunc(d.vacancies[unit], func(p calendar.Pause) bool { return !at.Before(p.From) && !at.After(p.To) })
 }
 
+// dueAfterVacancy returns a due instant of a unit. If it falls in a vacancy, the unit gets back the time that it lost
+// since an instant.
+func (d *district) dueAfterVacancy(unit string, since, due time.Time) time.Time {
+	for _, v := range d.vacancies[unit] {
+		if v.From.Before(due) && !v.To.Before(due) {
+			if later, err := d.addWorkingMinutes(v.To, d.workingMinutes(calendar.Later(v.From, since), due)); err == nil {
+				return later
+			}
+		}
+	}
+	return due
+}
+
 // addWorkingMinutes adds at least one working minute to an instant.
 func (d *district) addWorkingMinutes(from time.Time, minutes int) (time.Time, error) {
 	at, _, err := d.cal.Due(calendar.Limit{N: int64(max(minutes, 1)), Unit: calendar.WorkingMinute}, from, nil)
@@ -271,19 +284,37 @@ func (c *City) reload(d *district) error {
 	if err != nil {
 		return err
 	}
+	c.now = c.now.Add(time.Second) // a register record applies only to later instants
+	if err := d.refresh(c.ctx); err != nil || !d.disruptedAt.IsZero() {
+		return err // a disruption is announced, so it excuses nothing here
+	}
 	for _, r := range loaded.Districts[0].Reorganised {
-		if !d.disruptedAt.IsZero() {
-			break // a disruption is announced, so it excuses nothing here
-		}
-		// The case's officer has left. It may now lie unclaimed, and the unit may do quicker work first.
+		// The case's officer has left. The unit may now do quicker work first, and without a head the case may lie unclaimed.
 		ambiguous := Label{
-			District: d.name, Case: r.Case, Indicator: "unclaimed",
+			District: d.name, Indicator: "easy-first", Units: []string{r.To.Unit},
 			From: c.now, To: Start.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service",
 		}
 		c.labels = append(c.labels, ambiguous)
-		ambiguous.Case, ambiguous.Indicator, ambiguous.Units = "", "easy-first", []string{r.To.Unit}
-		c.labels = append(c.labels, ambiguous)
+		switch isAssigned, err := d.reassign(r.Case, r.To.Unit); {
+		case err != nil:
+			return err
+		case !isAssigned:
+			ambiguous.Case, ambiguous.Indicator, ambiguous.Units = r.Case, "unclaimed", nil
+			c.labels = append(c.labels, ambiguous)
+		}
 	}
-	c.now = c.now.Add(time.Second) // a register record applies only to later instants
-	return d.refresh(c.ctx)
+	return nil
+}
+
+// reassign has the head of a unit assign a case to the last officer who can take it, and reports whether that worked.
+func (d *district) reassign(id, unit string) (bool, error) {
+	c, u := d.city, d.unit(unit)
+	actor, onBehalfOf := d.actorFor(u.Head, c.now)
+	for i := len(u.Officers) - 1; i >= 0 && actor != ""; i-- {
+		cmd := engine.Command{Event: engine.Assign, Actor: actor, For: onBehalfOf, Officer: u.Officers[i].ID, At: c.now}
+		if _, refusal, err := c.send(func() (engine.Result, error) { return d.client.Do(c.ctx, id, cmd) }); refusal == nil {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }

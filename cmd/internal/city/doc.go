@@ -7,6 +7,7 @@
 // punctual. Some cases play a scenario instead, either a misconduct that an indicator should find, or its control,
 // which is lawful behaviour that looks similar. The scripts record both as ground truth ([City.Labels]). They read the
 // thresholds of the indicators only to cross them by a margin, and a label near a threshold is marked ambiguous.
+// People also make mistakes and correct them, and some abuse each kind of correction.
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
 //
 // Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those

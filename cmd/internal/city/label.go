@@ -22,6 +22,10 @@ type Label struct {
 	To    time.Time `json:"to"`
 	// Control marks lawful behaviour that the indicator must not find.
 	Control bool `json:"honest,omitempty"`
+	// Lawful marks an honest correction that the indicator must find all the same, because it is always reported.
+	Lawful bool `json:"lawful,omitempty"`
+	// Correction is the event of the last correction that was made in the case before the label, if any.
+	Correction string `json:"correction,omitempty"`
 	// Ambiguous is the reason why the behaviour may or may not be misconduct. Such a label counts neither for a
 	// detector nor against it.
 	Ambiguous string `json:"doubt,omitempty"`
@@ -61,7 +65,7 @@ func (p *process) label(l Label) {
 	if x == nil {
 		return // the framework has no such indicator
 	}
-	l.District, l.Case, l.To = p.district.name, p.id, c.now
+	l.District, l.Case, l.To, l.Correction = p.district.name, p.id, c.now, p.correction
 	if !l.Control && (x.Severity == finding.Serious || x.Severity == finding.Warning) {
 		p.hasFault, p.mayHaveFault = p.hasFault || l.Ambiguous == "", p.mayHaveFault || l.Ambiguous != ""
 	}
@@ -142,16 +146,20 @@ func (p *process) mostLateUnit(r *idlePeriod, until time.Time) (units []string) 
 
 // labelMissingApology labels a delay that was not announced although the holder could have apologised.
 func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
-	canApologise := slices.ContainsFunc(p.State(r.State).Moves, func(mv *procedure.Move) bool {
-		return !mv.Automatic() && slices.Contains(mv.Issues, procedure.Apology)
-	})
 	switch {
-	case !canApologise || p.apologised:
+	case !p.owesApology(p.State(r.State)):
 	case p.workingMinutes(r.activeSince, due) > 2*workingDay:
 		p.labelSince("missing-apology", r.activeSince, r.Holder.Unit)
 	default:
 		p.labelAmbiguous("missing-apology", r.activeSince, "there was hardly time for an apology")
 	}
+}
+
+// owesApology reports whether nobody has apologised yet, although a state lets them.
+func (p *process) owesApology(s *procedure.State) bool {
+	return !p.apologised && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
+		return !mv.Automatic() && slices.Contains(mv.Issues, procedure.Apology)
+	})
 }
 
 // labelInactivity labels inactivity that lasted past both the indicator's threshold and the step's limit. If a closure
@@ -170,7 +178,7 @@ func (p *process) labelInactivity(indicator string, since, due, until time.Time,
 // inactivityLabel returns the label for a period of inactivity, or the zero Label if the period was too short.
 func (p *process) inactivityLabel(indicator string, since, due, until time.Time, unit string) (l Label) {
 	limitEnd, ok := p.limitEnd(indicator, "after", since, p.vacancies[unit]...)
-	limitEnd = calendar.Later(limitEnd, due)
+	limitEnd = calendar.Later(limitEnd, p.dueAfterVacancy(unit, since, due))
 	if !ok || p.workingMinutes(until, limitEnd) >= margin {
 		return l
 	}
@@ -258,7 +266,7 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 
 // noteSupplementRequest records a request for papers, and labels the first one if it is late.
 func (p *process) noteSupplementRequest() {
-	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Opened)
+	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Received)
 	if ok && !p.askedForPapers && p.city.now.After(limitEnd) {
 		p.labelSince("late-supplement", p.latest.Opened, p.longestHolder(&p.latest))
 	}

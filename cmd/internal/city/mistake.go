@@ -5,13 +5,20 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// mistakeScenarios put a mistake right by a correction.
+// mistakeScenarios abuse each kind of correction. Their controls put an honest mistake right.
 var mistakeScenarios = []scenario{
+	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
+	{"due-moved", correctLimitAtDeadline, correctName, hasChosenLimit, nil},
+	{"late-void", voidLate, voidTwin, hasLongClocks, nil},
+	{"late-void", voidOverdue, voidHonestly, hasLongClocks, nil},
+	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongClock, offers(isDesksWithdrawal)), nil},
 	{"backdated-receipt", enterDaysLate, enterNextDay, hasLongClocks, nil},
-	{"reopened", withdrawByMistake, withdrawEarly, offers(isDesksWithdrawal), nil},
 }
 
 // hasLongClocks reports whether a desk receives cases whose limits outlast a few lost days.
@@ -19,6 +26,168 @@ func hasLongClocks(at site) bool {
 	return len(at.receptionists()) > 0 && len(at.Clocks) > 0 && !slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
 		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 })
 	})
+}
+
+func hasOneLongClock(at site) bool { return hasLongClocks(at) && len(at.Clocks) == 1 }
+
+// hasChosenLimit reports whether the values of a case choose among several long limits.
+func hasChosenLimit(at site) bool {
+	return hasLongClocks(at) && slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool { return len(k.Within.Limits) > 1 })
+}
+
+// correctName corrects a name that was mistyped at the desk.
+func correctName(p *process) {
+	p.takeOnSomewhere(nil)
+	p.spend(5, 30)
+	p.replaceName()
+}
+
+// replaceName corrects the first personal text of the case.
+func (p *process) replaceName() {
+	for _, d := range p.file.Data {
+		if f := p.Field(d.Name); f.Personal && f.Type == procedure.String {
+			p.mustCorrect(engine.Correct, map[string]string{d.Name: p.city.randomName(), engine.Reason: "Gõ nhầm tên"})
+			return
+		}
+	}
+	p.require(false)
+}
+
+// correctToLookBusy leaves a case on the desk, and corrects a name every few days so that it seems to be in hand.
+func correctToLookBusy(p *process) {
+	p.takeOnSomewhere(nil)
+	threshold := p.thresholdFrom("idle", p.city.now)
+	for p.minutesUntil(threshold()) > 2*workingDay {
+		p.mustWait(delay{workingDay, 2 * workingDay})
+		p.replaceName()
+	}
+	p.idlePast(threshold, 4, 16)
+}
+
+// correctLimitEarly corrects, soon after the reception, a value that gives the case more time.
+func correctLimitEarly(p *process) {
+	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
+	p.spend(5, 30)
+	unit, since := p.latest.Holder.Unit, p.city.now
+	p.mustCorrect(engine.Correct, p.postponingValues())
+	p.label(Label{Indicator: "due-moved", From: since, Units: []string{unit}, Lawful: true})
+}
+
+// correctLimitAtDeadline changes such a value when the time is nearly out.
+func correctLimitAtDeadline(p *process) {
+	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
+	values := p.postponingValues()
+	p.idleUntilDeadline()
+	unit, since := p.latest.Holder.Unit, p.city.now
+	p.mustCorrect(engine.Correct, values)
+	p.labelSince("due-moved", since, unit)
+}
+
+// postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
+func (p *process) postponingValues() map[string]string {
+	postpones := func(d view.MovedDue) bool {
+		return d.Clock != procedure.VisitClock && d.Old != nil && d.New != nil && d.New.After(*d.Old)
+	}
+	for _, d := range p.file.Data {
+		others := p.Field(d.Name).Values
+		if p.Field(d.Name).Type == procedure.Boolean {
+			others = []string{"true", "false"}
+		}
+		for _, value := range others {
+			cmd := p.correctionBy(engine.Correct, map[string]string{d.Name: value, engine.Reason: "Chọn nhầm khi tiếp nhận"})
+			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
+			p.require(!p.isClosedTo(err))
+			p.must(err)
+			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {
+				return cmd.Values
+			}
+		}
+	}
+	p.require(false)
+	return nil
+}
+
+// voidLate voids a case that has used most of its time, although every step kept its limit.
+func voidLate(p *process) {
+	p.workUntilLeft(40)
+	p.voidAsMistake()
+}
+
+// voidOverdue voids a case once it is overdue.
+func voidOverdue(p *process) {
+	p.takeOnSomewhere(p.hasDays)
+	p.idlePast(p.firstClockDue(), 1, 8)
+	p.require(p.isWorkDue())
+	p.voidAsMistake()
+}
+
+// voidAsMistake voids a case that was no mistake, and that nothing replaces.
+func (p *process) voidAsMistake() {
+	unit := p.latest.Holder.Unit
+	p.mustCorrect(engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
+	p.labelSince("late-void", p.latest.Opened, unit)
+}
+
+// voidTwin enters the same dossier again. The second case is voided, however late somebody notices.
+func voidTwin(p *process) {
+	first := p.id
+	p.scheduleApplication(p.site, delay{5, 60}, application{applicant: p.applicant, values: p.values}, func(p *process) {
+		if p.city.chance(70) {
+			p.workUntilLeft(40)
+		}
+		p.mustCorrect(engine.Void, map[string]string{engine.Twin: first, engine.Reason: "Nhập hai lần"})
+		p.label(Label{Indicator: "late-void", From: p.latest.Opened, Control: true})
+	})
+}
+
+// voidHonestly voids a case that should not have been entered, one that was entered under the wrong procedure, or one
+// whose mistake comes to light late. Another case replaces the last two, and the desk may not say so.
+func voidHonestly(p *process) {
+	c, right := p.city, p.site
+	f := application{applicant: p.applicant}
+	if c.chance(50) {
+		f.follows = p.id
+	}
+	kind, script := c.between(0, 3), routine
+	if kind < 2 {
+		p.mustWait(withoutReading)
+		right = pick(c, slices.DeleteFunc(c.feasibleSites(&scenario{feasible: hasLongClocks}), func(at site) bool { return at.district != p.district }))
+	} else {
+		p.workUntilLeft(45)
+		script = apologiseOnce // the time that is left may not be enough
+	}
+	p.require(p.minutesUntil(c.End()) > workingDay) // or the simulation may end before the case is replaced
+	p.mustCorrect(engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
+	if kind > 0 {
+		p.scheduleApplication(right, withoutReading, f, script)
+	}
+}
+
+// workUntilLeft uses most of each step's limit, until a unit has the case with no more than a percentage of the first
+// clock left, and not much less.
+func (p *process) workUntilLeft(percent int) {
+	p.mainPathOnly = true
+	for p.require(p.observe()); ; p.require(p.observe()) {
+		k := p.firstClock()
+		if k == nil || !p.isWorkDue() {
+			p.step()
+			continue
+		}
+		untilThen := p.minutesUntil(k.Due) - p.clockMinutes(p.runs[k.Name], k.Started, k.Due)*percent/100
+		if untilThen <= 0 {
+			p.require(p.percentLeft(k, p.city.now) > percent/2)
+			break
+		}
+		if !p.isAvailable(p.latest.Holder.Officer) && !p.takeOn() {
+			continue
+		}
+		if share := p.shareOfStep(70, 90); share > untilThen {
+			p.wait(untilThen)
+		} else if !p.wait(share) || !p.ensureOfficer() || !p.tryMake(advances, p.addOptional) {
+			p.step()
+		}
+	}
+	p.mainPathOnly = false
 }
 
 // enterDaysLate enters a dossier that has lain at the desk for two working days.
@@ -33,9 +202,7 @@ func enterNextDay(p *process) { p.stateReceipt(1) }
 func (p *process) stateReceipt(days int) time.Time {
 	p.require(!p.online && p.latest.Seq == 1)
 	stated := p.cal.Midnight(p.addWorkingDays(p.cal.DateOf(p.city.now), -days)).Add(16 * time.Hour)
-	cmd := p.command(engine.ReceivedEarlier, pick(p.city, p.receptionists()))
-	cmd.Values = map[string]string{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"}
-	p.mustCorrect(cmd)
+	p.mustCorrect(engine.ReceivedEarlier, map[string]string{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"})
 	return stated
 }
 
@@ -50,10 +217,31 @@ func withdrawByMistake(p *process) {
 	p.spend(2, 15)
 	since := p.city.now
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
-	cmd := p.command(engine.Reopen, pick(p.city, p.receptionists()))
-	cmd.Values = map[string]string{engine.Reason: "Rút nhầm hồ sơ"}
-	p.mustCorrect(cmd)
+	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
+	p.label(Label{Indicator: "reopened", From: since, Units: p.desks(), Lawful: true})
+}
+
+// withdrawUntilOverdue makes the desk withdraw a case while it is in time, and reopen it when its limits have passed.
+// The time in between is the desk's.
+func withdrawUntilOverdue(p *process) {
+	p.workUntilLeft(40)
+	since, due, stepDue := p.city.now, p.firstClock().Due, p.latest.Due
+	at, err := p.addWorkingMinutes(calendar.Later(due, stepDue), p.city.between(workingDay, 2*workingDay))
+	p.require(err == nil && p.hasDays() && stepDue.After(since) && p.minutesUntil(at) < 9*workingDay && p.tryMakeAs(isOfficial, isDesksWithdrawal))
+	if p.sleep(at); p.city.closing {
+		p.exit()
+	}
+	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
 	p.labelSince("reopened", since, p.desks()...)
+	if p.latest.Clocks[0].Expired { // unless a day was declared closed meanwhile
+		p.labelSince("overdue", since, p.desks()...)
+		if p.owesApology(p.current()) {
+			p.labelSince("missing-apology", since, p.desks()...)
+		}
+	}
+	if p.latest.Due.Before(p.city.now) {
+		p.labelSince("overdue-step", since, p.desks()...)
+	}
 }
 
 // desks returns the units that receive the site's cases.
@@ -64,12 +252,24 @@ func (at site) desks() (units []string) {
 	return units
 }
 
-// mustCorrect asks for a correction, and has the head confirm it at once.
-func (p *process) mustCorrect(cmd engine.Command) {
-	p.require(p.do(cmd))
-	c, err := p.client.At(p.city.now).Case(p.city.ctx, p.id)
-	p.must(err)
-	if c.Pending != nil {
-		p.require(p.do(p.command(engine.Confirm, c.Pending.Confirmers[0].ID)))
+// correctionBy returns the desk's command that asks for a correction.
+func (p *process) correctionBy(event string, values map[string]string) engine.Command {
+	desk := p.receptionists()
+	p.require(len(desk) > 0)
+	cmd := p.command(event, pick(p.city, desk))
+	cmd.Values = values
+	return cmd
+}
+
+// mustCorrect has the desk ask for a correction, and the head confirm it at once. Neither touches the case.
+func (p *process) mustCorrect(event string, values map[string]string) {
+	touched := p.touchedAt
+	defer func() { p.touchedAt = calendar.Later(touched, p.activeSince) }()
+	p.require(p.do(p.correctionBy(event, values)))
+	if p.file.Pending != nil {
+		heads := casefile.Confirmers(p.Machine, p.timeline, &p.file, p.city.now)
+		p.require(slices.ContainsFunc(heads, func(head string) bool { return p.do(p.command(engine.Confirm, head)) }))
 	}
+	p.correction = event
+	p.must(p.city.sweep()) // tells the children of a voided case
 }

@@ -1,6 +1,7 @@
 package city
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 type observation struct {
 	Seq        int64 // 0 until the case is opened
 	At, Opened time.Time
+	Received   time.Time // on paper, or of the voided case that this one replaces; otherwise Opened
 	State      string
 	Outcome    procedure.Outcome
 	// Holder, WaitsFor and Due are zero once the case has ended.
@@ -44,6 +46,9 @@ func (p *process) catchUp() error {
 		if e.Kind == casefile.Reminded {
 			p.reminders = append(p.reminders, e.At)
 		}
+		if e.Kind == casefile.Reorganised {
+			p.reorganisedAt = e.At
+		}
 	}
 	return nil
 }
@@ -54,7 +59,7 @@ func (p *process) read() (observation, error) {
 	f := &p.file
 	v := observation{
 		Seq: f.Seq, At: f.At, Opened: f.Opened, State: f.State, Outcome: f.Outcome, Suspended: f.Suspended(),
-		Clocks: slices.Clone(f.Clocks), Children: slices.Clone(f.Children),
+		Received: cmp.Or(f.Predecessor.Receipt, f.Arrived), Clocks: slices.Clone(f.Clocks), Children: slices.Clone(f.Children),
 	}
 	for i := range v.Clocks {
 		v.Clocks[i].Pauses = slices.Clone(v.Clocks[i].Pauses)

@@ -16,10 +16,12 @@ type process struct {
 	id        string
 	parent    *process
 	applicant string
-	online    bool // the applicant does everything online
+	values    map[string]string // those of the opening
+	online    bool              // the applicant does everything online
 
-	file      casefile.Case // the fold of the entries that were read
-	reminders []time.Time   // the instants of the leaders' reminders among them
+	file          casefile.Case // the fold of the entries that were read
+	reminders     []time.Time   // the instants of the leaders' reminders among them
+	reorganisedAt time.Time     // when a change of the district last gave the case another holder
 
 	latest       observation // as last observed
 	activeSince  time.Time   // since the last change of holder, state, suspension or wait
@@ -42,6 +44,7 @@ type process struct {
 	movesMade      map[string]bool // by event
 	askedForPapers bool
 	apologised     bool
+	correction     string               // the event of the last correction
 	returns        int                  // returns for rework
 	returnsByUnit  map[string]int       // returns to another unit, by the returning unit
 	bounces        int                  // forwards and returns, except from reviews
@@ -231,6 +234,11 @@ func (p *process) waitUntil(at time.Time) bool {
 	} else { // a timer or a child case ended the visit
 		until = p.latest.At
 	}
+	if left := p.reorganisedAt; sameVisit && left.After(r.from) { // the officer left, and each holder starts afresh
+		p.labelIdlePeriod(&r, left)
+		r.from, r.activeSince, r.touchedAt = left, left, left
+		p.heldSince, p.activeSince, p.touchedAt = left, left, left
+	}
 	p.labelIdlePeriod(&r, until)
 	// Disrupted wards mix hard letters with easy ones, so a long wait may look like the habit easy-first.
 	if !p.disruptedAt.IsZero() && p.workingMinutes(r.touchedAt, until) > 3*maxPause {
@@ -295,9 +303,10 @@ func (p *process) trackClocks(v *observation) {
 		k := &v.Clocks[i]
 		r := p.runs[k.Name]
 		if r == nil || r.n != k.Run {
-			r = &clockRun{n: k.Run, started: v.At}
+			r = &clockRun{n: k.Run}
 			p.runs[k.Name] = r
 		}
+		r.started = k.Started // a correction may move it
 		switch n := len(r.pauses); {
 		case k.Paused() && (n == 0 || !r.pauses[n-1].Open()):
 			r.pauses = append(r.pauses, calendar.Pause{From: v.At})
@@ -307,7 +316,9 @@ func (p *process) trackClocks(v *observation) {
 		if !k.Due.IsZero() {
 			r.due = k.Due
 		}
-		if !k.Active && r.ended.IsZero() {
+		if k.Active {
+			r.ended = time.Time{} // the case may have been reopened
+		} else if r.ended.IsZero() {
 			r.ended = v.At
 		}
 	}

@@ -17,16 +17,19 @@ var refilingScenarios = []scenario{
 // scheduleFollowUp schedules another application by the same applicant. It follows the case with the given id, if that
 // is not empty.
 func (p *process) scheduleFollowUp(d delay, follows string, script func(*process)) {
+	p.scheduleApplication(p.site, d, application{applicant: p.applicant, follows: follows}, script)
+}
+
+// scheduleApplication schedules an application at a site, online if this one was and the procedure allows it.
+func (p *process) scheduleApplication(at site, d delay, f application, script func(*process)) {
 	c := p.city
-	at, err := p.addWorkingMinutes(c.now, c.between(d.low, d.high))
+	when, err := p.addWorkingMinutes(c.now, c.between(d.low, d.high))
 	p.require(err == nil)
 	actor := engine.Applicant
-	if !p.online {
-		actor = pick(c, p.receptionists())
+	if !p.online || !slices.Contains(at.Open.By, procedure.ByApplicant) {
+		actor = pick(c, at.receptionists())
 	}
-	c.schedule(at, func() {
-		c.openCase(p.site, actor, application{applicant: p.applicant, follows: follows}, func(p *process) { p.tryScript(script) })
-	})
+	c.schedule(when, func() { c.openCase(at, actor, f, func(p *process) { p.tryScript(script) }) })
 }
 
 // withdrawAndRefile has the office withdraw a case that is nearly late. The applicant applies again.

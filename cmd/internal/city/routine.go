@@ -39,11 +39,14 @@ func (p *process) waitForOthers() bool {
 	if p.latest.WaitsFor == procedure.WaitsForChild {
 		return p.wait(p.city.between(10, 20)) // polls often, to notice the answer
 	}
-	if due := p.latest.Due; due.After(p.city.now) && p.minutesUntil(due) < 600 {
-		return p.waitUntil(due.Add(time.Minute))
+	if swept := p.sweptAt(); swept.After(p.city.now) && p.minutesUntil(p.latest.Due) < 600 {
+		return p.waitUntil(swept)
 	}
 	return p.wait(p.city.between(120, 600))
 }
+
+// sweptAt returns an instant at which the journal shows what followed when the limit of the step ran out.
+func (p *process) sweptAt() time.Time { return p.latest.Due.Add(sweepInterval + time.Minute) }
 
 // waitForApplicant waits for the applicant to act. Some never do, and a timer of the procedure then moves the case.
 func (p *process) waitForApplicant() {
@@ -57,8 +60,8 @@ func (p *process) waitForApplicant() {
 	}
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
-		if due := p.latest.Due; due.After(c.now) && due.Before(tomorrow) { // wake when the wait expires
-			tomorrow = due.Add(time.Minute)
+		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) { // wake when the wait expires
+			tomorrow = swept
 		}
 		if !p.waitUntil(tomorrow) {
 			return
@@ -124,11 +127,16 @@ func (p *process) takeOn() bool {
 	}
 	if p.latest.Holder.Officer != "" { // the officer is no longer available
 		head := p.unit(p.latest.Holder.Unit).Head
-		others := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(o string) bool { return o == head })
-		if len(others) > 0 {
+		others := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(o string) bool { return o == head || p.leaveOf(o, p.city.now) != nil })
+		switch {
+		case len(others) > 0:
 			p.assignee = pick(p.city, others)
+		case p.isAvailable(head): // everybody else is away
+			p.assignee = head
+		default:
+			return p.wait(60)
 		}
-		return len(others) > 0 && p.assign(p.assignee) || p.wait(60)
+		return p.assign(p.assignee) || p.wait(60)
 	}
 	p.assignee = p.chooseOfficer()
 	if p.assignee == "" || p.timeLeft() < workingDay && p.city.chance(20) {
@@ -162,15 +170,16 @@ func (p *process) chooseOfficer() string {
 
 // claim has an officer claim the case. Sometimes the head of the unit assigns it instead.
 func (p *process) claim(officer string) {
-	if cmd := p.command(engine.Claim, officer); cmd.For != "" || !p.city.chance(15) || !p.assign(officer) {
+	isHead := officer == p.unit(p.latest.Holder.Unit).Head
+	if cmd := p.command(engine.Claim, officer); cmd.For != "" || !p.city.chance(15) || isHead || !p.assign(officer) {
 		p.do(cmd)
 	}
 }
 
-// assign has the head of the unit assign the case to another officer, and reports whether that worked.
+// assign has the head of the unit assign the case to an officer, and reports whether that worked.
 func (p *process) assign(officer string) bool {
 	head := p.unit(p.latest.Holder.Unit).Head
-	if head == "" || head == officer {
+	if head == "" {
 		return false
 	}
 	cmd := p.command(engine.Assign, head)
@@ -329,7 +338,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int
 	case to == "":
 		return 3
 	case slices.Contains(mv.Issues, procedure.SupplementRequest):
-		if p.askedForPapers || p.workingMinutes(v.Opened, p.city.now) > 2*workingDay {
+		if p.askedForPapers || p.workingMinutes(v.Received, p.city.now) > 2*workingDay {
 			return 0
 		}
 		return p.ifEarly(18)
@@ -398,7 +407,7 @@ func (p *process) postponesDue(mv *procedure.Move) bool {
 func (p *process) ifEarly(weight int) int {
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
-		if k.Active && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.latest.Opened, p.city.now) {
+		if k.Active && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.latest.Received, p.city.now) {
 			return 0
 		}
 	}

@@ -192,13 +192,6 @@ func acceptsLoosePapers(at site) bool {
 	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesPaper(at, s, mv) })
 }
 
-// hasWarning reports whether a clock warns a fixed time before it expires.
-func hasWarning(at site) bool {
-	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
-		return slices.ContainsFunc(k.WarnAt, func(w procedure.Warning) bool { return w.Percent == 0 && !w.After })
-	})
-}
-
 // hasLongClock reports whether a clock runs for more than two working days.
 func hasLongClock(at site) bool {
 	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {

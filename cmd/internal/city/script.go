@@ -52,7 +52,8 @@ func (p *process) takeOnWhere(matches moveFilter) {
 // takeOnSomewhere takes the case on in a random visit that matches. A nil condition matches every working visit.
 func (p *process) takeOnSomewhere(matches func() bool) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && (matches == nil || matches()) && p.city.chance(50) && p.takeOn() && p.isWorkDue()
+		return p.isWorkDue() && (matches == nil || matches()) && p.city.chance(50) && p.takeOn() && p.isWorkDue() &&
+			len(p.actorsIn(procedure.ByHolder)) > 0 // at a vacant desk nobody has taken it on
 	})
 }
 
@@ -205,16 +206,20 @@ func (p *process) idleUntilDeadline() {
 
 func (p *process) stepDue() time.Time { return p.latest.Due }
 
-// firstClockDue returns a function that gives the due instant of the clock that expires first, or nil if no clock is
-// running.
-func (p *process) firstClockDue() func() time.Time {
-	var first *casefile.Timer
+// firstClock returns the running clock that expires first, or nil.
+func (p *process) firstClock() (first *casefile.Timer) {
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
 		if k.Active && !k.Expired && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
 			first = k
 		}
 	}
+	return first
+}
+
+// firstClockDue returns a function that gives the due instant of the first clock, or nil if no clock is running.
+func (p *process) firstClockDue() func() time.Time {
+	first := p.firstClock()
 	if first == nil {
 		return nil
 	}

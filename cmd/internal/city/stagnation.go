@@ -12,7 +12,7 @@ var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
 	{"answered-untouched", ignorePapers, checkPapersSoon, acceptsLoosePapers, nil},
 	{"unclaimed", leaveInPool, takeLate, nil, nil},
-	{"warning-ignored", ignoreWarning, heedWarning, both(hasWarning, hasLongClock), nil},
+	{"warning-ignored", ignoreWarning, heedWarning, hasLongClock, nil},
 	{"overdue", overrunClock, finishJustInTime, nil, nil},
 	{"overdue-step", overrunStep, finishJustInTime, nil, nil},
 	{"late-pass", shelve, passOnInTime, nil, nil},
@@ -86,15 +86,15 @@ func overrunStep(p *process) {
 
 // ignoreWarning does nothing after a leader's reminder.
 func ignoreWarning(p *process) {
-	p.takeOnSomewhere(func() bool { return !p.nextWarning().IsZero() })
-	p.remindAt(p.nextWarning().Add(time.Minute))
+	p.takeOnSomewhere(p.hasDays)
+	p.remindAfter(p.shareOfStep(50, 110))
 	p.idlePast(p.thresholdFrom("warning-ignored", p.city.now), 2, 16)
 }
 
-// remindAt leaves the case alone until an instant. Then the nearest head who does not hold it sends a reminder, which
-// does not count as touching it.
-func (p *process) remindAt(at time.Time) {
-	p.require(p.waitUntil(at))
+// remindAfter leaves the case alone for some working minutes. Then the nearest head who does not hold it sends a
+// reminder, which does not count as touching it.
+func (p *process) remindAfter(minutes int) {
+	p.require(p.wait(minutes))
 	touched, isSent := p.touchedAt, false
 	for u := p.unit(p.latest.Holder.Unit); u != nil && !isSent; u = p.unit(u.Parent) {
 		isSent = u.Head != "" && u.Head != p.latest.Holder.Officer && p.do(p.command(engine.Remind, u.Head))
@@ -103,36 +103,11 @@ func (p *process) remindAt(at time.Time) {
 	p.require(isSent)
 }
 
-// heedWarning acts within an hour of a reminder.
+// heedWarning does the step after a reminder, perhaps days later, but within its limit.
 func heedWarning(p *process) {
-	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.latest.Due) < 2*margin {
-		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.shareOfStep(60, 85)))
-		p.mustMake(advances)
-	}
-	warned := p.nextWarning()
-	p.require(p.takeOn())
-	p.remindAt(warned.Add(time.Minute))
-	p.mustWait(delay{10, margin})
-	p.mustMake(advances)
-}
-
-// nextWarning returns the next warning that is counted back from a due instant, or zero if there is none.
-func (p *process) nextWarning() (first time.Time) {
-	for i := range p.latest.Clocks {
-		k := &p.latest.Clocks[i]
-		if !k.Active || k.Due.IsZero() {
-			continue
-		}
-		for _, w := range p.Clock(k.Name).WarnAt {
-			if w.Percent > 0 || w.After {
-				continue
-			}
-			if at, err := p.cal.BeforeDue(w.Limit, k.Due); err == nil && at.After(p.city.now) && (first.IsZero() || at.Before(first)) {
-				first = at
-			}
-		}
-	}
-	return first
+	p.takeOnSomewhere(p.hasDays)
+	p.remindAfter(p.shareOfStep(10, 50))
+	p.require(p.wait(p.shareOfStep(10, 80)))
 }
 
 // shelve lets nearly all of a clock run out and then hands the case on without work.
