@@ -2,51 +2,122 @@ package engine
 
 import (
 	"context"
-	"crypto/sha256"
+	"errors"
+	"slices"
 
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// BackupOptions says how a store is copied.
-type BackupOptions struct {
-	// ForAudit leaves out personal values, papers and secrets.
-	ForAudit bool
-	// Papers receives the papers that it does not have yet, and loses those that the log
-	// says were erased. If it is nil, no papers are copied.
-	Papers store.Papers
-	// Progress, if set, is called from time to time with the number of entries copied and the total.
-	Progress func(done, all int64)
-}
+type (
+	// BackupOptions says what is copied into a backup, or out of one.
+	BackupOptions = store.BackupOptions
+	// BackupResult describes a finished copy.
+	BackupResult = store.BackupResult
+)
 
-// BackupResult describes a finished copy.
-type BackupResult struct {
-	store.Copy
-	Districts, Cases, Entries int64
-	// Papers is how many papers were copied, not counting those that were there already.
-	Papers int64
-	// Missing is how many papers of cases have no file in either the original or the copy.
-	Missing int64
-	// Sum is the digest by which [VerifyBackup] knows the copy.
-	Sum [sha256.Size]byte
-}
-
-// Backup copies the whole store as of one instant into an empty store of any kind:
-// journals, registers, procedures and, unless the copy is for an audit, personal values
+// Backup copies the whole store, or one ward, as of one instant into an empty store of any kind:
+// journals, registers, procedures and, unless the copy is for an audit, personal values, accounts
 // and secrets. Others may write meanwhile and are not blocked.
 //
-// The copy is an ordinary store. While it is only read, it answers as of that instant; a
-// writer continues from there. So to restore it, put it in the place of the lost store. An
-// interrupted copy is useless; see sqlite.WriteAtomically for a file that is complete or
-// absent. A copy of an audit copy is an audit copy, too.
+// The copy is an ordinary store. While it is only read, it answers as of that instant; a writer
+// begins an epoch and continues from there. So it can take the place of a lost store, or be given to
+// [Engine.Restore]. An interrupted copy is useless; see sqlite.WriteAtomically for a file that is
+// complete or absent. A copy of an audit copy is an audit copy, too.
+//
+// With Leave, the ward can only be read here from then on, even if the copy fails; try again, or
+// reopen it with [Engine.BeginEpoch]. It is an ErrConflict while an open case of the ward has a parent,
+// or waits for a child, in another.
 func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
 	source, err := copyInfo(ctx, e.store)
 	if err != nil {
 		return BackupResult{}, wrap(err)
 	}
-	opts.ForAudit = opts.ForAudit || source.ForAudit
-	c, err := e.node.Backup(ctx, to, node.BackupOptions(opts))
-	return BackupResult(c), wrap(err)
+	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
+		return BackupResult{}, newError(ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
+			"only a ward that is named can leave, and only with a full copy")
+	}
+	logs, err := e.logsToCopy(ctx, opts.District)
+	if err != nil {
+		return BackupResult{}, err
+	}
+	result, err := e.node.Backup(ctx, to, logs, opts)
+	return result, copyError(err)
+}
+
+// Restore copies a backup into the engine's store in one transaction, reads it back, and begins an
+// epoch in each district; see [Engine.BeginEpoch]. It returns those epochs. If it fails, only some
+// papers may have been added. If it has been done before and no entry was written since, it does
+// nothing.
+//
+// It overwrites nothing. Without opts.District the store must be empty. With it, the store may have
+// other wards at work, but this one only as it was when it left. Anything else is an ErrInvalid, as is
+// an audit copy, a procedure that the store has with other rules under the same version, and a store
+// that is no [store.Atomic].
+func (e *Engine) Restore(ctx context.Context, backup store.Store, opts BackupOptions) (result BackupResult, epochs []view.Epoch, err error) {
+	from, err := openUnguarded(ctx, Config{Store: backup, Papers: opts.Papers, Now: e.config.Now, Log: e.config.Log, Skew: -1})
+	if err != nil {
+		return result, nil, err
+	}
+	info, err := copyInfo(ctx, backup)
+	if err == nil && info.ForAudit {
+		err = newError(ErrInvalid, "bản sao để kiểm tra thiếu dữ liệu cá nhân nên không khôi phục được", "an audit copy lacks personal values, and cannot be restored")
+	}
+	if err != nil {
+		return result, nil, wrap(err)
+	}
+	logs, err := from.logsToCopy(ctx, opts.District)
+	if err != nil {
+		return result, nil, err
+	}
+	result, begun, err := e.node.Restore(ctx, from.node, logs, opts)
+	for _, state := range begun {
+		epochs = append(epochs, lastEpoch(state))
+	}
+	return result, epochs, copyError(err)
+}
+
+// logsToCopy returns the sorted districts of the ward that a district is part of, or nil for "".
+func (e *Engine) logsToCopy(ctx context.Context, district string) ([]string, error) {
+	if district == "" {
+		return nil, nil
+	}
+	if _, err := e.register(ctx, district); err != nil {
+		return nil, err
+	}
+	logs, err := e.wardLogs(ctx, district)
+	slices.Sort(logs)
+	return logs, err
+}
+
+// copyError is wrap for a backup or a restore.
+func copyError(err error) error {
+	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
+		e := newError(ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
+			"the database already contains data of «"+occupied.District+"», and was not changed")
+		if occupied.IsOther {
+			return e.withHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the ward to add")
+		}
+		return e.withHint("dùng cơ sở dữ liệu trống", "use an empty database")
+	}
+	if tied, ok := errors.AsType[*node.TiedError](err); ok {
+		return newError(ErrConflict, "hồ sơ "+tied.Number+" còn đang làm cùng «"+tied.Other+"» nên địa phương chưa chuyển đi được",
+			"case "+tied.Number+" is still being worked on with «"+tied.Other+"», so the ward cannot leave yet").
+			withHint("kết thúc phần việc chung ấy trước", "finish that shared work first")
+	}
+	if locked, ok := errors.AsType[*node.LockedError](err); ok {
+		return invalid(locked)
+	}
+	switch {
+	case errors.Is(err, node.ErrAhead):
+		return newError(ErrInvalid, "bản sao mang giờ sau giờ hiện tại", "the backup is dated in the future").
+			withHint("kiểm tra đồng hồ của cả hai máy", "check the clocks of both machines")
+	case errors.Is(err, node.ErrDiffers):
+		return newError(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
+			withHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
+	}
+	return wrap(err)
 }
 
 // copyInfo describes a store if it is a backup that nobody has written to since.
@@ -59,10 +130,5 @@ func copyInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 
 // VerifyBackup reads a copy back, and returns ErrCorrupt if it differs from what was copied.
 func VerifyBackup(ctx context.Context, s store.Store, c BackupResult) error {
-	sum, err := node.Sum(ctx, s)
-	if err == nil && sum != c.Sum {
-		return newError(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
-			withHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
-	}
-	return wrap(err)
+	return copyError(node.Verify(ctx, s, c))
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"reflect"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -196,4 +198,88 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry records its erasure") {
 		t.Errorf("%+v, %v", v, err)
 	}
+}
+
+// fileCity is an engine over an empty SQLite file, which can restore.
+func fileCity(t *testing.T) *city {
+	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: t.TempDir() + "/motcua.db", Mode: sqlite.Create, Virtual: true})
+	must(t, err)
+	t.Cleanup(func() { _ = s.Close() })
+	return reopen(t, s, nil)
+}
+
+// unreadableStore is a store whose summaries cannot be read.
+type unreadableStore struct{ store.Store }
+
+func (unreadableStore) Summaries(context.Context, store.SummaryQuery) ([]store.Summary, error) {
+	return nil, store.ErrUnavailable
+}
+
+func TestARestoreThatFailsLeavesNothing(t *testing.T) {
+	c, to := virtualCity(t), fileCity(t)
+	c.consult(monday.Add(time.Hour))
+	if _, _, err := to.Restore(t.Context(), unreadableStore{c.store}, engine.BackupOptions{}); !errors.Is(err, engine.ErrUnavailable) {
+		t.Fatal(err)
+	}
+	if left, err := to.store.Districts(t.Context()); err != nil || len(left) > 0 {
+		t.Fatalf("left behind: %v, %v", left, err)
+	}
+	if _, epochs, err := to.Restore(t.Context(), c.store, engine.BackupOptions{}); err != nil || len(epochs) != 2 {
+		t.Fatalf("%v, %v", epochs, err)
+	}
+	if !reflect.DeepEqual(c.log("ward"), to.log("ward")) || !markedNumber.MatchString(to.open("").Number) {
+		t.Error("the log differs, or the next number has no mark")
+	}
+	to.checkAudit()
+}
+
+// A ward neither changes the rules of the province that it joins, nor their wording.
+func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
+	c := virtualCity(t)
+	c.open("")
+	for change, want := range map[string]error{"within: 2 working days": engine.ErrInvalid, "title: Ý kiến | Opinion": nil} {
+		to := fileCity(t)
+		other := strings.Replace(files["opinion"], change, strings.NewReplacer("2", "1", "Opinion", "View").Replace(change), 1)
+		_, err := to.Within("").LoadDistrict(t.Context(), engine.File{Name: "police.yaml", Text: []byte(police), Beside: func(name string) ([]byte, error) {
+			if name == "opinion" {
+				return []byte(other), nil
+			}
+			return nil, fs.ErrNotExist
+		}}, engine.LoadOptions{})
+		must(t, err)
+		if _, _, err = to.Restore(t.Context(), c.store, engine.BackupOptions{District: "ward"}); !errors.Is(err, want) {
+			t.Fatalf("%s: %v", change, err)
+		}
+		if all, _ := to.store.ListDefinitions(t.Context(), 0); want == nil && len(all) != 2 || string(all[0].Source) != other {
+			t.Errorf("%s: %d definitions", change, len(all))
+		}
+	}
+}
+
+// A ward cannot leave in the middle of work with another. Work that is asked of it later waits for its return.
+func TestLeavingAndWorkAcrossWards(t *testing.T) {
+	c := virtualCity(t)
+	_, child := c.consult(monday.Add(time.Hour))
+	leave := func(district string) error {
+		_, err := c.Backup(t.Context(), memory.New(memory.Config{Virtual: true}), engine.BackupOptions{District: district, Leave: true})
+		return err
+	}
+	for _, district := range []string{"ward", "police"} {
+		if err := leave(district); !errors.Is(err, engine.ErrConflict) {
+			t.Fatalf("%s leaves: %v", district, err)
+		}
+	}
+	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour)})
+	must(t, errors.Join(err, c.Settle(t.Context()), leave("police")))
+	c.do(c.open("").Case, "consult", "an", monday.Add(3*time.Hour))
+	must(t, c.Settle(t.Context()))
+	if _, err := c.tryLoad(strings.Replace(police, "Police", "Guard", 1), engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.rows("police")) != 1 {
+		t.Fatalf("a ward that has left is written to: %v", err)
+	}
+	_, err = c.BeginEpoch(t.Context(), "police")
+	must(t, errors.Join(err, c.Settle(t.Context())))
+	if len(c.rows("police")) != 2 {
+		t.Error("the child is not opened after the return")
+	}
+	c.checkAudit()
 }

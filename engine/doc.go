@@ -43,7 +43,7 @@
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Coverage].
 //   - Turn what people type into ids: [Client.Resolve].
-//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup].
+//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].
 //   - Audit: [Client.Audit], [AuditStore], [Engine.Seal], [AuditSealed], [Client.Prove], [VerifyProof].
 //
 // To see how a command reaches the disk, read execute in do.go.

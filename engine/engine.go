@@ -51,6 +51,18 @@ type caches struct {
 // only while [Engine.Run] runs or when [Engine.Settle] is called. It writes nothing, unless the store
 // has gone back in time; see [Engine.BeginEpoch].
 func Open(ctx context.Context, config Config) (*Engine, error) {
+	e, err := openUnguarded(ctx, config)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.node.Guard(ctx, e.guard()); err != nil {
+		return nil, wrap(err)
+	}
+	return e, nil
+}
+
+// openUnguarded is Open for a store that is only read.
+func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
 		return nil, err
@@ -66,11 +78,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	e := &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: &caches{sealing: make(chan struct{}, 1)}}
-	if err := n.Guard(ctx, e.guard()); err != nil {
-		return nil, wrap(err)
-	}
-	return e, nil
+	return &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: &caches{sealing: make(chan struct{}, 1)}}, nil
 }
 
 // Now returns the instant at which a command would be decided, in UTC and truncated to

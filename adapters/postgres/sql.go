@@ -37,6 +37,12 @@ const (
 	sqlRecordedServer = `select system, timeline, lossless, at from motcua.server where one = 1`
 	sqlRecordServer   = `select motcua.remember_v1($1, $2, $3)`
 
+	// Papers are copied between the statements of a restore. The query in sqlEnd fails if the
+	// transaction has, whereas a commit would just roll it back.
+	sqlBegin      = `begin; set local idle_in_transaction_session_timeout = '10min'`
+	sqlEnd        = `select 1; commit`
+	sqlActAsOwner = `select set_config('role', pg_get_userbyid(nspowner), true) from pg_namespace where nspname = 'motcua'`
+
 	sqlSchema = `select pg_has_role(nspowner, 'usage') as owner, to_regclass('motcua.goose_db_version') is not null as begun,
 			exists (select from pg_class c where c.relnamespace = n.oid) as used
 		from pg_namespace n where nspname = 'motcua'`

@@ -113,12 +113,8 @@ func open(ctx context.Context, c Config) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
-	s := &Store{path: c.Path, tempDir: tempDir, wall: c.Now, writeLock: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
-	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
-		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
-		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
-	})
+	s := newStore(c.Path, c.Now)
+	s.tempDir = tempDir
 	if c.Mode != ReadOnly {
 		makePrivate(c.Path)
 		if s.writer, err = connect(ctx, c, false); err != nil {
@@ -131,6 +127,17 @@ func open(ctx context.Context, c Config) (*Store, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// newStore returns a store without connections.
+func newStore(path string, wall func() time.Time) *Store {
+	s := &Store{path: path, wall: wall, writeLock: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
+	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
+		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
+		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
+	})
+	return s
 }
 
 // prepare brings the schema up to date and opens the readers.

@@ -48,6 +48,7 @@ type Store struct {
 	conn    *sqlx.Conn // the writer's only connection
 	readers *sqlx.DB
 	virtual bool
+	isView  bool       // of Atomically: everything goes through conn, on which a transaction is open
 	copy    store.Copy // the file's mark as a copy; guarded by writeLock
 	wall    func() time.Time
 
@@ -68,10 +69,7 @@ func (s *Store) Close() error {
 		return nil
 	}
 	s.closed = true
-	var errs []error
-	for _, st := range s.prepared {
-		errs = append(errs, st.Close())
-	}
+	errs := []error{s.closeStatements()}
 	if s.conn != nil {
 		errs = append(errs, s.conn.Close())
 	}
@@ -93,6 +91,9 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	}
 	defer release()
 	ctx = context.WithoutCancel(ctx)
+	if s.isView {
+		return translate(do(&tx{ctx: ctx, s: s}))
+	}
 	t, err := s.conn.BeginTxx(ctx, nil)
 	if err != nil {
 		return translate(err)
@@ -165,7 +166,7 @@ func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 
 // get reads one row outside a transaction. It returns ErrNotFound if there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
-	st, err := s.statement(ctx, s.readers, statement)
+	st, err := s.statement(ctx, s.source(), statement)
 	if err != nil {
 		return translate(err)
 	}
@@ -174,7 +175,7 @@ func (s *Store) get(ctx context.Context, dest any, statement string, args ...any
 
 // all reads rows outside a transaction into the slice at dest.
 func (s *Store) all(ctx context.Context, dest any, statement string, args ...any) error {
-	st, err := s.statement(ctx, s.readers, statement)
+	st, err := s.statement(ctx, s.source(), statement)
 	if err != nil {
 		return translate(err)
 	}
@@ -316,6 +317,21 @@ func sortableInstant(t time.Time) any {
 		return int64(math.MinInt64)
 	}
 	return t.UnixMicro()
+}
+
+func (s *Store) closeStatements() (err error) {
+	for _, st := range s.prepared {
+		err = errors.Join(err, st.Close())
+	}
+	return err
+}
+
+// source returns where reads go.
+func (s *Store) source() sqlx.PreparerContext {
+	if s.isView {
+		return s.conn
+	}
+	return s.readers
 }
 
 // checkUsable fails if the store is closed or ctx has ended.

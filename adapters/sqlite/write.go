@@ -181,6 +181,9 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 // emptyWAL checkpoints and truncates the WAL. It fails if a reader holds an old snapshot for longer
 // than the busy timeout; the old copies of erased values then stay until the next checkpoint.
 func (s *Store) emptyWAL(ctx context.Context) error {
+	if s.isView { // Atomically does it in the end
+		return nil
+	}
 	release, err := s.lockWriter(ctx)
 	if err != nil {
 		return err

@@ -7,18 +7,27 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
 )
 
 func backupCmd(a *app) *cobra.Command {
-	var forAudit bool
+	var options engine.BackupOptions
+	open := func(ctx context.Context) (*session, error) {
+		if options.Leave {
+			return a.openForUpdate(ctx, cli.Existing)
+		}
+		return a.open(ctx, a.DB, cli.ReadOnly)
+	}
 	c := &cobra.Command{
 		Use:   "backup FILE",
-		Short: a.Say("Sao lưu toàn bộ cơ sở dữ liệu vào một tệp", "Back up the whole database to a file"),
+		Short: a.Say("Sao lưu cơ sở dữ liệu, hoặc một địa phương, vào một tệp", "Back up the database, or one ward, to a file"),
 		Long: a.Say(`Sao lưu toàn bộ cơ sở dữ liệu (SQLite hay PostgreSQL) vào một tệp SQLite, trong khi mọi người vẫn làm việc. Tệp được đọc lại để kiểm tra,
 rồi mới mang tên TỆP: có thì nguyên vẹn, không thì không có. Bản sao cũ cùng tên được thay, trừ khi bản cũ đầy đủ còn bản mới chỉ để kiểm tra.
 Giấy tờ nằm trong thư mục motcua-papers cạnh TỆP, chung cho mọi bản sao ở đó: mỗi giấy tờ chỉ chép một lần.
 Bản sao cũng là một cơ sở dữ liệu: mọi câu hỏi trả lời như vào lúc sao lưu, ví dụ motcua case list --db TỆP.
-Khôi phục: đặt tệp ấy (và thư mục giấy tờ) vào chỗ đã mất rồi làm việc tiếp. Với PostgreSQL: motcua backup postgres://… --db TỆP, vào một cơ sở dữ liệu trống.
+Khôi phục bằng motcua restore TỆP.
+--district chỉ chép một địa phương. Để chuyển nó sang cơ sở dữ liệu khác, thêm --leave: từ đó ở đây chỉ xem được, nên không có hai nơi cùng ghi.
+Ở nơi mới, chạy motcua restore TỆP --district ĐỊA-PHƯƠNG.
 --for-audit để lại dữ liệu cá nhân, giấy tờ và khóa bí mật; motcua audit replay --db TỆP kiểm tra được bản sao ấy.`,
 			`Copy the whole database, SQLite or PostgreSQL, to a SQLite file while it stays in use. The copy is
 verified before it is renamed to FILE, so FILE is never incomplete. An earlier backup of that name is
@@ -28,15 +37,21 @@ Papers are copied to the folder motcua-papers next to FILE. All backups in that 
 each paper is copied once.
 
 A backup is itself a database, which answers as of the time it was made: motcua case list --db FILE.
-To restore it, put the file and its folder of papers in place of the lost ones. To restore to an empty
-PostgreSQL database, run motcua backup postgres://… --db FILE.
+Restore it with motcua restore FILE.
+
+--district copies one ward. To move it to another database, add --leave: from then on it can only be
+read here, so that it is never written in two places. Then run motcua restore FILE --district there.
 
 --for-audit omits personal values, papers and secrets. Verify such a copy with
 motcua audit replay --db FILE.`),
-		Example: "  motcua backup motcua-2026-12-24.db\n  motcua backup audit.db --for-audit\n  motcua audit replay --db audit.db",
-		Args:    cobra.ExactArgs(1),
-		RunE: cli.Interruptible(a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) error {
-			doc, err := a.Backup(ctx, s.engine, args[0], forAudit)
+		Example: "  motcua backup motcua-2026-12-24.db\n  motcua backup audit.db --for-audit\n  motcua audit replay --db audit.db\n" +
+			"  motcua backup move/ward.db --district phuong-hoan-kiem --leave",
+		Args: cobra.ExactArgs(1),
+		RunE: cli.Interruptible(withSession(open, func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &options.District); err != nil {
+				return err
+			}
+			doc, err := a.Backup(ctx, s.engine, args[0], options)
 			if err != nil {
 				return err
 			}
@@ -47,9 +62,19 @@ motcua audit replay --db FILE.`),
 			if doc.Missing > 0 {
 				defer s.advise("Nếu giấy tờ ở thư mục khác, nêu nó bằng --papers.", "If the papers are in another folder, name it with --papers.")
 			}
+			switch {
+			case options.Leave:
+				defer s.advise("Từ giờ ở đây chỉ xem được địa phương này. Ở nơi mới, chạy motcua restore --district.",
+					"The ward can only be read here from now on. Run motcua restore --district on its new database.")
+			case options.District != "" && !doc.ForAudit:
+				defer s.advise("Địa phương này vẫn làm việc ở đây. Để chuyển nó đi, thêm --leave.", "The ward goes on working here. To move it, add --leave.")
+			}
 			return a.Print(doc)
 		})),
 	}
-	a.Flags(c).Add(&forAudit, "--for-audit", "không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "Omit personal values, papers and secrets")
+	f := a.Flags(c)
+	f.Add(&options.District, "--district DISTRICT", "chỉ địa phương này", "Copy this ward only")
+	f.Add(&options.Leave, "--leave", "đóng địa phương ấy ở đây, để chuyển đi", "Close that ward here, in order to move it")
+	f.Add(&options.ForAudit, "--for-audit", "không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "Omit personal values, papers and secrets")
 	return c
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,7 +44,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 					return nil
 				}
 				file := filepath.Join(filepath.Dir(a.DB), calendar.Vietnam.Local(stated).Format(server.BeforeConfirmLayout))
-				_, err := a.Backup(ctx, s.engine, file, false)
+				_, err := a.Backup(ctx, s.engine, file, engine.BackupOptions{})
 				if err == nil {
 					fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)
 				}

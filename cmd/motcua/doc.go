@@ -43,7 +43,8 @@
 //
 // Uploaded papers are kept in the folder motcua-papers next to the database (--papers).
 // backup FILE copies everything while people work. A backup answers as of the instant it was
-// made, and can replace a lost database. Databases, backups, papers and exported files can be read
+// made, and restore FILE makes a database of it again. With --district they move one ward.
+// Databases, backups, papers and exported files can be read
 // only by the user who made them (mode 0600); go doc ./adapters/sqlite says how to share a database.
 //
 // # The source

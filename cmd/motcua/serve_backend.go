@@ -110,7 +110,7 @@ func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
 		Engine: eng,
 		Backup: func(ctx context.Context, file string, forAudit bool) error {
-			_, err := a.Backup(ctx, eng, file, forAudit)
+			_, err := a.Backup(ctx, eng, file, engine.BackupOptions{ForAudit: forAudit})
 			return err
 		},
 		NewExport: func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error) {

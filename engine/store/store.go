@@ -41,8 +41,8 @@ type Store interface {
 // Committer is the write port of cases.
 type Committer interface {
 	// Commit writes the changes of each district in one durable transaction and returns outcome i
-	// for change i. If two changes in a batch are for the same case or have the same command id,
-	// either may win, but never both.
+	// for change i. The changes of a district are decided in order, each as if the earlier ones had
+	// been committed. So of two that expect the same seq or have the same command id, one wins at most.
 	//
 	// An error means that the outcome is unknown: of each district, all changes are durable or none
 	// is. Send the same changes again. A change that had won then comes back as a replay, or as a

@@ -35,7 +35,8 @@ type Audit struct {
 	// FirstMissingPaper locates the first document whose file is not available. It is omitted if
 	// there is none.
 	FirstMissingPaper *Discrepancy `json:"first_elsewhere,omitempty"`
-	// Fingerprint is the hexadecimal SHA-256 of everything audited except the private values.
+	// Fingerprint is the hexadecimal SHA-256 of the journals, the registers without the epochs at
+	// their ends, and the identities of the procedures that those put in force.
 	// Two audits with the same fingerprint have read the same history.
 	Fingerprint string `json:"fingerprint"`
 	// FirstDiscrepancy is where the audit stopped. It is null if the audit found nothing wrong.
@@ -307,14 +308,24 @@ type Backup struct {
 	Entries   int64     `json:"entries"`
 	Missing   int64     `json:"documents_missing"` // papers that cases refer to but that were not found
 	Documents int64     `json:"documents"`         // papers copied, not counting those already there
+	// IsRepeat reports that a restore changed nothing, because it had been done before.
+	IsRepeat bool `json:"repeated,omitempty"`
+	// Epochs are those that a restore has begun.
+	Epochs []Epoch `json:"epochs,omitempty"`
 }
 
-// Text returns one line, and a second one if papers are missing.
+// Text returns one line, and more for epochs and missing papers.
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; verified by reading back."), c.To, p.Cases(int(c.Cases)),
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
 		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
+	if c.IsRepeat {
+		p.Line("%s", p.Say("Bản sao này đã được khôi phục từ trước; không ghi gì thêm.", "This backup had been restored already; nothing was changed."))
+	}
+	for _, e := range c.Epochs {
+		p.Line("%s: %s.", e.District, e.Message().In(lang))
+	}
 	if c.Missing > 0 {
 		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ.",
 			"The copy is missing %s: no file in the papers folder."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))

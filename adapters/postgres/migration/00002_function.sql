@@ -370,7 +370,7 @@ begin
         moved := case when found then 1 else 4 end;
     end if;
     if moved = 1 then
-        with old as ( -- as it was before this statement
+        with old as materialized ( -- as it was before this statement, also where Citus runs the parts one by one
             select s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late
             from summary s where s.district_id = a_district and s.case_id = any (s_case)),
         kept as (

@@ -11,58 +11,51 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Backup copies the engine's database to a SQLite file or into an empty PostgreSQL database. A file appears only after
-// it is complete and verified.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (view.Backup, error) {
-	r, err := a.backup(ctx, from, to, forAudit)
-	return view.Backup{
-		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
-		Missing: r.Missing, Documents: r.Papers,
-	}, err
+// Backup copies the engine's database to a SQLite file, which appears only after it is complete and verified. It sets
+// the papers and the progress of the options.
+func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options engine.BackupOptions) (view.Backup, error) {
+	result, err := a.backup(ctx, from, to, options)
+	return DescribeBackup(to, result), err
 }
 
-func (a *App) backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.BackupResult, error) {
-	health, err := from.Health(ctx)
-	if err != nil {
-		return engine.BackupResult{}, err
+// DescribeBackup returns the document of a copy that was written to a database.
+func DescribeBackup(to string, r engine.BackupResult) view.Backup {
+	return view.Backup{
+		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
+		Missing: r.Missing, Documents: r.Papers, IsRepeat: r.IsRepeat,
 	}
-	source := health.Backup
-	forAudit = forAudit || source.ForAudit // a copy of an audit copy is one too
-	papers, err := a.Papers(to)
-	if err != nil {
-		return engine.BackupResult{}, err
-	}
-	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
-	defer bar.Done()
-	options := engine.BackupOptions{ForAudit: forAudit, Papers: papers, Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
-	var result engine.BackupResult
-	fill := func(s store.Store) (err error) {
-		result, err = from.Backup(ctx, s, options)
-		return err
-	}
-	check := func(s store.Store) error { return engine.VerifyBackup(ctx, s, result) }
-	virtual := health.IsVirtual && (source.At.IsZero() || source.Virtual)
+}
+
+// KeepsVirtualClock reports whether a copy of a database needs a virtual clock. That of a backup stands still anyway.
+func KeepsVirtualClock(h engine.Health) bool {
+	return h.IsVirtual && (h.Backup.At.IsZero() || h.Backup.Virtual)
+}
+
+func (a *App) backup(ctx context.Context, from *engine.Engine, to string, options engine.BackupOptions) (result engine.BackupResult, err error) {
 	switch {
-	case IsPostgres(to) && forAudit:
-		return result, BadInput("bản sao để kiểm tra phải là một tệp", "an audit copy must be written to a file")
 	case IsPostgres(to):
-		s, err := a.OpenStore(ctx, to, Create, virtual)
-		if err != nil {
-			return result, err
-		}
-		defer s.Close()
-		if districts, err := s.Districts(ctx); err != nil || len(districts) > 0 {
-			return result, errors.Join(err, NotEmptyError(to))
-		}
-		if err := fill(s); err != nil {
-			return result, err
-		}
-		return result, check(s)
+		return result, BadInput("bản sao lưu là một tệp; để đưa nó vào PostgreSQL, dùng motcua restore TỆP",
+			"a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
 	case isMalformedAddress(to):
 		return result, openError(to, Create, store.ErrInvalid)
 	}
-	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
-		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
+	health, err := from.Health(ctx)
+	if err != nil {
+		return result, err
+	}
+	if options.Papers, err = a.Papers(to); err != nil {
+		return result, err
+	}
+	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too
+	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
+	defer bar.Done()
+	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
+	fill := func(s *sqlite.Store) (err error) {
+		result, err = from.Backup(ctx, s, options)
+		return err
+	}
+	check := func(s *sqlite.Store) error { return engine.VerifyBackup(ctx, s, result) }
+	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: KeepsVirtualClock(health)}, forAudit, fill, check)
 	if errors.Is(err, fs.ErrExist) && forAudit {
 		return result, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",
 			"%q already exists and is not an audit copy, so it was not overwritten; choose another name", to)

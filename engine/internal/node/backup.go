@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"hash"
 	"io"
 	"maps"
@@ -28,66 +27,66 @@ const copyPage = 512
 // officer's id, and the district's title under the empty name.
 const NameKind = "name"
 
-// BackupOptions says how a store is copied.
-type BackupOptions struct {
-	// ForAudit leaves out personal values, papers and secrets.
-	ForAudit bool
-	// Papers receives the papers that it does not have yet, and loses those that the log
-	// says were erased. If it is nil, no papers are copied.
-	Papers store.Papers
-	// Progress, if set, is called from time to time with the number of entries copied and the total.
-	Progress func(done, all int64)
-}
-
-// BackupResult describes a finished copy.
-type BackupResult struct {
-	store.Copy
-	Districts, Cases, Entries int64
-	// Papers is how many papers were copied, not counting those that were there already.
-	Papers int64
-	// Missing is how many papers of cases have no file in either the original or the copy.
-	Missing int64
-	// Sum is the value that [Sum] must return for the copy.
-	Sum [sha256.Size]byte
-}
-
-// Backup copies the store into an empty one: logs and registers up to where they end at
-// one instant, and everything stored with them. It blocks no writer and holds no snapshot,
-// because it reads immutable data in the order of writing. It commits the same changes to
-// the other store, which numbers the cases again.
+// Backup copies the named districts, or the whole store, into an empty one: logs and registers up
+// to where they end at one instant, and everything stored with them. It blocks no writer and holds
+// no snapshot, because it reads immutable data in the order of writing. It commits the same changes
+// to the other store, which numbers the cases again.
 //
 // A value that is erased during the backup is missing from the copy, although its Erased entry
 // may be past the end. In that case the backup continues to the current end of the logs.
-func (n *Node) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
-	c := copier{
-		missing: map[casefile.Commitment]bool{}, Node: n, options: opts, logs: map[string]*copiedLog{},
-		to: New(Config{Store: to, Machines: n.Machines, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true}),
-	}
+func (n *Node) Backup(ctx context.Context, to store.Store, districts []string, opts store.BackupOptions) (store.BackupResult, error) {
+	c, first := n.newCopier(to, districts, opts), register.Epoch{Cause: register.Restored}
 	existing, err := to.Districts(ctx)
 	if err == nil && len(existing) > 0 {
-		err = fmt.Errorf("%w: the destination store already has districts", store.ErrInvalid)
+		err = &OccupiedError{District: existing[0].Name}
+	}
+	if err == nil && opts.Leave {
+		first.Cause, err = register.Joined, n.leave(ctx, districts)
 	}
 	if err == nil {
-		err = c.readStart(ctx)
+		err = c.run(ctx)
 	}
-	for again := true; again && err == nil; {
-		if again, err = c.copyToEnd(ctx); err == nil && again {
-			n.Log.InfoContext(ctx, "values were erased during the copy; copying continues")
-		}
+	if first.Since = c.result.At; err == nil && !opts.ForAudit {
+		err = writeRestoreNote(ctx, to, first)
 	}
-	if err == nil {
-		err = c.finish(ctx)
+	if s, ok := to.(store.CopyMarker); ok && err == nil {
+		err = s.MarkAsCopy(ctx, c.result.Copy)
 	}
 	return c.result, err
 }
 
-// copier is a running backup.
+func (n *Node) newCopier(to store.Store, districts []string, opts store.BackupOptions) *copier {
+	return &copier{
+		missing: map[casefile.Commitment]bool{}, Node: n, districts: districts, options: opts, logs: map[string]*copiedLog{},
+		to: New(Config{Store: to, Machines: n.Machines, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true}),
+	}
+}
+
+// run makes the copy.
+func (c *copier) run(ctx context.Context) error {
+	err := c.readStart(ctx)
+	for again := true; again && err == nil; {
+		if again, err = c.copyToEnd(ctx); err == nil && again {
+			c.Log.InfoContext(ctx, "values were erased during the copy; copying continues")
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return c.finish(ctx)
+}
+
+// names returns the districts that have been copied, sorted.
+func (c *copier) names() []string { return slices.Sorted(maps.Keys(c.logs)) }
+
+// copier is a running backup or restore.
 type copier struct {
 	*Node
-	to      *Node
-	options BackupOptions
-	result  BackupResult
-	logs    map[string]*copiedLog
+	to        *Node
+	districts []string            // nil for all
+	options   store.BackupOptions // its Papers are those that receive
+	result    store.BackupResult
+	logs      map[string]*copiedLog
 	// erased are the Erased entries copied so far.
 	erased []message
 	// notes are read before the logs, because readers write notes before their cursors.
@@ -115,7 +114,7 @@ type copiedCase struct {
 
 // readStart reads the data that must not be newer than the logs.
 func (c *copier) readStart(ctx context.Context) error {
-	districts, err := c.Store.Districts(ctx)
+	districts, err := c.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return err
 	}
@@ -130,10 +129,13 @@ func (c *copier) readStart(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			l.cases[row.Case] = &copiedCase{seqAtStart: row.Seq}
+			l.caseOf(row.Case).seqAtStart = row.Seq
 		}
 	}
 	c.notes, err = c.Store.Notes(ctx, "", "")
+	c.notes = slices.DeleteFunc(c.notes, func(n store.Note) bool {
+		return n.Kind == restoreKind || c.districts != nil && !slices.Contains(c.districts, n.District)
+	})
 	return err
 }
 
@@ -149,17 +151,27 @@ func (c *copier) logOf(district string) *copiedLog {
 	return l
 }
 
+func (l *copiedLog) caseOf(id uuid.UUID) *copiedCase {
+	if l.cases[id] == nil {
+		l.cases[id] = &copiedCase{}
+	}
+	return l.cases[id]
+}
+
 // copyToEnd copies everything up to where it ends now. again reports that values were
 // erased meanwhile.
 func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	if c.result.At, err = c.Trusted(ctx); err != nil {
 		return false, err
 	}
-	districts, err := c.Store.Districts(ctx)
+	districts, err := c.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return false, err
 	}
 	definitions, err := c.Store.ListDefinitions(ctx, 0)
+	if err == nil && c.districts != nil {
+		definitions, err = c.wardDefinitions(ctx, definitions)
+	}
 	if err == nil {
 		err = c.to.Store.PutDefinitions(ctx, definitions)
 	}
@@ -248,7 +260,7 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, total int64) 
 		}
 		last := len(changes) - 1
 		if last < 0 || !changes[last].add(rec, &e) {
-			if len(changes) == copyPage || slices.ContainsFunc(changes, func(o copiedChange) bool { return o.id == rec.Case }) {
+			if len(changes) == copyPage {
 				if err := c.commit(ctx, l, changes, total); err != nil {
 					return err
 				}
@@ -338,7 +350,7 @@ func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
 // seq returns the sequence of the last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit commits changes of different cases to the copy, and checks that they get the same
+// commit commits changes to the copy, and checks that they get the same
 // positions and numbers.
 func (c *copier) commit(ctx context.Context, l *copiedLog, batch []copiedChange, total int64) error {
 	if len(batch) == 0 {
@@ -352,6 +364,7 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, batch []copiedChange,
 	for i := range batch {
 		ch, progress := &batch[i], l.cases[batch[i].id]
 		changes[i] = store.Change{Expect: progress.seq, Since: progress.at, Register: l.Register, Epoch: l.epoch, Row: rows[i], Entries: ch.entries}
+		progress.seq, progress.at = ch.seq(), ch.at
 		if _, _, isChild := rows[i].Number.Parent(); !isChild {
 			changes[i].Row.Number.Count = 0 // the store counts it again
 		}
@@ -362,27 +375,26 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, batch []copiedChange,
 		if err != nil {
 			return err
 		}
-		changes[i].Private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq <= progress.seq || p.Seq > ch.seq() })
+		changes[i].Private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq <= changes[i].Expect || p.Seq > ch.seq() })
 	}
 	out, err := c.to.Store.Commit(ctx, changes)
 	if err != nil {
 		return err
 	}
 	for i := range batch {
-		ch, progress := &batch[i], l.cases[batch[i].id]
+		ch, opens := &batch[i], changes[i].Expect == 0
 		switch {
 		case out[i].Kind != store.Won:
 			why := journal.Differs("copy", out[i].Kind, store.Won)
 			return errors.Join(&store.CorruptError{District: l.Name, Case: ch.id, Seq: ch.seq(), Why: why}, out[i].Err)
 		case out[i].Position != ch.first:
 			return &store.CorruptError{District: l.Name, Case: ch.id, Seq: ch.seq(), Why: journal.Differs("position", ch.first, out[i].Position)}
-		case progress.seq == 0 && out[i].Count != rows[i].Number.Count:
+		case opens && out[i].Count != rows[i].Number.Count:
 			return &store.CorruptError{District: l.Name, Case: ch.id, Seq: 1, Why: journal.Differs("number", rows[i].Number.Count, out[i].Count)}
-		case progress.seq == 0:
+		case opens:
 			c.result.Cases++
 		}
 		c.result.Entries += int64(len(ch.entries))
-		progress.seq, progress.at = ch.seq(), ch.at
 	}
 	if c.options.Progress != nil {
 		c.options.Progress(c.result.Entries, total)
@@ -399,12 +411,7 @@ func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, batch []copiedChan
 	for i := range batch {
 		ch := &batch[i]
 		rows[i] = store.Row{District: l.Name, Case: ch.id, Seq: ch.seq(), At: ch.at}
-		k := l.cases[ch.id]
-		if k == nil {
-			k = &copiedCase{}
-			l.cases[ch.id] = k
-		}
-		if k.seq == 0 || ch.seq() >= k.seqAtStart {
+		if k := l.caseOf(ch.id); k.seq == 0 || ch.seq() >= k.seqAtStart {
 			keys, indexes = append(keys, store.Key{District: l.Name, Case: ch.id}), append(indexes, i)
 		}
 	}
@@ -462,10 +469,8 @@ func (c *copier) finish(ctx context.Context) error {
 			return err
 		}
 		for _, reader := range []string{deliveryReader, correctionReader} {
-			if at := l.cursors[reader]; at > 0 {
-				if err := c.to.Store.SetCursor(ctx, l.Name, reader, 0, at); err != nil {
-					return err
-				}
+			if err := c.moveCursor(ctx, l.Name, reader, l.cursors[reader]); err != nil {
+				return err
 			}
 		}
 	}
@@ -492,7 +497,7 @@ func (c *copier) finish(ctx context.Context) error {
 		}
 	}
 	c.result.ForAudit, c.result.Missing = c.options.ForAudit, int64(len(c.missing))
-	for _, name := range slices.Sorted(maps.Keys(c.logs)) {
+	for _, name := range c.names() {
 		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}
 	if c.Virtual {
@@ -500,15 +505,16 @@ func (c *copier) finish(ctx context.Context) error {
 			return err
 		}
 	}
-	if !c.options.ForAudit {
-		if err := writeRestoreNote(ctx, c.to.Store, register.Epoch{Cause: register.Restored, Since: c.result.At}); err != nil {
-			return err
-		}
-	}
-	if s, ok := c.to.Store.(store.CopyMarker); ok {
-		return s.MarkAsCopy(ctx, c.result.Copy)
-	}
 	return nil
+}
+
+// moveCursor moves a cursor of the copy forward. It has moved before if the district is returning.
+func (c *copier) moveCursor(ctx context.Context, district, reader string, to int64) error {
+	at := cursor{store: c.to.Store, district: district, name: reader}
+	if err := at.load(ctx); err != nil {
+		return err
+	}
+	return at.moveTo(ctx, to)
 }
 
 // copySummaries copies the summaries that match the last copied entry of their case, and
@@ -553,7 +559,10 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 		upTo = l.cursors[summaryReader] // queries read the cases after the cursor themselves
 		c.Log.WarnContext(ctx, "cannot summarise a case", "district", l.Name, "error", err)
 	}
-	return c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, upTo, rows)
+	if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, rows); err != nil {
+		return err
+	}
+	return c.moveCursor(ctx, l.Name, summaryReader, upTo)
 }
 
 // logSum is a digest of a district's register and log.
@@ -566,25 +575,46 @@ func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]by
 	return sha256.Sum256(s.log.Sum(s.register.Sum(append(before[:], district...))))
 }
 
-// Sum returns a digest of all registers and logs as they are read from a store. A correct
-// copy has the sum of its original.
-func Sum(ctx context.Context, s store.Store) (sum [sha256.Size]byte, err error) {
-	districts, err := s.Districts(ctx)
+// read adds the register and the log of a district, up to the ends that d gives.
+func (s logSum) read(ctx context.Context, from store.Store, d store.District) error {
+	for rec, err := range from.Register(ctx, d.Name, 0) {
+		if err != nil {
+			return err
+		}
+		if rec.Position > d.Register {
+			break
+		}
+		s.register.Write(rec.Bytes)
+	}
+	for rec, err := range from.Log(ctx, d.Name, 0) {
+		if err != nil {
+			return err
+		}
+		if rec.Position > d.Log {
+			break
+		}
+		s.log.Write(rec.Bytes)
+	}
+	return nil
+}
+
+// Verify reads the named districts of a copy back, or all of them, and returns ErrDiffers unless
+// their registers and logs are what was copied.
+func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names ...string) error {
+	districts, err := s.Districts(ctx, names...)
+	if err != nil {
+		return err
+	}
+	var sum [sha256.Size]byte
 	for _, d := range districts {
 		one := newLogSum()
-		for rec, err := range s.Register(ctx, d.Name, 0) {
-			if err != nil {
-				return sum, err
-			}
-			one.register.Write(rec.Bytes)
-		}
-		for rec, err := range s.Log(ctx, d.Name, 0) {
-			if err != nil {
-				return sum, err
-			}
-			one.log.Write(rec.Bytes)
+		if err := one.read(ctx, s, d); err != nil {
+			return err
 		}
 		sum = one.chain(sum, d.Name)
 	}
-	return sum, err
+	if sum != copied.Sum {
+		return ErrDiffers
+	}
+	return nil
 }

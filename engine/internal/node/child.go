@@ -175,13 +175,13 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 // runs the child's procedure. It returns zero if there is none yet.
 func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
 	state, err := n.Districts.Get(ctx, req.District)
-	if err == nil && state.Timeline.At(AfterLastRecord(state, from)).Version(req.Procedure) > 0 {
+	if err == nil && !state.HasLeft() && state.Timeline.At(AfterLastRecord(state, from)).Version(req.Procedure) > 0 {
 		return from, nil
 	}
 	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since the register was read
 		state, err = n.Districts.Refresh(ctx, req.District)
 	}
-	if errors.Is(err, ErrNoDistrict) {
+	if errors.Is(err, ErrNoDistrict) || err == nil && state.HasLeft() {
 		return time.Time{}, nil
 	}
 	if err != nil {

@@ -132,16 +132,17 @@ func (n *Node) finishRestore(ctx context.Context) error {
 	return err
 }
 
-// beginEpochs begins an epoch in every district that has not left.
+// beginEpochs begins an epoch in the named districts, or in all. One that has left stays closed, unless
+// the cause is Joined; for the others that cause means Restored.
 //
 // While the clock is in doubt, nobody knows which day's numbers to mark. The epochs are then dated at
 // the trusted instant, which ends sessions and tokens, and others follow when the hold ends.
-func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch) error {
+func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch, names ...string) error {
 	now, isHeld, err := n.instantIn(ctx, s)
 	if err != nil {
 		return err
 	}
-	districts, err := s.Districts(ctx)
+	districts, err := s.Districts(ctx, names...)
 	if err != nil {
 		return err
 	}
@@ -149,18 +150,18 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch)
 		if err := writeRestoreNote(ctx, s, e); err != nil {
 			return err
 		}
-		e.Occasion = "hold since " + e.Since.Format(time.RFC3339Nano)
+		e.Occasion = holdOccasion
 	}
 	var errs errorList
 	n.parallel(len(districts), maxParallelEpochs, func(i int) {
 		_, err := n.beginEpoch(ctx, s, districts[i].Name, e, now, func(state *register.State) bool {
-			return !state.HasLeft() && state.Epoch().Occasion != e.Occasion
+			return (!state.HasLeft() || e.Cause == register.Joined) && state.Epoch().Occasion != e.Occasion
 		})
 		if err != nil {
 			errs.add(err)
 		}
 	})
-	if err = errs.join(); err == nil && !isHeld {
+	if err = errs.join(); err == nil && !isHeld && names == nil {
 		err = s.PutNotes(ctx, trustDistrict, []store.Note{{Kind: restoreKind}})
 	}
 	if err == nil {
@@ -168,6 +169,9 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch)
 	}
 	return err
 }
+
+// holdOccasion is the Occasion of an epoch that begins while the clock is in doubt.
+const holdOccasion = "hold"
 
 // maxParallelEpochs is in how many districts an epoch is begun at a time.
 const maxParallelEpochs = 4
@@ -211,6 +215,9 @@ func (n *Node) beginEpoch(
 			return nil, fmt.Errorf("%q: %w", district, ErrNoDistrict)
 		}
 		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
+		if e.Cause == register.Joined && !state.HasLeft() && state.Epoch().Occasion != holdOccasion {
+			e.Cause = register.Restored
+		}
 		records, err := state.RecordsForEpoch(e, register.CommandLine, calendar.Later(now, ends[0].Last))
 		if err == nil {
 			state, err = registers.Append(ctx, state, records)

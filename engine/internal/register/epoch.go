@@ -74,6 +74,10 @@ func (s *State) Epoch() Epoch {
 // HasLeft reports whether the district is closed, because it is kept in another database now.
 func (s *State) HasLeft() bool { return s.Epoch().Cause == Left }
 
+// HeadBeforeEpochs returns the hash of the last record that is no epoch. A restore or a move does not
+// change it.
+func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }
+
 // SharedUpTo returns the last position up to which a log that was read in an epoch, or before the
 // first for "", is known to agree with this district's, which ends at end.
 func (s *State) SharedUpTo(epoch string, end int64) int64 {

@@ -39,6 +39,8 @@ type State struct {
 	frameworks []frameworkRecord // likewise
 	epochs     []Epoch           // likewise
 	names      Names             // in force
+
+	headBeforeEpochs [32]byte
 }
 
 type calendarRecord struct {
@@ -111,6 +113,9 @@ func (s *State) fold(records []Record) error {
 			s.Virtual = r.Virtual
 		}
 		s.Position, s.At, s.Head = r.Position, r.At, r.Hash
+		if r.Kind != EpochKind {
+			s.headBeforeEpochs = r.Hash
+		}
 	}
 	t, err := s.Timeline.With(s.Position, s.At, s.offset(), changes)
 	if err != nil {

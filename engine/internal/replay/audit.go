@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"hash"
 	"iter"
 	"strconv"
@@ -128,10 +127,10 @@ type audit struct {
 	districtScope
 	verdict             view.Audit
 	machines            map[string]*procedure.Machine // by identity, with the latest wording
-	versions            map[version]bool
-	latest              time.Time // latest instant of all districts
-	now                 time.Time // of the store
-	isVirtual           bool      // the clock on which the store's entries were made
+	versions            map[version]string            // their identities
+	latest              time.Time                     // latest instant of all districts
+	now                 time.Time                     // of the store
+	isVirtual           bool                          // the clock on which the store's entries were made
 	isCopy, isAuditCopy bool
 	archive             seal.Archive // nil without seals
 	cover               view.SealCover
@@ -147,7 +146,7 @@ func newAudit(s Source, d store.District) *audit {
 		Source:        s,
 		districtScope: newDistrictScope(d),
 		machines:      map[string]*procedure.Machine{},
-		versions:      map[version]bool{},
+		versions:      map[version]string{},
 		verdict:       view.Audit{Findings: []view.AuditFinding{}},
 		cover:         view.SealCover{Unsealed: []string{}},
 		fingerprint:   sha256.New(),
@@ -304,8 +303,7 @@ func (a *audit) auditDefinitions() error {
 		case m.Wording != d.Wording:
 			return fail(journal.Differs("wording", d.Wording, m.Wording))
 		}
-		fmt.Fprintf(a.fingerprint, "definition %s %s\n", m.Identity, m.Wording)
-		a.machines[m.Identity], a.versions[version{d.Procedure, d.Version}] = m, true
+		a.machines[m.Identity], a.versions[version{d.Procedure, d.Version}] = m, m.Identity
 	}
 	return nil
 }

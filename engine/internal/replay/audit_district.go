@@ -100,9 +100,14 @@ func (a *audit) auditRegister() error {
 		return a.discrepancy("", int64(len(records)), journal.Unreadable(err))
 	}
 	for _, r := range records { // every version that was put in force must have its definition
-		if r.Kind == string(organisation.ProcedureFact) && r.Body != "" && !a.versions[version{r.Key, r.Body}] {
+		if r.Kind != string(organisation.ProcedureFact) || r.Body == "" {
+			continue
+		}
+		identity := a.versions[version{r.Key, r.Body}]
+		if identity == "" {
 			return a.discrepancy("", r.Position, missingDefinition(r.Key, r.Body))
 		}
+		fmt.Fprintf(a.fingerprint, "definition %s\n", identity)
 	}
 	a.records, a.state = records, state
 	return nil
@@ -132,7 +137,8 @@ var wrongPosition = i18n.Text{VI: "không đúng chỗ trong nhật ký của đ
 // left.
 func (a *audit) auditLog() error {
 	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
-	a.fingerprint.Write(a.state.Head[:])
+	head := a.state.HeadBeforeEpochs() // so that a restore or a move keeps the fingerprint
+	a.fingerprint.Write(head[:])
 	roots := newRootTaker(a.seals)
 	a.times = a.newTimeline()
 	want := int64(1)

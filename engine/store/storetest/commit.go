@@ -181,6 +181,11 @@ var batchChecks = []Check{
 		exactlyOneWins(t, commit(t, s, change("d1", id(1), 1, 1, cmd(3)), change("d1", id(1), 1, 2, cmd(4))), store.Conflict)
 		wantGapless(t, s, "d1", int64(len(journal(t, s, "d1", id(1)))))
 	}},
+	{Name: "a change may follow one of the same case in its batch", Run: func(t testing.TB, s store.Store) {
+		enrol(t, s, "d1")
+		out := win(t, s, change("d1", id(2), 0, 2, cmd(1)), change("d1", id(1), 0, 1, cmd(2)), change("d1", id(2), 2, 1, cmd(3)))
+		same(t, "positions", []int64{out[0].Position, out[1].Position, out[2].Position}, []int64{1, 3, 4})
+	}},
 	{Name: "one command id twice in a batch: one wins", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		exactlyOneWins(t, commit(t, s, change("d1", id(1), 0, 1, cmd(1)), change("d1", id(2), 0, 1, cmd(1))), store.Replayed)

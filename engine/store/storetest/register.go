@@ -53,6 +53,25 @@ var registerChecks = []Check{
 		ok(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(3))}))
 		ok(t, s.Append(ctx, "d2", 1, []store.RegisterRecord{record(2, start)})) // entries of other districts do not matter
 	}},
+	{Name: "a change conflicts in any epoch but its own", Run: func(t testing.TB, s store.Store) {
+		enrol(t, s, "d1", "d2")
+		before := change("d1", id(1), 0, 1, cmd(1))
+		win(t, s, before)
+		epoch := record(2, hour(2))
+		epoch.Kind = store.EpochKind
+		ok(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{epoch, record(3, hour(2))}))
+		ok(t, s.Append(ctx, "d1", 3, []store.RegisterRecord{record(4, hour(2))}))
+		early := change("d1", id(2), 0, 1, cmd(2)) // any other record of that instant would let it pass
+		lost, own := early, change("d1", id(1), 1, 2, cmd(3))
+		lost.Register, lost.Epoch = 4, hour(1)
+		own.Register, own.Epoch = 4, hour(2)
+		wantKind(t, commit(t, s, early)[0], store.Conflict)
+		wantKind(t, commit(t, s, lost)[0], store.Conflict)
+		out := commit(t, s, early, lost, before, own, change("d2", id(3), 0, 1, cmd(4)))
+		for i, want := range []store.OutcomeKind{store.Conflict, store.Conflict, store.Replayed, store.Won, store.Won} {
+			wantKind(t, out[i], want)
+		}
+	}},
 	{Name: "records that run backwards are refused whole", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		wantError(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(5)), record(3, hour(4))}), store.ErrPast)

@@ -1,0 +1,29 @@
+package sqlite
+
+import (
+	"context"
+	"errors"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+var _ store.Atomic = (*Store)(nil)
+
+// Atomically implements [store.Atomic]. The view reads and writes on the writer's connection, so
+// nobody else can write to the file meanwhile.
+func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
+	var failure error // not translated, because it need not be the store's
+	err := s.write(ctx, func(*tx) error {
+		view := newStore(s.path, s.wall)
+		view.conn, view.virtual, view.isView = s.conn, s.virtual, true
+		failure = do(view)
+		return errors.Join(failure, view.closeStatements())
+	})
+	switch {
+	case failure != nil:
+		return failure
+	case err != nil:
+		return err
+	}
+	return s.emptyWAL(ctx) // the view may have erased something
+}

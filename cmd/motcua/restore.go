@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+)
+
+func restoreCmd(a *app) *cobra.Command {
+	var district string
+	c := &cobra.Command{
+		Use:   "restore FILE",
+		Short: a.Say("Khôi phục từ bản sao lưu, hoặc nhận một địa phương từ nơi khác", "Restore a backup, or take in a ward from another database"),
+		Long: a.Say(`Chép bản sao lưu TỆP, cùng giấy tờ trong thư mục motcua-papers cạnh nó, vào cơ sở dữ liệu mới hoặc trống của --db.
+Hoặc xong trọn vẹn, hoặc không ghi gì; bị ngắt giữa chừng thì chạy lại. Không ghi đè dữ liệu nào.
+Với --district chỉ chép một địa phương, vào cơ sở dữ liệu có thể đang có các địa phương khác làm việc; xem motcua backup --help.
+Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, khóa truy cập chờ duyệt lại (token approve).`,
+			`Copy the backup FILE, with the papers in the folder motcua-papers next to it, into the new or empty
+database of --db. The restore is complete or does not happen, so if it is interrupted, run it again.
+It never overwrites data.
+
+With --district it copies one ward, and other wards may be working in the database meanwhile. See
+motcua backup --help for how to move a ward.
+
+Afterwards today's remaining case numbers get a mark, so that none is issued twice. Everybody must
+sign in again, and tokens are suspended until token approve.`),
+		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
+		Args:    cobra.ExactArgs(1),
+		RunE: cli.Interruptible(func(c *cobra.Command, args []string) error {
+			return a.restore(c.Context(), args[0], district)
+		}),
+	}
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Restore this ward only")
+	return c
+}
+
+// restore checks the backup before it opens --db, so that a mistyped name leaves no database behind.
+func (a *app) restore(ctx context.Context, file, district string) error {
+	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+		return cli.BadInput("không có bản sao lưu %q", "there is no backup %q", cli.Redact(file))
+	}
+	from, err := a.open(ctx, file, cli.ReadOnly)
+	if err != nil {
+		return err
+	}
+	defer from.close()
+	if err := from.within(ctx, &district); err != nil {
+		return err
+	}
+	health, err := from.engine.Health(ctx)
+	if err != nil {
+		return err
+	}
+	if health.Backup.ForAudit {
+		return cli.BadInput("%q là bản sao để kiểm tra, thiếu dữ liệu cá nhân: không khôi phục được",
+			"%q is an audit copy without personal values, and cannot be restored", file)
+	}
+	options := engine.BackupOptions{District: district}
+	if options.Papers, err = a.Papers(file); err != nil {
+		return err
+	}
+	papers, err := a.Papers(a.DB)
+	if err != nil {
+		return err
+	}
+	st, err := a.OpenStore(ctx, a.DB, cli.Create, cli.KeepsVirtualClock(health))
+	if err != nil {
+		return err
+	}
+	to, err := a.newSession(ctx, st, papers)
+	if err != nil {
+		return err
+	}
+	defer to.close()
+	bar := a.Progress(-1, a.Say("Khôi phục", "Restoring"))
+	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
+	result, epochs, err := to.engine.Restore(ctx, from.store, options)
+	if bar.Done(); err != nil {
+		return err
+	}
+	doc := cli.DescribeBackup(a.DB, result)
+	doc.Epochs = epochs
+	if district != "" && len(epochs) > 0 && epochs[0].IsLoss() {
+		defer to.advise("Nếu địa phương này còn làm việc ở cơ sở dữ liệu cũ thì hai nơi sẽ cấp trùng số hồ sơ; đóng nơi cũ bằng motcua backup --leave.",
+			"If this ward still works in its old database, both will issue the same case numbers; close it there with motcua backup --leave.")
+	}
+	return a.Print(doc)
+}

@@ -1,0 +1,155 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// printed runs the program, which must succeed, and returns what it prints as JSON.
+func printed[T any](t *testing.T, args ...string) (doc T) {
+	t.Helper()
+	var errs strings.Builder
+	c := exec.CommandContext(t.Context(), "motcua", append(args, "--json", "--lang", "en")...)
+	c.Stderr = &errs
+	out, err := c.Output()
+	if err != nil {
+		t.Fatalf("%v: %v: %s%s", args, err, out, &errs)
+	}
+	must(t, json.Unmarshal(out, &doc))
+	return doc
+}
+
+const movingWard = "phuong-hoan-kiem"
+
+// newWard makes the working directory a new one, with a ward in ward/motcua.db that has one case.
+func newWard(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, folder := range []string{"ward", "out", "back", "home"} {
+		must(t, os.Mkdir(folder, 0o700))
+	}
+	wantOutput(t, 0, "", "district", "load", movingWard, "--db", "ward/motcua.db")
+	receive(t, "ward/motcua.db")
+}
+
+// receiving returns the arguments that open a case with two papers.
+func receiving(t *testing.T, db string) []string {
+	must(t, os.WriteFile("scan.txt", []byte("a scan"), 0o600))
+	return []string{"case", "open", "certified-copy", "--as", "diep", "--district", movingWard, "--set", "requester=Lò Văn Một", "--set", "copies=2",
+		"--doc", "original=scan.txt", "--doc", "copy=scan.txt", "--db", db}
+}
+
+// receive opens a case, and returns its number.
+func receive(t *testing.T, db string) string {
+	t.Helper()
+	return printed[view.Answer](t, receiving(t, db)...).Number
+}
+
+func fingerprint(t *testing.T, db string) string {
+	t.Helper()
+	v := printed[view.Audit](t, "audit", "replay", "--db", db)
+	if v.MissingPapers > 0 || v.Papers == 0 {
+		t.Errorf("%s has %d papers, and lacks %d", db, v.Papers, v.MissingPapers)
+	}
+	return v.Fingerprint
+}
+
+// A ward joins a province that is at work, works there, and returns to the file that it came from.
+func TestAWardJoinsAndLeaves(t *testing.T) {
+	t.Run("SQLite", func(t *testing.T) { wardJoinsAndLeaves(t, "province.db") })
+	t.Run("PostgreSQL", func(t *testing.T) { wardJoinsAndLeaves(t, pgtest.Start(t)) })
+}
+
+func TestCitusTakesInAWard(t *testing.T) { wardJoinsAndLeaves(t, pgtest.CitusDatabase(t)) }
+
+func wardJoinsAndLeaves(t *testing.T, province string) {
+	const own, closed = "ward/motcua.db", "has moved to another database"
+	newWard(t)
+	must(t, os.WriteFile("other.yaml", []byte(`{language: 1, district: other, calendar: vietnam,
+units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrator]}}}, roles: {administrator: [desk]}, procedures: {}}`), 0o600))
+	wantOutput(t, 0, "", "district", "load", "other.yaml", "--db", province)
+	token := printed[view.Token](t, "token", "new", "--as", "diep", "--db", own)
+	before := fingerprint(t, own)
+
+	wantOutput(t, cli.StatusBadInput, "only a ward that is named", "backup", "out/ward.db", "--leave", "--db", own)
+	wantOutput(t, 0, "can only be read here", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
+	wantOutput(t, cli.StatusRejected, closed, receiving(t, own)...)
+	wantOutput(t, cli.StatusBadInput, "name the ward to add", "restore", "out/ward.db", "--db", province)
+	wantOutput(t, 0, "arrived from another database", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, 0, "restored already", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, 0, "goes on working here", "backup", "home/ward.db", "--district", movingWard, "--db", province)
+	if after := fingerprint(t, "home/ward.db"); after != before {
+		t.Errorf("the ward joined with fingerprint %s, and has %s", before, after)
+	}
+	if other := printed[view.District](t, "district", "show", "other", "--db", province); len(other.Epochs) > 0 {
+		t.Errorf("another ward was disturbed: %+v", other.Epochs)
+	}
+	wantOutput(t, 0, "(suspended)", "token", "list", "--db", province)
+	if approved := printed[view.Tokens](t, "token", "approve", token.ID, "--db", province); approved.Tokens[0].IsSuspended {
+		t.Error("the token stays suspended")
+	}
+
+	number := receive(t, province)
+	if !regexp.MustCompile(`-R\d{6}-0001$`).MatchString(number) {
+		t.Errorf("number %s", number)
+	}
+	wantOutput(t, cli.StatusBadInput, "already contains data", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, 0, "", "token", "revoke", token.ID, "--db", province)
+	first := strings.TrimSuffix(number, number[len(number)-len("R123456-0001"):]) + "0001"
+	wantOutput(t, 0, "", "case", "erase", first, "requester", "--as", "diep", "--reason", "asked to", "--db", province)
+	wantOutput(t, 0, "", "backup", "back/ward.db", "--district", movingWard, "--leave", "--db", province)
+	wantOutput(t, cli.StatusRejected, closed, receiving(t, province)...)
+	wantOutput(t, 0, "2 cases", "restore", "back/ward.db", "--db", own)
+	if left, back := fingerprint(t, "back/ward.db"), fingerprint(t, own); left != back || back == before {
+		t.Errorf("the ward left with fingerprint %s, and has %s", left, back)
+	}
+	if v := printed[view.Audit](t, "audit", "replay", "--db", own); v.Erased != 1 {
+		t.Errorf("%d values are erased", v.Erased)
+	}
+	wantOutput(t, 0, "There are no tokens", "token", "list", "--db", own)
+	wantOutput(t, 0, "a scan", "case", "paper", number, "copy", "--db", own)
+	if again := receive(t, own); again == number {
+		t.Errorf("number %s is issued twice", again)
+	}
+
+	wantOutput(t, 0, "", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
+	wantOutput(t, 0, "3 cases", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	receive(t, province)
+	fingerprint(t, province)
+}
+
+// The restore is killed when the journals are written and the summaries are not.
+func TestARestoreThatIsKilledLeavesNothing(t *testing.T) {
+	db := pgtest.Start(t)
+	newWard(t)
+	wantOutput(t, 0, "", "backup", "out/night.db", "--db", "ward/motcua.db")
+	wantOutput(t, 0, "", "migrate", "--db", db)
+	must(t, pgtest.Exec(db, `create function public.pause() returns trigger language plpgsql as 'begin perform pg_sleep(1); return null; end';
+		create trigger pause before insert on motcua.summary execute function public.pause()`))
+	restore := exec.CommandContext(t.Context(), "motcua", "restore", "out/night.db", "--db", db)
+	must(t, restore.Start())
+	must(t, pgtest.Exec(db, `do 'begin
+		while not exists (select from pg_stat_activity where datname = current_database() and wait_event = ''PgSleep'' and pid <> pg_backend_pid()) loop
+			perform pg_stat_clear_snapshot(), pg_sleep(0.01);
+		end loop; end'`))
+	must(t, restore.Process.Kill())
+	if err := restore.Wait(); err == nil {
+		t.Fatal("the restore has finished")
+	}
+	must(t, pgtest.Exec(db, `drop trigger pause on motcua.summary`))
+	must(t, pgtest.Exec(db, `do 'begin
+		assert not exists (select from motcua.district) and not exists (select from motcua.journal) and not exists (select from motcua.definition);
+		end'`))
+	wantOutput(t, 0, "restored from a backup", "restore", "out/night.db", "--db", db)
+	wantOutput(t, 0, "restored already", "restore", "out/night.db", "--db", db)
+	if fingerprint(t, db) != fingerprint(t, "ward/motcua.db") {
+		t.Error("the fingerprint has changed")
+	}
+}

@@ -1,0 +1,314 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// OccupiedError reports that a restore would overwrite a district, or add a whole backup to it.
+type OccupiedError struct {
+	District string
+	// IsOther is true if the backup does not have that district.
+	IsOther bool
+}
+
+func (e *OccupiedError) Error() string {
+	return fmt.Sprintf("the store already has district %q", e.District)
+}
+
+// TiedError reports that a ward cannot leave, because an open case waits for or answers to a case of
+// a district that would stay behind.
+type TiedError struct{ Number, Other string }
+
+func (e *TiedError) Error() string {
+	return fmt.Sprintf("open case %s has a relative in district %q", e.Number, e.Other)
+}
+
+// ErrAhead means that a ward has entries that are dated in the future, which would stop the clock of
+// every district that it joins.
+var ErrAhead = errors.New("the backup is dated in the future")
+
+// ErrDiffers means that a copy was not read back as it was written.
+var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrCorrupt)
+
+// Restore copies the store of another node into this one's in one transaction, verifies it, and begins
+// an epoch in each district. It copies the named districts, or all into an empty store. A district that
+// has left this store goes on from where it was closed.
+//
+// It returns the registers in which an epoch began.
+func (n *Node) Restore(ctx context.Context, from *Node, districts []string, opts store.BackupOptions) (result store.BackupResult, begun []*register.State, err error) {
+	atomic, ok := n.Store.(store.Atomic)
+	if !ok {
+		return result, nil, fmt.Errorf("%w: this kind of store cannot restore in one transaction", store.ErrInvalid)
+	}
+	now, err := n.Now(ctx)
+	if err != nil {
+		return result, nil, err
+	}
+	err = atomic.Atomically(ctx, func(to store.Store) error {
+		c := from.newCopier(to, districts, store.BackupOptions{Papers: n.Papers, Progress: opts.Progress})
+		begun, err = c.restore(ctx, n, now)
+		result = c.result
+		return err
+	})
+	if err != nil || result.IsRepeat {
+		return result, nil, err
+	}
+	n.forget()
+	n.trust.mu.Lock()
+	n.trust.state = unjudged // an old backup looks like long downtime
+	n.trust.mu.Unlock()
+	return result, begun, n.finishRestore(ctx)
+}
+
+// restore is the transaction of [Node.Restore]. owner is the node of the receiving store.
+func (c *copier) restore(ctx context.Context, owner *Node, now time.Time) (begun []*register.State, err error) {
+	hasOthers, err := c.meet(ctx)
+	if err != nil || c.result.IsRepeat {
+		return nil, err
+	}
+	if err := c.run(ctx); err != nil {
+		return nil, err
+	}
+	if hasOthers && !owner.Virtual && c.result.At.Sub(now) >= MaxLeap {
+		return nil, ErrAhead
+	}
+	if err := Verify(ctx, c.to.Store, c.result, c.districts...); err != nil {
+		return nil, err
+	}
+	e, err := c.readRestoreNote(ctx, time.Minute)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return nil, err
+	}
+	if c.districts != nil || e.Cause == register.Joined {
+		e.Cause = register.Joined
+	} else {
+		e.Cause = register.Restored
+	}
+	e.Since, e.Occasion = c.result.At, randomID()
+	receiver := New(Config{Store: c.to.Store, Log: owner.Log, LocalNow: owner.LocalNow, Skew: owner.Skew, Virtual: owner.Virtual})
+	if err := receiver.beginEpochs(ctx, c.to.Store, e, c.districts...); err != nil {
+		return nil, err
+	}
+	for _, name := range c.names() {
+		state, err := receiver.Districts.Refresh(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if !state.HasLeft() {
+			begun = append(begun, state)
+		}
+	}
+	return begun, nil
+}
+
+// meet compares the districts that the receiving store has with those to copy. It prepares to go on
+// with those that have left it, finds out whether this restore has been done before, and refuses
+// anything else. hasOthers reports districts that the restore does not touch.
+func (c *copier) meet(ctx context.Context) (hasOthers bool, err error) {
+	wanted, err := c.Store.Districts(ctx, c.districts...)
+	if err != nil {
+		return false, err
+	}
+	listed, err := c.to.Store.Directory(ctx)
+	if err != nil {
+		return false, err
+	}
+	existing, err := c.to.Store.Districts(ctx, c.districts...)
+	if err != nil {
+		return false, err
+	}
+	var done []string
+	for _, has := range existing {
+		i := slices.IndexFunc(wanted, func(d store.District) bool { return d.Name == has.Name })
+		if i < 0 {
+			return false, &OccupiedError{District: has.Name, IsOther: true}
+		}
+		ours, err := c.Districts.Refresh(ctx, has.Name)
+		if err != nil {
+			return false, err
+		}
+		theirs, err := c.to.Districts.Refresh(ctx, has.Name)
+		if err != nil {
+			return false, err
+		}
+		// An epoch's id is random, so a register that has it descends from the one in which it began.
+		isDescendant := slices.ContainsFunc(ours.Epochs(), func(e register.Epoch) bool { return e.ID == theirs.Epoch().ID })
+		switch {
+		case theirs.HasLeft() && isDescendant && c.districts == nil && ours.Head == theirs.Head && len(wanted) > 1:
+			done = append(done, has.Name) // the backup has it closed, too
+		case theirs.HasLeft() && isDescendant:
+			err = c.resume(ctx, has, theirs)
+		case has.Log == wanted[i].Log && theirs.Position > ours.Position && theirs.HeadBeforeEpochs() == ours.HeadBeforeEpochs():
+			done = append(done, has.Name)
+		default:
+			err = &OccupiedError{District: has.Name}
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	if len(done) == 0 {
+		return len(listed) > len(existing), nil
+	}
+	if c.result.IsRepeat = len(done) == len(wanted); !c.result.IsRepeat {
+		return false, &OccupiedError{District: done[0]}
+	}
+	return false, c.describeRepeat(ctx, wanted)
+}
+
+// describeRepeat fills the result of a restore that has been done before. Equal lengths do not
+// prove that, so it compares the logs.
+func (c *copier) describeRepeat(ctx context.Context, districts []store.District) (err error) {
+	for _, d := range districts {
+		ours, theirs := newLogSum(), newLogSum()
+		if err := errors.Join(ours.read(ctx, c.Store, d), theirs.read(ctx, c.to.Store, d)); err != nil {
+			return err
+		}
+		if ours.chain(c.result.Sum, d.Name) != theirs.chain(c.result.Sum, d.Name) {
+			return &OccupiedError{District: d.Name}
+		}
+		c.result.Sum = ours.chain(c.result.Sum, d.Name)
+		c.result.Districts++
+		c.result.Entries += d.Log
+		for _, err := range store.All(ctx, c.Store, store.Query{District: d.Name}) {
+			if err != nil {
+				return err
+			}
+			c.result.Cases++
+		}
+	}
+	c.result.At, err = c.Trusted(ctx)
+	return err
+}
+
+// resume makes the copy of a district begin where the receiving store's ends.
+func (c *copier) resume(ctx context.Context, has store.District, state *register.State) error {
+	l := c.logOf(has.Name)
+	l.District, l.epoch = has, state.Epoch().At
+	c.result.Entries += has.Log
+	for row, err := range store.All(ctx, c.to.Store, store.Query{District: has.Name}) {
+		if err != nil {
+			return err
+		}
+		l.caseOf(row.Case).seq, l.caseOf(row.Case).at = row.Seq, row.At
+		c.result.Cases++
+	}
+	notes, err := c.to.Store.Notes(ctx, "", "")
+	if err != nil {
+		return err
+	}
+	// What the ward has deleted meanwhile, such as a token or a name, must not return. Children that
+	// others have asked of it still wait.
+	notes = slices.DeleteFunc(notes, func(n store.Note) bool { return n.District != has.Name || n.Kind == deferredChildKind })
+	for i := range notes {
+		notes[i].Value = nil
+	}
+	if err := c.to.Store.PutNotes(ctx, has.Name, notes); err != nil {
+		return err
+	}
+	return l.sum.read(ctx, c.Store, has)
+}
+
+// wardDefinitions returns those of all that the copied districts have run, with the children that they
+// were compiled against. It leaves out what the receiving store has in any wording, so that a ward does
+// not reword the procedures of the province that it joins.
+func (c *copier) wardDefinitions(ctx context.Context, all []store.Definition) (wanted []store.Definition, err error) {
+	isNeeded := map[versionKey]bool{}
+	for _, name := range c.districts {
+		records, err := c.Districts.Records(ctx, name, 0)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range records {
+			if version, err := strconv.Atoi(r.Body); err == nil && r.Kind == string(organisation.ProcedureFact) {
+				isNeeded[versionKey{r.Key, version}] = true
+			}
+		}
+	}
+	existing, err := c.to.Store.ListDefinitions(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	for i, d := range slices.Backward(all) {
+		if !isNeeded[versionKey{d.Procedure, versionOf(d)}] || slices.ContainsFunc(existing, func(o store.Definition) bool { return o.Identity == d.Identity }) {
+			continue
+		}
+		wanted = append(wanted, d)
+		m, err := c.Machines.Get(ctx, d.Identity)
+		if err != nil {
+			return nil, err
+		}
+		for _, child := range childProcedures(m) {
+			for _, earlier := range all[:i] {
+				if earlier.Procedure == child {
+					isNeeded[versionKey{child, versionOf(earlier)}] = true
+				}
+			}
+		}
+	}
+	slices.Reverse(wanted)
+	if err := checkLocked(existing, wanted); err != nil || len(existing) == 0 {
+		return wanted, err
+	}
+	together := slices.Concat(existing, wanted)
+	for i := len(existing); i < len(together); i++ { // its children may be other versions there
+		if m, err := Compile(together, i); err != nil || m.Identity != together[i].Identity {
+			return nil, &LockedError{Procedure: together[i].Procedure, Version: versionOf(together[i])}
+		}
+	}
+	return wanted, nil
+}
+
+// leave closes districts for good, unless a *TiedError forbids it.
+func (n *Node) leave(ctx context.Context, districts []string) error {
+	for _, name := range districts {
+		if n.hasLeft(ctx, name) {
+			continue
+		}
+		for row, err := range store.All(ctx, n.Store, store.Query{District: name, Status: store.Open}) {
+			if err == nil {
+				err = checkUntied(&row, districts)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	for _, name := range districts {
+		if _, err := n.BeginEpoch(ctx, name, register.Left); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkUntied returns a *TiedError if an open case has a parent, or a child that has not answered,
+// outside some districts.
+func checkUntied(row *store.Row, districts []string) error {
+	c, _, err := record.DecodeCase(row)
+	if err != nil {
+		return err
+	}
+	others := []string{c.Parent.District}
+	for _, child := range c.Children {
+		if child.Outcome == "" {
+			others = append(others, child.District)
+		}
+	}
+	for _, other := range others {
+		if other != "" && !slices.Contains(districts, other) {
+			return &TiedError{Number: row.Number.String(), Other: other}
+		}
+	}
+	return nil
+}
