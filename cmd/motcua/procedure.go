@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -15,7 +16,8 @@ func procedureCmd(a *app) *cobra.Command {
 }
 
 func procedureShowCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	expanded := false
+	c := &cobra.Command{
 		Use:     "show FILE|NAME",
 		Short:   a.Say("Xem một thủ tục", "Show a procedure"),
 		Example: "  motcua procedure show birth-registration",
@@ -25,9 +27,15 @@ func procedureShowCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if expanded {
+				text := string(source.Format(r.definition))
+				return a.PrintEither(map[string]string{"procedure": r.machine.Name, "expanded": text}, text)
+			}
 			return a.Print(view.NewProcedure(r.machine, r.definition))
 		},
 	}
+	a.Flags(c).Add(&expanded, "--expanded", "in tệp ở dạng đầy đủ, với mọi điều mà mẫu thêm vào", "Print the file in the long form, with all that its template adds")
+	return c
 }
 
 func procedureGraphCmd(a *app) *cobra.Command {

@@ -1,10 +1,13 @@
 package calendar
 
 import (
+	"cmp"
 	"fmt"
 	"math"
-	"strconv"
+	"math/big"
+	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -24,31 +27,35 @@ const CutOffMidnight = -1
 
 // unitSpellings lists the units in which a limit may be written.
 var unitSpellings = []struct {
-	one, many string
-	unit      Unit
-	times     int64
+	one, many, vi string
+	unit          Unit
+	times         int64
 }{
-	{"working day", "working days", WorkingDay, 1},
-	{"working hour", "working hours", WorkingMinute, 60},
-	{"working minute", "working minutes", WorkingMinute, 1},
-	{"day", "days", Day, 1},
-	{"week", "weeks", Day, 7},
-	{"month", "months", Month, 1},
-	{"year", "years", Month, 12},
-	{"hour", "hours", Minute, 60},
-	{"minute", "minutes", Minute, 1},
+	{"working day", "working days", "ngày làm việc", WorkingDay, 1},
+	{"working hour", "working hours", "giờ làm việc", WorkingMinute, 60},
+	{"working minute", "working minutes", "phút làm việc", WorkingMinute, 1},
+	{"day", "days", "ngày", Day, 1},
+	{"week", "weeks", "tuần", Day, 7},
+	{"month", "months", "tháng", Month, 1},
+	{"year", "years", "năm", Month, 12},
+	{"hour", "hours", "giờ", Minute, 60},
+	{"minute", "minutes", "phút", Minute, 1},
 }
 
-// ParseLimit parses a limit such as "3 working days" or "same day cut-off 15:00". The
-// error is an *InputError.
+// ParseLimit parses a limit in English or Vietnamese, such as "3 working days", "same day
+// cut-off 15:00", "04 giờ làm việc", "0,5 ngày" or "1/4 ngày". The error is an *InputError.
+//
+// A fraction of a day is counted in minutes, rounded up. A working day has 8 office hours. So
+// has any day when the amount is less than one, because nobody can use the night for it. Above
+// that, a plain day has 24 hours: "1,5 ngày" is 36 hours. Months have no fractions.
 func ParseLimit(s string) (Limit, error) {
-	body, cut, hasCut := strings.Cut(s, " cut-off ")
+	body, cut, hasCut := strings.Cut(strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ").Replace(s), " cut-off ")
 	l := Limit{N: 1, Unit: SameDay}
-	if body != "same day" {
+	if body != "same day" && !strings.EqualFold(body, "trong ngày") {
 		digits, word, _ := strings.Cut(body, " ")
 		var ok bool
 		if l, ok = parseAmount(digits, word); !ok {
-			return Limit{}, inputError("thời hạn %q không đọc được; viết như «3 working days», «8 working hours», «same day cut-off 15:00»",
+			return Limit{}, inputError("thời hạn %q không đọc được; viết như «3 ngày làm việc», «0,5 ngày», «8 giờ làm việc», «trong ngày giờ chốt 15:00»",
 				"invalid limit %q; write it like «3 working days», «8 working hours» or «same day cut-off 15:00»", s)
 		}
 	}
@@ -62,16 +69,58 @@ func ParseLimit(s string) (Limit, error) {
 }
 
 func parseAmount(digits, word string) (Limit, bool) {
-	n, err := strconv.ParseInt(digits, 10, 64)
-	if err != nil || digits[0] == '+' || digits[0] == '-' {
+	n, ok := parseNumber(digits)
+	if !ok {
 		return Limit{}, false
 	}
 	for _, w := range unitSpellings {
-		if (word == w.one || word == w.many) && n <= math.MaxInt64/w.times {
-			return Limit{N: n * w.times, Unit: w.unit}, true
+		if word == w.one || word == w.many || strings.EqualFold(word, w.vi) {
+			return limitOf(n.Mul(n, big.NewRat(w.times, 1)), w.unit)
 		}
 	}
 	return Limit{}, false
+}
+
+var (
+	numberForm = regexp.MustCompile(`^([0-9]{1,19})(?:[.,]([0-9]{1,3})|/([0-9]{1,2}))?$`)
+	// groupedForm matches what may be thousands as well as decimals, such as 1.825.
+	groupedForm  = regexp.MustCompile(`^0*[1-9][0-9]*[.,][0-9]{3}$`)
+	fractionSign = strings.NewReplacer("½", "1/2", "¼", "1/4", "¾", "3/4")
+)
+
+// parseNumber parses "7", "07", "7,5", "7.5", "1/4" or "½".
+func parseNumber(s string) (*big.Rat, bool) {
+	if utf8.RuneCountInString(s) == 1 { // "1½" must not become 11/2
+		s = fractionSign.Replace(s)
+	}
+	m := numberForm.FindStringSubmatch(s)
+	if m == nil || groupedForm.MatchString(s) {
+		return nil, false
+	}
+	over, _ := new(big.Int).SetString(m[1]+m[2], 10)
+	under, _ := new(big.Int).SetString(cmp.Or(m[3], "1"+strings.Repeat("0", len(m[2]))), 10)
+	if under.Sign() == 0 {
+		return nil, false
+	}
+	return new(big.Rat).SetFrac(over, under), true
+}
+
+// limitOf returns the limit of n units, by the rule for fractions of [ParseLimit].
+func limitOf(n *big.Rat, unit Unit) (Limit, bool) {
+	minutes := int64(1)
+	switch {
+	case n.IsInt() || unit.isDuration():
+	case unit == Month:
+		return Limit{}, false
+	case unit == WorkingDay || n.Cmp(big.NewRat(1, 1)) < 0:
+		unit, minutes = WorkingMinute, 8*60
+	default:
+		unit, minutes = Minute, minutesPerDay
+	}
+	n.Mul(n, big.NewRat(minutes, 1))
+	whole, rest := new(big.Int).QuoRem(n.Num(), n.Denom(), new(big.Int))
+	whole.Add(whole, big.NewInt(int64(rest.Sign())))
+	return Limit{N: whole.Int64(), Unit: unit}, whole.IsInt64()
 }
 
 // ParseCutOff parses "00:00" to "23:59" into a value for Limit.CutOff.
@@ -240,6 +289,9 @@ func (u Unit) Kind() Kind { return u.info().kind }
 
 // isDuration reports whether the unit measures time rather than counting dates.
 func (u Unit) isDuration() bool { return u == WorkingMinute || u == Minute }
+
+// IsWorkingTime reports whether the unit counts only the time in which offices are open.
+func (u Unit) IsWorkingTime() bool { return u.Kind() == OpenDays || u == WorkingMinute }
 
 // Counting describes in one sentence how the unit is counted.
 func (u Unit) Counting() i18n.Text { return u.info().counting }

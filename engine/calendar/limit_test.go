@@ -33,12 +33,27 @@ func TestParseLimit(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{
-		"", "3", "days", "0 days", "-1 days", "+3 days", "3.5 days", "3  days", " 3 days", "3 days ", "3 Days", "3 working", "three days",
+		"", "3", "days", "0 days", "-1 days", "+3 days", "1.5 months", "1.825 ngày", "1/0 ngày", "1½ ngày", "0,0 ngày", "0,5 ngày cut-off 15:00", "3  days", " 3 days", "3 days ", "3 Days", "3 working", "three days",
 		"99999999999999999999 days", "9223372036854775807 weeks", "same days", "1 same day", "3 days cut-off 24:00", "3 days cut-off 9:00",
 		"3 days cut-off 15:60", "3 hours cut-off 15:00", "3 working hours cut-off 15:00", "3 days cut-off 15:00 cut-off 15:00", "until x",
 	} {
 		if l, err := calendar.ParseLimit(bad); !refused(err) {
 			t.Errorf("%q: %+v %v, want it refused", bad, l, err)
+		}
+	}
+}
+
+func TestLimitsAsOfficesWriteThem(t *testing.T) {
+	for in, want := range map[string]string{
+		"3 ngày làm việc": "3 working days", "07 Ngày": "7 days", "1,0 ngày": "1 day", "04 giờ": "4 hours", "112 giờ làm việc": "112 working hours",
+		"2 tuần": "14 days", "1,5 năm": "18 months", "0,5 giờ làm việc": "30 working minutes",
+		"Trong ngày": "same day", "trong ngày, giờ chốt 15:00": "same day cut-off 15:00",
+		"0,5 ngày": "4 working hours", "0.5 working days": "4 working hours", "1/4 ngày": "2 working hours", "½ ngày làm việc": "4 working hours",
+		"0,125 ngày": "1 working hour", "0,33 ngày": "159 working minutes", "010/08 ngày làm việc": "10 working hours",
+		"22,25 ngày làm việc": "178 working hours", "7.5 ngày": "180 hours",
+	} {
+		if got := limit(t, in); got != limit(t, want) {
+			t.Errorf("%q is %v, want %s", in, got, want)
 		}
 	}
 }
@@ -54,6 +69,9 @@ func TestLimitTextRoundTrips(t *testing.T) {
 		}
 		if got, err := calendar.ParseLimit(l.String()); err != nil || got != l {
 			t.Fatalf("%q: %+v %v, want %+v", l.String(), got, err, l)
+		}
+		if got, err := calendar.ParseLimit(l.Text().VI); err != nil || got != l {
+			t.Fatalf("%q: %+v %v, want %+v", l.Text().VI, got, err, l)
 		}
 	})
 }

@@ -22,6 +22,7 @@ const (
 	wantChildren  = "nhiều nhất 64 hồ sơ thành phần | at most 64 child cases"
 	wantSuppliers = "nhiều nhất 64 thủ tục | at most 64 procedures"
 	wantLimit     = "thời hạn như «5 working days» | a limit such as «5 working days»"
+	wantShared    = "tên của thời hạn hoặc bước có thời hạn riêng | the name of a clock or a step with a limit of its own"
 	wantKind      = "cùng loại với thời hạn, không có cut-off | the same kind of unit as the limit, without a cut-off"
 	wantPercent   = "1% đến 100%, không dùng cho months, years, same day, until | 1% to 100%, and not with months, years, same day or until"
 	wantDateField = "trường kiểu date hoặc instant | a field of type date or instant"

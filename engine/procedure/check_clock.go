@@ -1,7 +1,9 @@
 package procedure
 
 import (
+	"math"
 	"slices"
+	"strconv"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -120,55 +122,43 @@ var unitLengths = map[calendar.Unit]int64{
 	calendar.Minute:        5,
 }
 
-// lengthOf returns the length of l on the scale of unitLengths. It caps the count at 2³⁰, so
-// that sums fit in 64 bits.
-func lengthOf(l calendar.Limit) int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
+// Length returns a number by which limits of any kind can be roughly ordered. It is 0 for an
+// until. It caps the count at 2³⁰, so that sums fit in 64 bits.
+func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 
-// checkDesignedPaths checks that the longest designed path under each clock fits the clock's
-// limit (C35). A designed path visits no state twice and uses no return, no move of everywhere
-// and no move that extends the clock. Each state counts with its full allowance.
+// checkDesignedPaths warns if the longest designed path under a clock exceeds the clock's limit
+// (C35). A designed path visits no state twice and uses no return, no move of everywhere and no
+// move that extends the clock. Each state counts with its full allowance.
 //
-// An excess within one kind of limit is an error. An excess that appears only across kinds, or
-// only with the time spent waiting for an agency, a child or a date, is a warning.
+// It is no error, because published procedures do it. The clock binds all the same.
 func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
 	for i, k := range c.m.Clocks {
 		for index, l := range k.Within.Limits {
 			if l.Limit.Until != "" || l.Limit.Check() != nil {
 				continue
 			}
-			search := pathSearch{g: g, clock: k, span: spans[i], index: index, limit: l.Limit.Limit}
-			if !c.reportLongPath(&search, true) && !c.reportLongPath(&search, false) && search.steps > maxSteps {
-				c.warn("C35", "clocks."+k.Name+".within", k.Name)
+			w := pathSearch{def: c.def, g: g, clock: k, span: spans[i], index: index, limit: l.Limit}
+			for _, s := range w.starts() {
+				w.visit(s, 0)
+			}
+			switch path := "clocks." + k.Name + ".within"; {
+			case w.steps > maxSteps:
+				c.warn("C35", path, k.Name)
+			case w.longest > w.lengthOf(w.limit):
+				c.warn("C35", path, w.bestText(), w.lengthText(), k.Name, w.limit.Text().String())
 			}
 		}
 	}
 }
 
-// reportLongPath runs the search. If the longest path exceeds the limit, it records a C35 and
-// returns true.
-func (c *compiler) reportLongPath(w *pathSearch, strict bool) bool {
-	w.strict, w.steps, w.longest, w.best = strict, 0, 0, nil
-	for _, s := range w.starts() {
-		w.visit(s, 0)
-	}
-	if w.steps > maxSteps || w.longest <= lengthOf(w.limit) {
-		return false
-	}
-	c.add(Fault{
-		Code: "C35", Path: "clocks." + w.clock.Name + ".within", Warning: !strict,
-		Args: []string{w.bestText(), w.lengthText(), w.clock.Name, w.limit.Text().String()},
-	})
-	return true
-}
-
 // pathSearch is a depth-first search for the longest designed path under one limit of a clock.
 type pathSearch struct {
-	g      *graph
-	clock  *Clock
-	span   clockSpan
-	index  int // of limit among the clock's limits
-	limit  calendar.Limit
-	strict bool // count only limits of the clock's kind, and no waits but those for the applicant
+	def   *Definition
+	g     *graph
+	clock *Clock
+	span  clockSpan
+	index int // of limit among the clock's limits
+	limit Limit
 
 	steps   int
 	path    []int // the states being visited
@@ -192,33 +182,57 @@ func (w *pathSearch) visit(s int, length int64) {
 		return
 	}
 	w.path = append(w.path, s)
-	if length += w.stateLength(s); length > w.longest {
+	if length += w.lengthOf(w.stateLimit(s)); length > w.longest {
 		w.longest, w.best = length, slices.Clone(w.path)
 	}
 	for _, e := range w.g.out[s] {
 		on := w.clock.isOnAfter(w.g.states[e.to], true)
 		extends := slices.ContainsFunc(e.move.Extends, func(x Extension) bool { return x.Clock == w.clock.Name })
-		if on && !e.branch.SendsBack && !e.move.everywhere && !extends && !slices.Contains(w.path, e.to) {
+		if on && !e.branch.SendsBack && !e.move.everywhere && !extends && !slices.Contains(w.path, e.to) && w.canTake(e) {
 			w.visit(e.to, length)
 		}
 	}
 	w.path = w.path[:len(w.path)-1]
 }
 
-// stateLength returns the largest allowance of a state. It is 0 while the clock is paused, and
-// for an until or a stated wait.
-func (w *pathSearch) stateLength(s int) int64 {
+// canTake reports whether a branch can be chosen in a case that has this limit of the clock.
+func (w *pathSearch) canTake(e edge) bool {
+	for i := range e.move.Branches {
+		b := &e.move.Branches[i]
+		if b.path == e.branch.path {
+			break
+		}
+		if b.When != nil && b.When.source() == w.clock.Within.Limits[w.index].When.source() {
+			return false // that branch is taken first
+		}
+	}
+	return !w.isFalse(e.move.When) && !w.isFalse(e.branch.When)
+}
+
+// isFalse reports whether g is the guard of an earlier limit of the clock.
+func (w *pathSearch) isFalse(g *Guard) bool {
+	return g != nil && slices.ContainsFunc(w.clock.Within.Limits[:w.index], func(k GuardedLimit) bool { return k.When.source() == g.source() })
+}
+
+// lengthOf returns the length of l. Under a clock that counts weekends too, 8 working hours are
+// one of its days, so that fractions of a day add up as they were published.
+func (w *pathSearch) lengthOf(l Limit) int64 {
+	if l.Unit == calendar.WorkingMinute && !w.limit.Unit.IsWorkingTime() {
+		return l.Length() / 7 * 5
+	}
+	return l.Length()
+}
+
+// stateLimit returns the largest limit of a state. It is zero while the clock is paused, for a
+// stated wait, and for a state that shares a limit which is counted elsewhere.
+func (w *pathSearch) stateLimit(s int) (most Limit) {
 	state := w.g.states[s]
-	if slices.Contains(w.clock.PausedIn, state.Name) {
-		return 0
+	if slices.Contains(w.clock.PausedIn, state.Name) || w.def.state(state.Name).Within.As != "" {
+		return most
 	}
-	if w.strict && state.WaitsFor != "" && state.WaitsFor != WaitsForApplicant {
-		return 0
-	}
-	var most int64
 	for _, l := range w.compatibleLimits(state.Within.Limits) {
-		if l.Until == "" && (!w.strict || l.Unit.Kind() == w.limit.Unit.Kind()) {
-			most = max(most, lengthOf(l.Limit))
+		if w.lengthOf(l) > w.lengthOf(most) {
+			most = l
 		}
 	}
 	return most
@@ -235,8 +249,7 @@ func (w *pathSearch) compatibleLimits(limits []GuardedLimit) []Limit {
 		if guard == clockGuard && guard != "" {
 			return []Limit{l.Limit}
 		}
-		isFalse := slices.ContainsFunc(w.clock.Within.Limits[:w.index], func(k GuardedLimit) bool { return k.When.source() == guard })
-		if !isFalse {
+		if !w.isFalse(l.When) {
 			all = append(all, l.Limit)
 		}
 	}
@@ -257,16 +270,26 @@ func (w *pathSearch) bestText() string {
 	return i18n.Join(steps, " → ").String()
 }
 
-// lengthText formats the length of the longest path in the clock's unit, rounded up.
+// lengthText formats the length of the longest path in the clock's unit, rounded up. It is an
+// estimate if the path mixes working days, plain days and months.
 func (w *pathSearch) lengthText() string {
 	unit := w.limit.Unit
 	if unit == calendar.SameDay {
 		unit = calendar.WorkingDay
 	}
-	n := (w.longest + unitLengths[unit] - 1) / unitLengths[unit]
-	t := calendar.Limit{N: n, Unit: unit}.Text()
-	if !w.strict {
-		t.VI, t.EN = "khoảng "+t.VI, "about "+t.EN
+	one := unitLengths[unit]
+	t := calendar.Limit{N: (w.longest + one - 1) / one, Unit: unit}.Text()
+	estimated := slices.ContainsFunc(w.best, func(s int) bool {
+		u := w.stateLimit(s).Unit
+		return u != 0 && u != calendar.WorkingMinute && (u.IsWorkingTime() != unit.IsWorkingTime() || (u == calendar.Month) != (unit == calendar.Month))
+	})
+	switch {
+	case estimated:
+		t = i18n.Textf("khoảng %s", "about %s", t)
+	case w.longest%one != 0 && (unit == calendar.WorkingDay || unit == calendar.Day):
+		n := i18n.Number(strconv.FormatFloat(math.Ceil(float64(w.longest)*100/float64(one))/100, 'f', -1, 64))
+		days := calendar.Limit{N: 2, Unit: unit}.Text()
+		t = i18n.Text{VI: n.VI + days.VI[1:], EN: n.EN + days.EN[1:]}
 	}
 	return t.String()
 }
@@ -274,6 +297,9 @@ func (w *pathSearch) lengthText() string {
 // checkAllowance checks each limit of a clock or state (C04), and that all but the last have a
 // guard (C15).
 func (c *compiler) checkAllowance(path string, a AllowanceDef) {
+	if a.As != "" {
+		return // checked where it is written
+	}
 	n := len(a.Limits)
 	if n > 0 && !a.Reason.IsZero() {
 		c.fault("C04", path, a.Reason.String(), wantLimit)

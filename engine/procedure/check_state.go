@@ -57,7 +57,9 @@ func (c *compiler) checkOpenState(path string, s *StateDef) {
 	if !complete {
 		c.fault("C06", path)
 	}
-	if complete && !waits && len(s.Within.Limits) == 0 {
+	if s.Within.As != "" && len(s.Within.Limits) == 0 {
+		c.fault("C04", path+".within", s.Within.As, wantShared)
+	} else if complete && !waits && len(s.Within.Limits) == 0 {
 		c.fault("C07", path+".within")
 	}
 	if s.Owner != "" {

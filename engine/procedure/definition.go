@@ -21,7 +21,7 @@ type Definition struct {
 	Language     int         // key language
 	Name         string      // key procedure
 	Version      int         // key version
-	Code         string      // key code
+	Code         string      // key code; several are joined by ", "
 	Title        i18n.Text   // key title
 	Legal        Legal       // key legal
 	Fee          i18n.Text   // key fee
@@ -87,6 +87,9 @@ type ClockDef struct {
 type AllowanceDef struct {
 	Limits []LimitDef
 	Reason i18n.Text
+	// As names the clock or state whose limits a state shares, and Limits is then a copy of
+	// those. The state adds nothing to the length of a designed path.
+	As string
 }
 
 // LimitDef is one item of within. When is the source of its guard, or "".
@@ -193,7 +196,7 @@ func (d *Definition) field(name string) *Field {
 }
 
 // isSet reports whether the key within is present.
-func (a AllowanceDef) isSet() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() }
+func (a AllowanceDef) isSet() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() || a.As != "" }
 
 // hasUntil reports whether one of the limits is an until.
 func (a AllowanceDef) hasUntil() bool {
@@ -203,7 +206,7 @@ func (a AllowanceDef) hasUntil() bool {
 // isUnreadable reports whether the allowance or one of its limits is missing. That is reported
 // elsewhere, and leaves its kind unknown.
 func (a AllowanceDef) isUnreadable() bool {
-	return !a.isSet() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
+	return len(a.Limits) == 0 && a.Reason.IsZero() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
 }
 
 // sendsBack reports whether the move or one of its branches is marked sends_back.

@@ -304,8 +304,8 @@ var messages = map[string]i18n.Text{
 		VI: "chưa giao đủ những gì «{0}» cần khi mở, hoặc khác kiểu; sửa with",
 	},
 	"C35": {
-		EN: "designed path «{0}» takes «{1}», more than clock «{2}» allows «{3}»; shorten a step",
-		VI: "đường thiết kế «{0}» dài «{1}», quá «{3}» của thời hạn «{2}»; rút ngắn một bước",
+		EN: "designed path «{0}» takes «{1}», more than clock «{2}» allows «{3}»; the clock binds, so shorten a step if you may",
+		VI: "đường thiết kế «{0}» dài «{1}», quá «{3}» của thời hạn «{2}»; hồ sơ vẫn phải xong trong thời hạn ấy, nên rút ngắn một bước nếu được",
 	},
 	"C36": {
 		EN: "this is never used; remove it",

@@ -136,10 +136,10 @@ C21 states.draft.moves.escalate.after [promised] [open → check → consult →
 
 func TestFaultsOfLength(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"offices alone take longer", func(d *Definition) { d.stateDef("sign").Within = within("40 days") }, `
-C35 clocks.legal.within [check → consult → draft → sign] [46 days] [legal] [30 days]
-C35 clocks.legal.within [check → consult → draft → sign] [46 days] [legal] [45 days]`},
-		{"with the child they take longer", func(d *Definition) { d.stateDef("consult").Within = within("25 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [about 33 days] [legal] [30 days]`},
+		{"a step takes longer", func(d *Definition) { d.stateDef("sign").Within = within("40 days") }, `
+C35W clocks.legal.within [check → consult → draft → sign] [58 days] [legal] [30 days]
+C35W clocks.legal.within [check → consult → draft → sign] [58 days] [legal] [45 days]`},
+		{"with the child they take longer", func(d *Definition) { d.stateDef("consult").Within = within("25 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [33 days] [legal] [30 days]`},
 		{"across kinds they take longer", func(d *Definition) { d.stateDef("sign").Within = within("20 working days") }, `
 C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] [legal] [30 days]
 C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] [legal] [45 days]`},
@@ -147,7 +147,7 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 			d.stateDef("consult").Within = within("25 days")
 			d.moveDef("check", "plan").Extends = []Extension{{"legal", Limit{Limit: calendar.Limit{N: 15, Unit: calendar.Day}}}}
 		}, ""},
-		{"as long as the clock is not longer", func(d *Definition) { d.stateDef("sign").Within = within("24 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [about 42 days] [legal] [30 days]`},
+		{"as long as the clock is not longer", func(d *Definition) { d.stateDef("sign").Within = within("24 days") }, `C35W clocks.legal.within [check → consult → draft → sign] [42 days] [legal] [30 days]`},
 		{"a date on the way is named", func(d *Definition) {
 			d.stateDef("sign").Within = within("25 days")
 			d.moveDef("check", "plan").Choose[0].To = "sign"
@@ -157,20 +157,26 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 			d.moveDef("check", "extend").To = "consult"
 			d.moveDef("check", "extend").Extends = nil
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "inspect_on"}, Need{Name: "proposal"})
-		}, `C35 clocks.legal.within [check → consult → inspect (excluding the wait until inspect_on) → draft → sign] [31 days] [legal] [30 days]`},
+		}, `C35W clocks.legal.within [check → consult → inspect (excluding the wait until inspect_on) → draft → sign] [32 days] [legal] [30 days]`},
 		{"limits under one guard are compared with each other", func(d *Definition) {
 			d.stateDef("sign").Within = AllowanceDef{Limits: []LimitDef{{When: "data.remote", Limit: lim("39 days")}, {Limit: lim("24 days")}}}
 		}, `
-C35W clocks.legal.within [check → consult → draft → sign] [about 42 days] [legal] [30 days]
-C35W clocks.legal.within [check → consult → draft → sign] [about 57 days] [legal] [45 days]`},
+C35W clocks.legal.within [check → consult → draft → sign] [42 days] [legal] [30 days]
+C35W clocks.legal.within [check → consult → draft → sign] [57 days] [legal] [45 days]`},
 		{"the larger one under another guard", func(d *Definition) {
 			d.stateDef("sign").Within = AllowanceDef{Limits: []LimitDef{{When: "data.floors > 1", Limit: lim("39 days")}, {Limit: lim("24 days")}}}
 		}, `
-C35 clocks.legal.within [check → consult → draft → sign] [45 days] [legal] [30 days]
-C35W clocks.legal.within [check → consult → draft → sign] [about 57 days] [legal] [45 days]`},
+C35W clocks.legal.within [check → consult → draft → sign] [57 days] [legal] [30 days]
+C35W clocks.legal.within [check → consult → draft → sign] [57 days] [legal] [45 days]`},
 		{"the guarded limit is too short by itself", func(d *Definition) {
 			d.Clocks[0].Within.Limits[0].Limit = lim("7 days")
-		}, `C35 clocks.legal.within [check → consult → draft → sign] [8 days] [legal] [7 days]`},
+		}, `C35W clocks.legal.within [check → consult → draft → sign] [20 days] [legal] [7 days]`},
+		{"a branch is held only to its own limit", func(d *Definition) {
+			d.Clocks[0].Within.Limits[0] = LimitDef{When: "data.floors > 9", Limit: lim("60 days")}
+			d.Clocks[0].Within.Limits[1].Limit = lim("30 days")
+			d.stateDef("consult").Within = within("40 days")
+			d.moveDef("check", "plan").Choose = []BranchDef{{When: "data.floors > 9", To: "consult"}, {To: "inspect"}}
+		}, ""},
 	})
 }
 

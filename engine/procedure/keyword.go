@@ -124,3 +124,6 @@ var reservedEvents = []string{
 	OpenEvent, ClaimEvent, ReleaseEvent, AssignEvent, ForwardEvent, NoteEvent, ResumeEvent, HandBackEvent, TakeBackEvent,
 	EraseEvent, AnswerEvent, ChildEndedEvent, ParentEndedEvent, ChildNotifiedEvent, RecomputeEvent, "loop_policy",
 }
+
+// IsReservedEvent reports whether name belongs to a built-in event, so that no move may have it.
+func IsReservedEvent(name string) bool { return slices.Contains(reservedEvents, name) }

@@ -17,6 +17,9 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	if n.kind == listNode {
 		return procedure.AllowanceDef{Limits: r.limits(n, path)}
 	}
+	if name, ok := strings.CutPrefix(n.text, "as "); ok && want == wantReason && !isProse(n) && name != "" && len(name) <= maxName {
+		return procedure.AllowanceDef{As: name}
+	}
 	if isProse(n) {
 		return procedure.AllowanceDef{Reason: r.text(n, path)}
 	}
@@ -63,12 +66,34 @@ func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
 		if field, until := strings.CutPrefix(n.text, "until "); until && field != "" && len(field) <= maxName {
 			return procedure.Limit{Until: field}, true
 		}
-		if l, err := calendar.ParseLimit(n.text); err == nil {
+		if l, ok := parseLimit(n.text); ok {
 			return procedure.Limit{Limit: l}, true
 		}
 	}
 	r.expectedLimit(n, path, want)
 	return procedure.Limit{}, false
+}
+
+func parseLimit(s string) (calendar.Limit, bool) {
+	l, err := calendar.ParseLimit(s)
+	return l, err == nil
+}
+
+// resolveShared gives each state that says "within: as NAME" the limits of that clock or state.
+// Compile reports a state that is left without any.
+func resolveShared(d *procedure.Definition) {
+	own := map[string][]procedure.LimitDef{}
+	for _, k := range d.Clocks {
+		own[k.Name] = k.Within.Limits
+	}
+	for _, s := range d.States {
+		own[s.Name] = s.Within.Limits
+	}
+	for i := range d.States {
+		if w := &d.States[i].Within; w.As != "" {
+			w.Limits = own[w.As]
+		}
+	}
 }
 
 // warnings reads warn_at: one warning or a list.
@@ -83,24 +108,22 @@ func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
 	return list
 }
 
-// parseWarning parses "50%", "3 days before" or "1 day after".
+// parseWarning parses "50%", "3 days before" or "1 day after"; in Vietnamese, "trước" and "sau".
 func parseWarning(s string) (procedure.Warning, bool) {
 	if digits, ok := strings.CutSuffix(s, "%"); ok && isDecimal(digits) && len(digits) <= 3 {
 		percent, _ := strconv.Atoi(digits)
 		return procedure.Warning{Percent: percent}, percent > 0
 	}
-	limit, before := strings.CutSuffix(s, " before")
-	after := false
-	if !before {
-		limit, after = strings.CutSuffix(s, " after")
-	}
-	l, err := calendar.ParseLimit(limit)
-	return procedure.Warning{Limit: l, After: after}, err == nil && (before || after)
+	i := strings.LastIndexByte(s, ' ')
+	l, ok := parseLimit(s[:max(i, 0)])
+	after, known := map[string]bool{"before": false, "trước": false, "after": true, "sau": true}[s[i+1:]]
+	return procedure.Warning{Limit: l, After: after}, ok && known
 }
 
 // expectedLimit reports a value that is not a limit, with a hint about what to write instead.
 func (r *reader) expectedLimit(n *node, path, want string) {
 	if n.kind != invalidNode {
+		n.reported = true
 		r.fault("C04", path, excerpt(cmp.Or(n.text, lastKey(path))), want).Hint = limitHint(n)
 	}
 }
@@ -108,24 +131,21 @@ func (r *reader) expectedLimit(n *node, path, want string) {
 // isProse reports whether a value that could be a limit is meant as a reason: it is in two
 // languages, was split by a comma, or looks like a sentence.
 func isProse(n *node) bool {
+	if _, ok := parseLimit(n.text); ok {
+		return false
+	}
 	return n.kind == textNode && (strings.Contains(n.text, " |") || strings.Contains(n.text, "| ") || n.splitByComma || sentence.MatchString(n.text))
 }
 
-// sentence matches several words that begin with a capital letter, which no limit does.
+// sentence matches several words that begin with a capital letter.
 var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 
 // Common mistakes in limits.
 var (
-	fraction        = regexp.MustCompile(`^[0-9]+[.,][0-9]+ `)
-	clockTime       = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
-	vietnameseLimit = regexp.MustCompile(`^([0-9]+) +(\p{L}+(?: làm việc)?)(?: (trước|sau))?$`)
+	grouped   = regexp.MustCompile(`^[0-9]+[.,][0-9]{3} `)
+	fraction  = regexp.MustCompile(`^[0-9]+[.,/][0-9]+ (months?|years?|tháng|năm)$`)
+	clockTime = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
 )
-
-// vietnameseUnits maps Vietnamese units of time to those of the language.
-var vietnameseUnits = map[string]string{
-	"ngày làm việc": "working days", "giờ làm việc": "working hours", "phút làm việc": "working minutes",
-	"ngày": "days", "tuần": "weeks", "tháng": "months", "năm": "years", "giờ": "hours", "phút": "minutes",
-}
 
 // limitHint suggests what to write instead of an invalid limit.
 func limitHint(n *node) i18n.Text {
@@ -134,25 +154,16 @@ func limitHint(n *node) i18n.Text {
 	case n.splitByComma:
 		return hintComma
 	case n.kind == intNode:
-		return i18n.Textf("thiếu đơn vị; viết như «%s working days»", "the unit is missing; write it like «%s working days»", n.text)
+		return i18n.Textf("thiếu đơn vị; viết như «%s ngày làm việc»", "the unit is missing; write it like «%s working days»", n.text)
 	case strings.Contains(s, "\u00a0"):
 		return hintNoBreak
+	case grouped.MatchString(s):
+		return hint("ba chữ số sau dấu có thể là hàng nghìn; bỏ dấu, hoặc ghi bằng giờ", "three digits after the point could be thousands; leave the point out, or write hours")
 	case fraction.MatchString(s):
-		return hint("chỉ dùng số nguyên; nửa ngày làm việc là «4 working hours»", "use whole numbers only; half a working day is «4 working hours»")
+		return hint("tháng không có phần lẻ; ghi bằng ngày", "months have no fractions; write days")
 	case clockTime.MatchString(s):
 		m := clockTime.FindStringSubmatch(s)
 		return i18n.Textf("giờ viết như «%02s:%02s»", "write the time of day as «%02s:%02s»", m[1], m[2])
-	case s == "trong ngày":
-		return hint("viết «same day»", "write «same day»")
-	case vietnameseLimit.MatchString(s):
-		m := vietnameseLimit.FindStringSubmatch(s)
-		if unit, ok := vietnameseUnits[m[2]]; ok {
-			if m[1] == "1" {
-				unit = strings.TrimSuffix(unit, "s")
-			}
-			suffix := map[string]string{"": "", "trước": " before", "sau": " after"}[m[3]]
-			return i18n.Textf("viết «%s %s»", "write «%s %s»", m[1], unit+suffix)
-		}
 	}
 	return i18n.Text{}
 }

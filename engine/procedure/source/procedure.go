@@ -35,10 +35,12 @@ type Parsed struct {
 	Definition *procedure.Definition
 
 	reader      *reader
-	isProcedure bool // its keys were decoded
+	isProcedure bool       // Definition is complete enough to compile
+	short       *shortForm // nil for the long form
 }
 
-// Read parses a procedure file. [Parsed.Compile] returns its faults.
+// Read parses a procedure file, and expands it if it is in the short form.
+// [Parsed.Compile] returns its faults.
 func Read(b []byte) *Parsed {
 	r, root := parseYAML("", b)
 	p := &Parsed{Definition: &procedure.Definition{}, reader: r}
@@ -46,11 +48,16 @@ func Read(b []byte) *Parsed {
 	case root == nil:
 	case root.kind != mapNode:
 		r.expected(root, "", wantMap)
-	case !slices.ContainsFunc(root.pairs, func(p pair) bool { return p.key.text == "open" || p.key.text == "states" }):
+	case root.hasKey("follows", "steps"):
+		r.sections = shortSections
+		p.short = r.readShort(root, p.Definition)
+		p.isProcedure = p.short != nil
+	case !root.hasKey("open", "states"):
 		r.expected(root, "", wantProcedure) // one fault for, say, a district file, not one for each key
 	default:
 		r.sections, p.isProcedure = sections, true
 		procedureKeys(p.Definition).decode(r, root, "")
+		resolveShared(p.Definition)
 	}
 	return p
 }
@@ -74,6 +81,9 @@ func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*proced
 	m, compileFaults := procedure.Compile(d, others.find, readFaults...)
 	for _, f := range compileFaults {
 		f.Hint = hintFor(d, f, others.broken)
+		if p.short != nil {
+			f.Path = p.short.origin(f.Path)
+		}
 		pos := r.positions.At(f.Path)
 		faults = append(faults, Fault{File: file, Line: pos.Line, Col: pos.Col, Fault: f})
 	}
@@ -132,32 +142,38 @@ const (
 	maxMovesRead  = 33
 )
 
-// procedureKeys returns the top-level keys of a procedure.
-func procedureKeys(d *procedure.Definition) mapping {
+// headerKeys returns the top-level keys that the long and the short form share.
+func headerKeys(d *procedure.Definition) mapping {
 	return mapping{
 		key("language", positiveInt(&d.Language)),
 		key("procedure", word(&d.Name)),
 		key("version", positiveInt(&d.Version)),
-		key("code", str(&d.Code)),
+		key("code", with(&d.Code, (*reader).codes)),
 		key("title", text(&d.Title)),
 		key("legal", with(&d.Legal, (*reader).legal)),
-		key("fee", text(&d.Fee)),
+		key("fee", with(&d.Fee, (*reader).fee)),
 		key("confidential", boolean(&d.Confidential)),
 		key("roles", entries(&d.Roles, named)),
 		key("documents", entries(&d.Documents, document)),
 		key("data", entries(&d.Data, fieldKeys)),
+		key("loop_policy", decodeFunc(func(r *reader, n *node, path string) {
+			d.LoopPolicy = &procedure.LoopPolicy{}
+			loopPolicyKeys(d.LoopPolicy).decode(r, n, path)
+		})),
+	}
+}
+
+// procedureKeys returns the top-level keys of a procedure in the long form.
+func procedureKeys(d *procedure.Definition) mapping {
+	return append(headerKeys(d),
 		key("clocks", entries(&d.Clocks, clockKeys)),
 		key("open", decodeFunc(func(r *reader, n *node, path string) {
 			d.Open = &procedure.MoveDef{}
 			moveKeys(d.Open, "").decode(r, n, path)
 		})),
 		key("everywhere", entriesUpTo(maxMovesRead, &d.Everywhere, everywhereKeys)),
-		key("loop_policy", decodeFunc(func(r *reader, n *node, path string) {
-			d.LoopPolicy = &procedure.LoopPolicy{}
-			loopPolicyKeys(d.LoopPolicy).decode(r, n, path)
-		})),
 		key("states", entriesUpTo(maxStatesRead, &d.States, stateKeys)),
-	}
+	)
 }
 
 // sections are the mappings of a procedure file, for hints about misplaced keys.
@@ -173,6 +189,15 @@ var sections = []section{
 	{branchKeys(&procedure.BranchDef{}), "một nhánh của choose", "a branch of choose"},
 	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ thành phần của opens", "a child case under opens"},
 	{loopPolicyKeys(&procedure.LoopPolicy{}), "loop_policy", "loop_policy"},
+}
+
+// shortSections are the mappings of a file in the short form.
+var shortSections = []section{
+	{(&shortForm{def: &procedure.Definition{}}).keys(), "đầu tệp", "the top of the file"},
+	{new(shortForm).stepKeys(&step{}, ""), "một bước của steps", "a step"},
+	{slices.Concat(procedureKeys(&procedure.Definition{})[len(headerKeys(&procedure.Definition{})):], mapping{key("moves", nil), key("opens", nil)}),
+		"dạng đầy đủ, in ra bằng motcua procedure show --expanded", "the long form, which motcua procedure show --expanded prints"},
+	sections[1], sections[2], sections[3], sections[10],
 }
 
 func legalKeys(l *procedure.Legal) mapping {

@@ -23,7 +23,7 @@ const (
 // The expected values that C04 messages quote, as "Vietnamese | English".
 const (
 	wantMap       = "các cặp «khóa: giá trị» | «key: value» pairs"
-	wantProcedure = "tệp của một thủ tục, có open và states | a procedure file, with open and states"
+	wantProcedure = "tệp của một thủ tục, có follows và steps, hoặc open và states | a procedure file, with follows and steps, or open and states"
 	wantList      = "danh sách | a list"
 	wantString    = "một lời | a text"
 	wantWord      = "một tên | a name"
@@ -32,9 +32,9 @@ const (
 	wantBool      = "true hoặc false | true or false"
 	wantName      = "tên dài nhất 64 ký tự | a name of at most 64 characters"
 	wantItems     = "nhiều nhất 1000 mục | at most 1000 items"
-	wantLimit     = "thời hạn như «5 working days», «3 working hours», «same day cut-off 15:00», «until TRƯỜNG» | a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»"
+	wantLimit     = "thời hạn như «5 ngày làm việc», «0,5 ngày», «3 giờ làm việc», «trong ngày giờ chốt 15:00», «until TRƯỜNG» | a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»"
 	wantTrigger   = "thời hạn, expiry, expiry of THỜI_HẠN, all children, any child hoặc supplied | a limit, expiry, expiry of CLOCK, all children, any child or supplied"
-	wantWarning   = "«50%», «3 days before» hoặc «1 day after» | «50%», «3 days before» or «1 day after»"
+	wantWarning   = "«50%», «3 ngày trước» hoặc «1 ngày sau» | «50%», «3 days before» or «1 day after»"
 	wantReason    = "thời hạn, hoặc lời hai thứ tiếng | a limit, or a text in both languages"
 	wantDate      = "ngày trong ngoặc kép, như \"2026-12-24\" | a date in quotes, such as \"2026-12-24\""
 	wantDays      = "các ngày trong tuần, như mon-fri hoặc sat | days of the week, such as mon-fri or sat"
@@ -87,7 +87,7 @@ func (r *reader) findCommaSplits(n *node, known func(string) bool) map[*node]*no
 			}
 			rest[p.key] = base
 			base.splitByComma = true
-		case p.value.kind == textNode && p.value.plain:
+		case (p.value.kind == textNode || p.value.kind == intNode) && p.value.plain:
 			base = p.value
 		default:
 			base = nil
@@ -313,12 +313,13 @@ func KindOf(b []byte) Kind {
 	return KindProcedure
 }
 
-// DeclaresProcedure reports whether a file names a procedure and has states. Unlike [KindOf]
+// DeclaresProcedure reports whether a file names a procedure and has states or steps. Unlike [KindOf]
 // it does not take a file of another kind that lacks its first key for a procedure.
 func DeclaresProcedure(b []byte) bool {
 	if KindOf(b) != KindProcedure {
 		return false
 	}
-	d := Read(b).Definition
-	return d.Name != "" && len(d.States) > 0
+	p := Read(b)
+	_, short := p.reader.positions["steps"]
+	return p.Definition.Name != "" && (short || len(p.Definition.States) > 0)
 }

@@ -78,7 +78,8 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 	limit := guardedLimitKeys(&procedure.LimitDef{})
 	known := map[string]map[string]mapping{
 		"procedure.schema.json": {
-			"": sections[0].mapping, "legal": sections[1].mapping, "document": sections[2].mapping, "field": sections[3].mapping, "clock": sections[4].mapping, "state": sections[5].mapping,
+			"": slices.Concat(sections[0].mapping, shortSections[0].mapping), "step": shortSections[1].mapping,
+			"legal": sections[1].mapping, "document": sections[2].mapping, "field": sections[3].mapping, "clock": sections[4].mapping, "state": sections[5].mapping,
 			"move": sections[6].mapping, "everywhereMove": sections[7].mapping, "branch": sections[8].mapping, "child": sections[9].mapping, "policy": sections[10].mapping,
 			"guardedLimit": limit,
 		},
@@ -112,6 +113,7 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 			want := m.keys()
 			slices.Sort(got)
 			slices.Sort(want)
+			want = slices.Compact(want)
 			if !slices.Equal(got, want) {
 				t.Errorf("%s: %q has %v, the parser %v", name, def, got, want)
 			}

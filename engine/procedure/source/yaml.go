@@ -238,6 +238,11 @@ type node struct {
 	items        []*node // of a listNode
 }
 
+// hasKey reports whether the map has one of the keys.
+func (n *node) hasKey(keys ...string) bool {
+	return slices.ContainsFunc(n.pairs, func(p pair) bool { return slices.Contains(keys, p.key.text) })
+}
+
 type pair struct {
 	key   *node
 	value *node

@@ -1,4 +1,4 @@
-# A limit with a fraction.
+# A fraction of a month.
 language: 1
 procedure: sample
 version: 1
@@ -15,7 +15,7 @@ clocks:
   legal:
     title: Thời hạn | Time limit
     basis: [Nghị định 1]
-    within: 0.5 working days
+    within: 1,5 tháng
     stops: [collect]
     paused_in: [supplement]
 open: {title: Tiếp nhận | Receive, by: desk, needs: [application, floors], issues: receipt, to: check}

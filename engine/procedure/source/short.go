@@ -1,0 +1,205 @@
+package source
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// shortForm is a procedure written as a list of steps, as a province's decision publishes it.
+// The template that it follows adds the rest; see [shortForm.expand].
+type shortForm struct {
+	// def holds the keys that both forms have, and after expand the whole procedure.
+	def    *procedure.Definition
+	online bool
+	within procedure.AllowanceDef
+	warnAt []procedure.Warning
+	needs  []procedure.Need
+	steps  []step
+
+	// totalInHours is set if the total says "giờ" alone: the office counts round the clock.
+	totalInHours bool
+	// origins maps a path of the expansion to the path of the short file that it comes from.
+	origins map[string]string
+}
+
+// step is one row of the table.
+type step struct {
+	state      procedure.StateDef // its name, title, owner, duty, within and waits_for
+	move       procedure.MoveDef  // the move that ends it, without its destination
+	pauses     bool
+	examines   bool
+	backTo     string
+	backAtMost int
+}
+
+// notCounted is what tables write in place of a limit for a step that pauses the clock.
+var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not counted"}
+
+// readShort reads a short file into d. It returns nil if the file has an error, because faults
+// of the expansion would then only mislead.
+func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
+	s := &shortForm{def: d}
+	// The total comes first, wherever it stands: the limits of the steps are read in its light.
+	sorted := *root
+	sorted.pairs = slices.Clone(root.pairs)
+	if i := slices.IndexFunc(sorted.pairs, func(p pair) bool { return p.key.text == "within" }); i >= 0 {
+		total := sorted.pairs[i]
+		s.totalInHours = strings.HasSuffix(strings.ToLower(total.value.text), " giờ")
+		sorted.pairs = slices.Insert(slices.Delete(sorted.pairs, i, i+1), 0, total)
+	}
+	s.keys().decode(r, &sorted, "")
+	if r.faults.ErrorCount() == 0 {
+		s.check(r)
+	}
+	if r.faults.ErrorCount() > 0 {
+		return nil
+	}
+	s.expand()
+	return s
+}
+
+// keys returns the top-level keys of a short file.
+func (s *shortForm) keys() mapping {
+	return append(headerKeys(s.def),
+		required("follows", decodeFunc(func(r *reader, n *node, path string) {
+			if name := r.name(n, path); name != "" && name != oneStop {
+				r.fault("C04", path, excerpt(name), oneStop)
+			}
+		})),
+		key("online", boolean(&s.online)),
+		required("within", allowance(&s.within, wantLimit)),
+		key("warn_at", with(&s.warnAt, (*reader).warnings)),
+		key("needs", with(&s.needs, (*reader).needs)),
+		required("steps", entriesUpTo(maxSteps+1, &s.steps, s.stepKeys)),
+	)
+}
+
+func (s *shortForm) stepKeys(x *step, name string) mapping {
+	x.state.Name = name
+	return mapping{
+		key("title", text(&x.state.Title)),
+		required("owner", word(&x.state.Owner)),
+		required("duty", text(&x.state.Duty)),
+		key("within", decodeFunc(func(r *reader, n *node, path string) {
+			if strings.EqualFold(n.text, notCounted.VI) {
+				x.pauses = true
+				return
+			}
+			x.state.Within = r.allowance(s.inKindOfTotal(n), path, wantReason)
+		})),
+		key("waits_for", word(&x.state.WaitsFor)),
+		key("pauses", decodeFunc(func(r *reader, n *node, path string) { x.pauses = r.boolean(n, path) || x.pauses })),
+		key("examines", boolean(&x.examines)),
+		key("event", word(&x.move.Event)),
+		key("action", text(&x.move.Title)),
+		key("needs", with(&x.move.Needs, (*reader).needs)),
+		key("not_by", words(&x.move.NotBy)),
+		key("back_to", word(&x.backTo)),
+		key("back_at_most", positiveInt(&x.backAtMost)),
+	}
+}
+
+// inKindOfTotal returns the limit of a step with the "làm việc" that tables leave out: after
+// "ngày" under a total in working time, and after "giờ" and "phút" unless the total is in plain
+// hours too. It returns any other value as it is.
+func (s *shortForm) inKindOfTotal(n *node) *node {
+	_, unit, _ := strings.Cut(strings.ToLower(n.text), " ")
+	working := len(s.within.Limits) > 0 && s.within.Limits[0].Limit.Unit.IsWorkingTime()
+	if _, ok := parseLimit(n.text + " làm việc"); ok && n.kind == textNode &&
+		(unit == "ngày" && working || (unit == "giờ" || unit == "phút") && !s.totalInHours) {
+		full := *n
+		full.text += " làm việc"
+		return &full
+	}
+	return n
+}
+
+// maxSteps leaves room for the states of the template.
+const maxSteps = 56
+
+// check reports what would make the expansion meaningless. Compile checks everything else.
+func (s *shortForm) check(r *reader) {
+	if len(s.within.Limits) == 0 {
+		r.fault("C04", "within", "within", wantLimit)
+	}
+	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, func(x step) bool { return !x.pauses && x.state.Name != collectState }) {
+		r.fault("C04", "steps", "steps", "từ 1 đến 56 bước, có ít nhất một bước tính thời gian | 1 to 56 steps, at least one of them with counted time")
+	}
+	var earlier []string
+	examined := false
+	for i, x := range s.steps {
+		name := x.state.Name
+		path := "steps." + name
+		handsOver := name == collectState && i == len(s.steps)-1
+		switch {
+		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != ""):
+			r.fault("C10 reserved", path).Hint = hint("collect là lúc chờ người nộp đến nhận, không tính thời gian",
+				"collect is the wait for the applicant, whose time is not counted")
+		case !handsOver && slices.Contains(templateNames, name):
+			r.fault("C10 reserved", path)
+		}
+		if x.backTo != "" && !slices.Contains(earlier, x.backTo) {
+			r.fault("C04", path+".back_to", x.backTo, "tên một bước ở trên | the name of an earlier step").Hint = didYouMean(x.backTo, earlier)
+		}
+		if x.backAtMost > 0 && s.returnOf(i) == "" {
+			r.fault("C04", path+".back_to", "back_to", wantKey)
+		}
+		if x.examines && (examined || x.pauses) {
+			r.fault("C04", path+".examines", "examines", "chỉ một bước như vậy, có tính thời gian | only one such step, with counted time")
+		}
+		examined = examined || x.examines
+		earlier = append(earlier, name)
+	}
+}
+
+// origin returns the path of the short file that a path of the expansion comes from.
+func (s *shortForm) origin(path string) string {
+	for prefix := path; prefix != ""; prefix = prefix[:max(strings.LastIndexByte(prefix, '.'), 0)] {
+		if from, ok := s.origins[prefix]; ok {
+			if from == "follows" {
+				return from
+			}
+			return from + path[len(prefix):]
+		}
+	}
+	return path
+}
+
+// fee reads a fee: a text, or a whole number of đồng.
+func (r *reader) fee(n *node, path string) i18n.Text {
+	if n.kind == intNode {
+		return i18n.Textf("%s đồng", "%s VND", i18n.Number(n.text))
+	}
+	return r.text(n, path)
+}
+
+// codes reads one national code or a list of them, which it joins with commas.
+func (r *reader) codes(n *node, path string) string {
+	var list []string
+	r.oneOrList(n, path, func(v *node, at string) { list = append(list, r.str(v, at, wantString)) })
+	return strings.Join(list, ", ")
+}
+
+// forward returns the move that ends step i and leads to the state next. Its event has the name
+// of the step, unless the engine or the template uses that name.
+func (s *shortForm) forward(i int, next string) procedure.MoveDef {
+	x := s.steps[i]
+	m := x.move
+	m.To = next
+	if m.Event == "" {
+		if m.Event = x.state.Name; procedure.IsReservedEvent(m.Event) || slices.Contains(templateEvents, m.Event) {
+			m.Event += "_done"
+		}
+	}
+	title := cmp.Or(x.state.Title, x.state.Duty)
+	if len([]rune(title.VI)) > 60 { // too long for a button
+		title = i18n.Textf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
+	}
+	m.Title = cmp.Or(m.Title, title)
+	return m
+}
