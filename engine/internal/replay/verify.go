@@ -90,7 +90,7 @@ func (v *verifier) checkEntries() error {
 		if o := e.Opening; seq == 1 {
 			switch {
 			case o == nil || o.District != v.seal.District:
-				return fail(i18n.Text{VI: "không phải mục mở hồ sơ của địa phương này", EN: "it does not open a case of the seal's district"})
+				return fail(i18n.Text{VI: "không phải mục tiếp nhận hồ sơ của địa phương này", EN: "it does not open a case of the seal's district"})
 			case o.Identity != procedure.IdentityOf([]byte(v.proof.Definition)):
 				return i18n.NewError("định nghĩa không phải của thủ tục mà hồ sơ theo", "the definition is not that of the case's procedure")
 			}
