@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"runtime/metrics"
 	"strconv"
 	"time"
 
@@ -130,11 +129,10 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 			}
 		}
 		floor := float64(row.Entries) / time.Since(from).Seconds()
-		stop := watchHeap()
 		from = time.Now()
 		v, err := engine.AuditSealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from})
 		rate := float64(v.Entries) / time.Since(from).Seconds()
-		if row.Heap = max(row.Heap, stop()); err == nil && !v.OK {
+		if err == nil && !v.OK {
 			err = v.FirstDiscrepancy
 		}
 		if err != nil {
@@ -143,31 +141,36 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 		rates, floors, ratios = append(rates, rate), append(floors, floor), append(ratios, rate/floor)
 	}
 	row.PerSecond, row.Floor, row.Ratio = median(rates), median(floors), median(ratios)
-	return row, nil
+	watched, before := &heapWatcher{Store: s}, liveHeap() // in an audit of its own, because collecting takes time
+	_, err = engine.AuditSealed(ctx, watched, nil, oneSeal{Seal: sealed, Received: time.Now()})
+	row.Heap = watched.most - before
+	return row, err
 }
 
-// watchHeap returns a function that stops watching, and returns by how many bytes the live heap has
-// grown at most.
-func watchHeap() (stop func() int64) {
-	live := func() int64 {
-		sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-		metrics.Read(sample)
-		return int64(sample[0].Value.Uint64())
-	}
+// heapWatcher is a store that measures the live heap whenever a page of cases is read. An audit does
+// that in each of its passes.
+type heapWatcher struct {
+	store.Store
+	most int64
+}
+
+func liveHeap() int64 {
 	runtime.GC()
-	before, done, peak := live(), make(chan struct{}), make(chan int64)
-	go func() {
-		most := before
-		for ticks := time.Tick(5 * time.Millisecond); ; most = max(most, live()) {
-			select {
-			case <-ticks:
-			case <-done:
-				peak <- most - before
-				return
-			}
-		}
-	}()
-	return func() int64 { close(done); return <-peak }
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapAlloc)
+}
+
+func (w *heapWatcher) List(ctx context.Context, q store.Query) ([]store.Row, error) {
+	rows, err := w.Store.List(ctx, q)
+	w.most = max(w.most, liveHeap())
+	return rows, err
+}
+
+func (w *heapWatcher) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	rows, err := w.Store.Rows(ctx, keys)
+	w.most = max(w.most, liveHeap())
+	return rows, err
 }
 
 // measureSeal lengthens the ward's log to o.Sealed entries, and measures the seal of its last hour.
