@@ -28,3 +28,20 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	}
 	p.expect(p.get("an", "/audit?now"), 200, `<b class="late">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
 }
+
+// Every page names the lost hours for a week, and the audit page for good.
+func TestPagesNameTheLostHours(t *testing.T) {
+	p := newFixture(t)
+	if _, err := p.BeginEpoch(t.Context(), "xa-a"); err != nil {
+		t.Fatal(err)
+	}
+	const lost = "đến 16/11/2026 09:00 có thể không còn"
+	p.expect(p.get("binh", "/"), 200, lost, "tiếp nhận lại")
+	if err := p.Advance(t.Context(), monday.AddDate(0, 0, 8)); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(p.get("binh", "/").text, lost) {
+		t.Error("the notice stays")
+	}
+	p.expect(p.get("an", "/audit"), 200, lost)
+}
