@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/seal"
@@ -223,6 +224,14 @@ func (s *auditSource) Names(district string) (notes []store.Note, isCurrent bool
 		return nil, false, err
 	}
 	return slices.DeleteFunc(notes, func(n store.Note) bool { return n.Name == "" }), true, nil // without the district's title
+}
+
+func (s *auditSource) List(district, digest string) ([]byte, error) {
+	value, err := s.store.Note(s.ctx, register.ListKind, district, digest)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, nil
+	}
+	return value, err
 }
 
 func (s *auditSource) IsLive() bool { return s.live != nil }

@@ -78,8 +78,8 @@ func newProbed(t *testing.T, binh string, withCases bool) *probed {
 	return probedWith(t, replaced(staffedWard, "binh: [desk]", "binh: {name: "+binh+", roles: [desk]}"), file, withCases)
 }
 
-// probedWith is newProbed for any file of the ward and any procedures.
-func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, error), withCases bool) *probed {
+// probedWith is newProbed for any file of the ward and any procedures. more may plant something else.
+func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, error), withCases bool, more ...func(*probed)) *probed {
 	p := &probed{papers: &memory.Papers{}, file: ward, procedures: procedures}
 	p.reopen(t, memory.New(memory.Config{Virtual: true}), 1)
 	must(t, p.Advance(t.Context(), monday.Add(-time.Hour)))
@@ -88,6 +88,9 @@ func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, erro
 	}
 	if withCases {
 		p.plant()
+	}
+	for _, plant := range more {
+		plant(p)
 	}
 	must(t, p.Advance(t.Context(), probeTime.Add(-time.Hour)))
 	p.load(p.file)
@@ -369,6 +372,7 @@ func (p *probed) questions() []question {
 			return nil, c.SaveDraft(ctx, ref, "consult", map[string][]string{"reason": {"so"}})
 		}},
 		{"Draft", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Draft(ctx, ref, "consult") }},
+		{"List", refused, func(ctx ctx, c client, _ string) (any, error) { return c.List(ctx, "000000000000") }},
 		{"Receive", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Receive(ctx, strings.NewReader("form")) }},
 		{"Watch, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"Watch, a list of the same day that names Hoa", changing, list(listDay, "0.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
@@ -601,10 +605,20 @@ func TestAnotherWardLearnsNothing(t *testing.T) {
 	}
 }
 
-// An administrator gets the same answers as if the ward had no cases, but for the length of its log.
+// An administrator gets the same answers as if the ward had no cases and its list no applicant, but for
+// the length of its log. They load the lists, so they know of those, but see no dossier.
 func TestAnAdministratorSeesNoCase(t *testing.T) {
 	t.Parallel()
-	full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, binhOfTheWard, false)
+	full := newProbed(t, binhOfTheWard, true)
+	empty := probedWith(t, full.file, file, false, func(p *probed) {
+		day := monday.AddDate(0, 0, 10)
+		must(t, p.Advance(t.Context(), day))
+		_, err := p.Watch(t.Context(), "", listOf(day, "a.csv", watch.Dossier{Unit: "Một cửa"}))
+		must(t, err)
+	})
+	if _, err := full.as("ward", "gam").Case(t.Context(), listedCode); !errors.Is(err, engine.ErrNotFound) {
+		t.Error("the dossier:", err)
+	}
 	sameReplies(t,
 		full.probe(full.copies(full.as("ward", "gam")), full.refs, always),
 		empty.probe(full.copies(empty.as("ward", "gam")), full.refs, always),

@@ -187,7 +187,8 @@ type Result struct {
 	// Replayed is set if the command had been accepted before.
 	Replayed bool
 
-	after   *casefile.Case // the case after the decision; nil for a replay
-	machine *procedure.Machine
-	opening *request // set if it opened the case
+	after     *casefile.Case // the case after the decision; nil for a replay
+	machine   *procedure.Machine
+	opening   *request // set if it opened the case
+	isWatched bool     // it erased the applicant of a watched dossier, whose code is Case
 }

@@ -32,8 +32,8 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err
 		return Result{}, err
 	}
 	if r.key, err = q.findCaseToChange(ctx, ref); err != nil {
-		if refused, ok := errors.AsType[*RefusedError](err); ok && cmd.Event == Erase {
-			err = q.eraseWatchedError(refused)
+		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeWatched && cmd.Event == Erase {
+			return q.eraseWatched(ctx, ref, r)
 		}
 		return Result{}, err
 	}
@@ -202,6 +202,9 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 	ctx, q, err := c.begin(ctx)
 	if err != nil {
 		return doc, err
+	}
+	if r.isWatched {
+		return q.watchedAnswer(ctx, &r)
 	}
 	after := loadedCase{r.after, r.machine, r.Number}
 	if r.after == nil {

@@ -1,17 +1,21 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // erase executes a command that erases a personal value.
@@ -40,13 +44,58 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 	return result, wrap(c.node.Erase(ctx, r.key, &result.Entry))
 }
 
-// eraseWatchedError rewords the refusal of a watched dossier for a command that erases. Its official
-// system cannot remove what is stored here.
-func (c *call) eraseWatchedError(refused *RefusedError) error {
-	refused.Refusal.Event, refused.Refusal.Reason = Erase, bilingual(
-		"dữ liệu của hồ sơ này lấy từ các danh sách; để xóa họ tên hoặc điện thoại, đọc lại các danh sách ấy và bỏ các cột đó",
-		"this dossier's values come from lists; to remove names or telephone numbers, read the same lists again without those columns")
-	return c.refused(refused.District, refused.Case, refused.Refusal)
+// eraseWatched erases the applicant's name and telephone number from all lists of a watched dossier,
+// also from those that are loaded later. It has no journal, so the register records that. Whoever may
+// read the values may erase them.
+func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result, error) {
+	found, err := c.findCase(ctx, ref, OpCaseDo)
+	if err != nil {
+		return Result{}, err
+	}
+	d, erasable := found.dossier, candidates{}
+	if may, err := c.mayReadDossier(ctx, d); err != nil || !may {
+		return Result{}, cmp.Or[error](err, errDenied(findRight(OpCasePersonal).Title))
+	}
+	erasable.add(Applicant, false, bilingual("Người nộp", "Applicant"))
+	erasable.add(procedure.Phone, false, bilingual("Điện thoại", "Telephone"))
+	if _, err := erasable.find("", r.cmd.Field); err != nil {
+		return Result{}, newError(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
+			"a watched dossier has only the personal values «applicant» and «phone»")
+	}
+	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
+		return Result{}, newError(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")
+	}
+	by, err := c.authorIn(ctx, found.District)
+	if err != nil {
+		return Result{}, err
+	}
+	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isWatched: true}
+	result.Entry = casefile.Entry{Kind: casefile.Erased, At: r.now, Actor: r.cmd.Actor}
+	err = c.appendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
+		if _, erased := s.Lists(); erased[d.Code()] {
+			result.Replayed = true
+			return nil, nil
+		}
+		return []register.Record{register.Evidence(register.ListErasureKind, d.Code(), register.Erasure{Reason: r.cmd.Values[Reason]})}, nil
+	})
+	if err == nil {
+		err = c.pruneApplicants(ctx, found.District)
+	}
+	return result, err
+}
+
+// watchedAnswer is [Client.Answer] for the result of eraseWatched.
+func (c *call) watchedAnswer(ctx context.Context, r *Result) (view.Answer, error) {
+	found, err := c.findCase(ctx, r.Case, OpCaseShow)
+	if err != nil {
+		return view.Answer{}, err
+	}
+	notice := bilingual("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
+		"The name and telephone number are erased from all lists here; the official system keeps its own").In(c.client.lang)
+	return view.Answer{
+		Case: found.dossier.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: &notice,
+		Entry: view.Entry{Kind: r.Entry.Kind, At: r.Entry.At},
+	}, nil
 }
 
 // selectErased sets r.erase to the values of the command's field. It returns everything that

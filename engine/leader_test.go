@@ -106,13 +106,14 @@ func (l *led) answerFinding(officer, text string) int64 {
 func TestALeaderReadsAndEachLookIsLogged(t *testing.T) {
 	l := newLed(t)
 	seq := l.answerFinding("an", "the register was down")
-	for officer, want := range map[string]struct{ reads, isLogged bool }{"son": {true, true}, "tam": {true, true}, "uyen": {true, false}, "hoa": {}, "chi": {}} {
+	for officer, want := range map[string]struct{ reads, isLeader bool }{"son": {true, true}, "tam": {true, true}, "uyen": {true, false}, "hoa": {}, "chi": {}} {
 		l.logged.Reset()
 		doc := l.seenBy(officer)
 		if reads := doc.Journal[seq-1].ReasonText != ""; reads != want.reads || doc.IsReadable != want.reads {
 			t.Errorf("%s reads the answer: %v", officer, reads)
 		}
-		if isLogged := strings.Contains(l.logged.String(), "case="+l.id+" officer="+officer); isLogged != want.isLogged {
+		if isLogged := strings.Contains(l.logged.String(), "who=ward/"+officer+` channel="" case=`+l.id); isLogged != want.reads ||
+			strings.Contains(l.logged.String(), "leader=true") != want.isLeader {
 			t.Errorf("the look of %s left the log %q", officer, &l.logged)
 		}
 	}

@@ -472,14 +472,14 @@ func (e *Engine) appendAt(
 			return out, wrap(err)
 		default:
 			out.Records, out.Position, out.At = len(records), next.Position, next.At
-			return out, e.advancePast(ctx, next.At)
+			return out, e.advancePast(ctx, next.ChangedAt)
 		}
 	}
 	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
 		withHint("thử lại", "try again")
 }
 
-// advancePast moves a virtual clock past a record, which counts only after its instant.
+// advancePast moves a virtual clock past a change, which counts only after its instant.
 func (e *Engine) advancePast(ctx context.Context, at time.Time) error {
 	if !e.virtual {
 		return nil

@@ -82,7 +82,8 @@ type Right struct {
 }
 
 // Rights is the complete table of permissions. In a district where they have no post, an
-// officer may perform only the operations with ReachEverywhere.
+// officer may perform only the operations with ReachEverywhere. One right also goes with a role of
+// its own: OpCaseWatch with [organisation.ListKeeper].
 var Rights = []Right{
 	{OpProcedureShow, bilingual("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, bilingual("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
@@ -98,7 +99,7 @@ var Rights = []Right{
 	{OpCasePersonal, bilingual("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and papers"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
 	{OpCaseOpen, bilingual("Tiếp nhận hồ sơ", "Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseDo, bilingual("Xử lý hồ sơ", "Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
-	{OpCaseWatch, bilingual("Ghi danh sách hồ sơ của hệ thống chính thức", "Record dossier lists from official systems"), ReachDistrict, ReachDistrict, ReachNothing, ReachNothing},
+	{OpCaseWatch, bilingual("Nạp danh sách chính thức (cả vai trò list_keeper)", "Load official lists (so may the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpFeed, bilingual("Theo dõi nhật ký của địa phương", "Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpReport, bilingual("Xem báo cáo", "See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpAudit, bilingual("Kiểm tra lại nhật ký", "Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
@@ -294,7 +295,7 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 }
 
 // mayReadDossier is mayRead for a watched dossier. Lists name the units that held it and the
-// officer who holds it. Any officer may upload a list, so a list grants access only if it
+// officer who holds it. Its keeper may write anything in a list, so a list grants access only if it
 // contains the very values that would be shown.
 func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, error) {
 	district, officer, last := d.Register.District, c.client.who.Officer, d.Last()
@@ -323,6 +324,7 @@ type post struct {
 	id                                            string
 	org                                           *organisation.View // nil if the officer belongs to another ward
 	isOfficer, isHead, isAuditor, isAdministrator bool
+	keepsLists                                    bool
 }
 
 // post returns the post that the caller has in a district today.
@@ -372,7 +374,7 @@ func (e *Engine) postOf(ctx context.Context, who Identity, district string) (pos
 				case organisation.Administrator:
 					p.isAdministrator = true
 				default:
-					p.isOfficer = true
+					p.isOfficer, p.keepsLists = true, p.keepsLists || role == organisation.ListKeeper
 				}
 			}
 		}
@@ -382,6 +384,9 @@ func (e *Engine) postOf(ctx context.Context, who Identity, district string) (pos
 
 // reach returns the widest reach that r gives to this post.
 func (p *post) reach(r *Right) Reach {
+	if p.keepsLists && r.Operation == OpCaseWatch {
+		return ReachDistrict
+	}
 	reach := ReachNothing
 	for _, c := range []struct {
 		is    bool

@@ -1,18 +1,11 @@
 package engine
 
 import (
-	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/text/unicode/norm"
@@ -20,23 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// listKind is the kind of the notes that hold lists.
-const listKind = "list"
-
-// listNote is the value of such a note, which is stored as compressed JSON.
-type listNote struct {
-	System string `json:"system"`
-	watch.List
-}
-
 // Watch stores lists of an official system, so that its dossiers appear among the client's own
 // cases. If system is empty, it is the office that issued the codes in a list. Lists may arrive
-// late or repeatedly: a list replaces the stored one with the same system, day and file name.
+// late or repeatedly: a list replaces the stored one with the same system, day and file name. The
+// register records who loaded each list, and its digest; [Client.List] still finds a replaced one.
 // It returns the counts of all watched dossiers of the district.
 //
 // Only the operator may store a list of a future date, which makes dossiers look late until then.
@@ -61,96 +45,15 @@ func (c *Client) Watch(ctx context.Context, system string, lists []watch.List) (
 			return doc, newError(ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
 		}
 	}
-	if err := q.storeLists(ctx, name, norm.NFC.String(system), lists); err != nil {
+	by, err := q.authorIn(ctx, name)
+	if err != nil {
+		return doc, err
+	}
+	if err := q.storeLists(ctx, name, norm.NFC.String(system), by, lists); err != nil {
 		return doc, err
 	}
 	all, err := q.dossiers(ctx, name)
 	return view.WatchedDistrict{District: name, Title: d.Title(), Systems: describe.CountSystems(all, "")}, err
-}
-
-func (e *Engine) storeLists(ctx context.Context, district, system string, lists []watch.List) error {
-	stored := map[string]listNote{}
-	for _, l := range lists {
-		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
-			return newError(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
-		}
-		n := listNote{cmp.Or(system, l.Source()), l}
-		name := strings.Join([]string{n.System, l.Day.String(), l.File}, "/")
-		n.Dossiers = slices.Concat(stored[name].Dossiers, l.Dossiers) // files with the same name are merged
-		n.Doubts = slices.Concat(stored[name].Doubts, l.Doubts)
-		stored[name] = n
-	}
-	var notes []store.Note
-	for _, name := range slices.Sorted(maps.Keys(stored)) {
-		var packed bytes.Buffer
-		z := gzip.NewWriter(&packed)
-		if err := errors.Join(json.NewEncoder(z).Encode(stored[name]), z.Close()); err != nil {
-			return err
-		}
-		notes = append(notes, store.Note{Kind: listKind, Name: name, Value: packed.Bytes()})
-	}
-	return wrap(e.store.PutNotes(ctx, district, notes))
-}
-
-// listCache caches the decoded lists of districts. A ward that stores one list a day has a
-// hundred thousand lines after a year, and every query needs all of them.
-type listCache struct {
-	mu         sync.Mutex
-	byDistrict map[string]cachedLists
-	dossiers   int // lines in all cached lists
-}
-
-type cachedLists struct {
-	notesHash [sha256.Size]byte // of the notes that the lists were decoded from
-	lists     []listNote
-}
-
-// maxCachedDossiers bounds the cache. A line takes about 300 bytes.
-const maxCachedDossiers = 1_000_000
-
-// loadLists returns the stored lists of a district. They are shared and must not be changed.
-func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, error) {
-	notes, err := e.store.Notes(ctx, listKind, district)
-	if err != nil || len(notes) == 0 {
-		return nil, wrap(err)
-	}
-	sum := sha256.New()
-	for _, n := range notes {
-		fmt.Fprintf(sum, "%q %d ", n.Name, len(n.Value))
-		sum.Write(n.Value)
-	}
-	fresh := cachedLists{notesHash: [sha256.Size]byte(sum.Sum(nil))}
-	e.lists.mu.Lock()
-	defer e.lists.mu.Unlock()
-	if stored := e.lists.byDistrict[district]; stored.notesHash == fresh.notesHash {
-		return stored.lists, nil
-	}
-	interned, dossiers := map[string]string{}, 0
-	for _, n := range notes {
-		var l listNote
-		z, err := gzip.NewReader(bytes.NewReader(n.Value))
-		if err == nil {
-			err = json.NewDecoder(z).Decode(&l)
-		}
-		if err != nil {
-			return nil, wrap(n.Unreadable(err))
-		}
-		for i := range l.Dossiers {
-			d := &l.Dossiers[i]
-			for _, text := range []*string{&d.Code, &d.Unit, &d.Officer, &d.Status, &d.Procedure, &d.Field} { // these repeat every day
-				if _, ok := interned[*text]; !ok {
-					interned[*text] = *text
-				}
-				*text = interned[*text]
-			}
-		}
-		fresh.lists, dossiers = append(fresh.lists, l), dossiers+len(l.Dossiers)
-	}
-	if e.lists.dossiers += dossiers; e.lists.byDistrict == nil || e.lists.dossiers > maxCachedDossiers {
-		e.lists.byDistrict, e.lists.dossiers = map[string]cachedLists{}, dossiers
-	}
-	e.lists.byDistrict[district] = fresh
-	return fresh.lists, nil
 }
 
 // dossiers returns the dossiers in one district's lists as of the call's instant, sorted by code.

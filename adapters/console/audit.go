@@ -71,14 +71,14 @@ func (req *request) showAudit() error {
 	if req.Export != nil && req.can(engine.OpAuditExport, district) {
 		p.Exports = append(p.Exports, exportLink{
 			"xes", req.say("Nhật ký của địa phương", "The district's journal"),
-			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for process mining tools (XES), without personal data"),
+			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu của người nộp", "for process mining tools (XES), without applicants' data"),
 		})
 		if req.can(engine.OpAuditExport, "") {
 			p.Exports = append(p.Exports, exportLink{
 				"db", req.say("Bản sao để kiểm tra", "Audit copy"),
 				req.say(
-					"kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ",
-					"can be audited on another machine without this server; contains no personal data or papers"),
+					"kiểm tra lại được ở máy khác; không có dữ liệu của người nộp, lý do, giấy tờ; có mã công chức, và họ tên công chức trong các danh sách chính thức",
+					"can be audited on another machine; has no applicants' data, reasons or papers; has officers' ids, and their names in official lists"),
 			})
 		}
 	}

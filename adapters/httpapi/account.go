@@ -65,8 +65,5 @@ func (c *call) createInvitation(in *struct {
 		District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
 	}
 }) (doc view.Invitation, err error) {
-	if doc, err = c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r)); err == nil {
-		stateOf(c.r).invited = doc.District + "/" + doc.Officer
-	}
-	return doc, err
+	return c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r))
 }

@@ -81,3 +81,10 @@ func (c *call) watchLists(in *struct {
 }) (doc view.WatchedDistrict, err error) {
 	return c.within(in.District).Watch(c.ctx(), in.Body.System, in.Body.Lists)
 }
+
+func (c *call) showList(in *struct {
+	DistrictParam
+	Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
+}) (doc view.StoredList, err error) {
+	return c.within(in.District).List(c.ctx(), in.Digest)
+}

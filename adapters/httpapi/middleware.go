@@ -114,11 +114,9 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 	})
 }
 
-// requestState holds the caller of a request and the facts to log about it. It never
-// holds raw input.
+// requestState holds the caller of a request, who changes with a sign-in.
 type requestState struct {
-	caller  engine.Identity
-	invited string // the officer for whom an invitation was created
+	caller engine.Identity
 }
 
 type requestStateKey struct{}
@@ -158,9 +156,6 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 	}
 	if state.caller.Officer != "" {
 		attrs = append(attrs, slog.String("who", state.caller.District+"/"+state.caller.Officer), slog.String("channel", string(state.caller.Channel)))
-	}
-	if state.invited != "" {
-		attrs = append(attrs, slog.String("invited", state.invited))
 	}
 	s.Log.LogAttrs(r.Context(), slog.LevelInfo, "answered", attrs...)
 }

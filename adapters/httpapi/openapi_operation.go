@@ -32,6 +32,7 @@ var operationDescriptions = map[string]string{
 	"case-due":    "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
 	"case-values": "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
 	"case-watch":  "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
+	"list-show":   "The list has no applicants. The district's history says who loaded it, and which list it replaced.",
 
 	"document-send": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
 	"document-get":  "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",

@@ -48,8 +48,9 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-due", "an", http.MethodGet, "/cases/xa-a-261116-0001/due", ""},
 	{"case-values", "an", http.MethodGet, "/cases/xa-a-261116-0001/values", ""},
 	{"case-list", "an", http.MethodGet, "/cases?open=true", ""},
-	{"case-watch", "an", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "dossiers": [
+	{"case-watch", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "Phòng Kinh tế", "status": "Đang xử lý", "due": "2026-11-13", "procedure": "Đăng ký biến động"}]}]}`},
+	{"list-show", "chi", http.MethodGet, "/districts/xa-a/lists/{digest}", ""},
 	{"products", "an", http.MethodGet, "/products", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
 	{"district-audit", "chi", http.MethodGet, "/districts/xa-a/audit", ""},
@@ -89,7 +90,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
-		path := strings.Replace(s.path, "{token}", made.ID, 1)
+		path := strings.NewReplacer("{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
 		a := w.send(t, "", s.method, "/api/v1"+path, s.body, w.sessionHeader(t, "xa-a", s.who))
 		if a.Code >= 300 {
 			t.Fatalf("%s: %d %s", s.operation, a.Code, a.Body)
@@ -237,7 +238,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	late, refused := w.open(t).Number, w.open(t).Number
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+late+"/commands", `{"event": "submit"}`).expect(http.StatusOK)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+refused+"/commands", `{"event": "refuse", "values": {"reason": "sai"}}`).expect(http.StatusOK)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [
+	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [
 		{"day": "2026-11-13", "file": "a.xlsx", "dossiers": [{"code": "H99.31-261112-0012"}, {"code": "H99.31-261112-0013"}]},
 		{"day": "2026-11-16", "file": "a.xlsx", "dossiers": [{"code": "H99.31-261112-0012"}]}]}`).expect(http.StatusOK)
 	check(t, w.Advance(t.Context(), monday.AddDate(0, 0, 14)))

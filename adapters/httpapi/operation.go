@@ -76,6 +76,8 @@ var operations = []operation{
 		text(
 			"Ghi danh sách hồ sơ của một hệ thống chính thức, để theo dõi cạnh hồ sơ của mình",
 			"Record the lists of an official system, to track its dossiers beside the district's cases")},
+	{"list-show", http.MethodGet, "/districts/{district}/lists/{digest}", engine.OpAudit, handle((*call).showList),
+		text("Một danh sách như lúc nạp, kể cả đã bị thay", "Show a list as it was loaded, even if it was replaced")},
 
 	// paper.go
 	{"document-send", http.MethodPost, "/documents", engine.OpCaseOpen, mountUpload,

@@ -10,7 +10,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/watch"
 )
 
 // posts is a ward where each officer has a single role: Mai works at the desk that Lan
@@ -54,6 +56,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"products":          {http.MethodGet, "/products?district={district}&as={officer}", ""},
 	"procedure-publish": {http.MethodPost, "/procedures", "language: 2"},
 	"case-watch":        {http.MethodPost, "/districts/{district}/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": []}]}`},
+	"list-show":         {http.MethodGet, "/districts/{district}/lists/{digest}", ""},
 	"feed":              {http.MethodGet, "/feed?district={district}", ""},
 	"report":            {http.MethodGet, "/reports/{district}", ""},
 	"district-audit":    {http.MethodGet, "/districts/{district}/audit", ""},
@@ -102,6 +105,9 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", id))
 
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
+	_, err := w.Operator().Within("xa-c").Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
+	check(t, err)
+	digest := w.listDigest(t, "xa-c")
 	roles := map[string]func(*engine.Right) engine.Reach{
 		"mai":  func(r *engine.Right) engine.Reach { return r.Officer },
 		"lan":  func(r *engine.Right) engine.Reach { return r.Head },
@@ -122,7 +128,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		}
 		row := &engine.Rights[slices.IndexFunc(engine.Rights, func(r engine.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
-			fill := strings.NewReplacer("{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token)
+			fill := strings.NewReplacer("{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
 			var p httpapi.Problem
 			if a.Code >= 400 {

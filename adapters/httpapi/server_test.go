@@ -72,7 +72,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 // applicant.
 func TestAWatchedDossierIsShown(t *testing.T) {
 	w := newFixture(t)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
+	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).expect(http.StatusOK)
 	// A forged list for the previous day gives its sender no access.
 	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "dossiers": [
@@ -104,7 +104,7 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 		{http.MethodPost, "/cases", `{"values": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.values"},
 	} {
 		var p httpapi.Problem
-		a := w.send(t, "xa-a/an", bad.method, "/api/v1"+bad.path, bad.body).expect(http.StatusUnprocessableEntity, &p)
+		a := w.send(t, "xa-a/chi", bad.method, "/api/v1"+bad.path, bad.body).expect(http.StatusUnprocessableEntity, &p)
 		if p.Place != bad.place || a.Body.Len() > 100_000 {
 			t.Errorf("%s %.100s: %d bytes: it is in %q, %s", bad.path, bad.body, a.Body.Len(), p.Place, p.Detail)
 		}

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/sealfolder"
@@ -15,7 +17,7 @@ import (
 func auditCmd(a *app) *cobra.Command {
 	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
 		"Verify, seal or export the journals"),
-		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
+		auditReplayCmd(a), auditListCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
@@ -89,4 +91,23 @@ func receivedUntil(seals seal.Archive, until string) (seal.Archive, error) {
 	}
 	at, err := view.ParseAsOf(until, calendar.Vietnam)
 	return seal.Until(seals, at), err
+}
+
+func auditListCmd(a *app) *cobra.Command {
+	var district string
+	c := &cobra.Command{
+		Use: "list DIGEST",
+		Short: a.Say("Một danh sách của hệ thống chính thức như lúc nạp, kể cả đã bị thay",
+			"Show a list of an official system as it was loaded, even if it was replaced"),
+		Example: "  motcua audit list 3f1a9c0be27d    # motcua district history",
+		Args:    cobra.ExactArgs(1),
+		RunE: a.query(new(""), func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			return a.PrintResult(s.List(ctx, args[0]))
+		}),
+	}
+	a.Flags(c).Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	return c
 }

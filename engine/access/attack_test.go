@@ -111,3 +111,19 @@ func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
 		t.Errorf("it is listed: %+v", listed)
 	}
 }
+
+func TestTheRegisterRecordsTokensAndInvitations(t *testing.T) {
+	o := newOffice(t)
+	secret := o.invite(o.As(gam, i18n.EN), "ward", "binh")
+	token := o.token("ward", "an", time.Hour)
+	history, err := o.engine.Operator().In(i18n.EN).Within("ward").DistrictHistory(t.Context())
+	must(t, err)
+	last := history.Changes[len(history.Changes)-2:]
+	if last[0].By != "gam" || !strings.HasPrefix(last[0].Message, "link to set a password issued for binh") ||
+		last[1].By != "command line" || !strings.HasPrefix(last[1].Message, "token "+token.ID+" issued for an") {
+		t.Errorf("the register ends with %+v", last)
+	}
+	if text := fmt.Sprintf("%s %s", last[0].After, last[1].After); strings.Contains(text, secret) || strings.Contains(text, token.Secret) {
+		t.Error("a secret is in the register")
+	}
+}

@@ -55,7 +55,7 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 			Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
-	g := grant{district: district, Officer: officer}
+	g := grant{district: district, Officer: officer, By: c.who}
 	if c.who.Officer != "" {
 		needs, err := c.access.needsFactor(ctx, c.who)
 		if g.PasswordOnly = !needs; err != nil {

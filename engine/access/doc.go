@@ -49,7 +49,7 @@
 //     that it does not record an officer as the author of a change of delegates that they
 //     could not have made.
 //   - A signed-in administrator can take over an account with an invitation. The officer is
-//     then signed out and loses their password and tokens. The server's log names both
+//     then signed out and loses their password and tokens. The register names both
 //     people, and the page for changing a password shows whose invitation set it.
 //   - Whoever has an unused invitation can redeem it. Someone who opens it in the officer's
 //     own browser, up to 15 minutes before the officer does, sees the same second factor.
@@ -71,5 +71,5 @@
 //   - A stolen session is valid until it ends, in any browser.
 //   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving
 //     officer's id, also in a merger, declares that this is the same person.
-//   - Lists from official systems are trusted as officers upload them.
+//   - Lists from official systems are trusted as their keepers load them. The register records who did.
 package access

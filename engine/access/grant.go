@@ -33,7 +33,7 @@ type grant struct {
 	Officer string          `json:"officer"`
 	Created time.Time       `json:"made"`
 	Expires time.Time       `json:"until"`
-	By      engine.Identity `json:"by,omitzero"` // who issued an invitation; zero for the command line
+	By      engine.Identity `json:"by,omitzero"` // who issued a token or an invitation; zero for the command line
 	// PasswordOnly marks a session that started without a second factor, or a token whose officer
 	// made it when their post required none.
 	PasswordOnly bool `json:"password_only,omitempty"`
@@ -69,7 +69,7 @@ func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant
 
 // issue stores g under the hash of a new secret, and returns the secret. A grant for a
 // district that was continued goes to the continuing one. issue also deletes the ward's expired
-// grants of that kind.
+// grants of that kind. The register records a token or an invitation first.
 func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Duration) (secret string, _ grant, err error) {
 	districts, err := a.wardDistricts(ctx, g.district)
 	if err != nil {
@@ -97,7 +97,14 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 	rand.Read(random[:]) // never fails
 	secret = district + "." + base64.RawURLEncoding.EncodeToString(random[:])
 	g.name, g.Epoch = hash(secret), roster.Epoch
-	g, err = a.saveGrant(ctx, kind, g, life)
+	if kind != sessionKind {
+		err = a.engine.RecordCredential(ctx, engine.Credential{
+			IsInvitation: kind == invitationKind, ID: g.name[:idLength], For: engine.Identity{District: district, Officer: officer}, By: g.By, Until: now.Add(life),
+		})
+	}
+	if err == nil {
+		g, err = a.saveGrant(ctx, kind, g, life)
+	}
 	if err != nil {
 		return "", g, err
 	}

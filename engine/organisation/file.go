@@ -143,6 +143,10 @@ const (
 	Administrator = "administrator"
 )
 
+// ListKeeper is the role of those who load the lists of official systems, besides administrators. No
+// procedure declares it either, but it counts only in the officer's own district.
+const ListKeeper = "list_keeper"
+
 // Officer is a person in a unit, with the roles they have there. A person may be in
 // several units.
 type Officer struct {

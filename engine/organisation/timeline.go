@@ -23,6 +23,8 @@ type Timeline struct {
 type moment struct {
 	at   time.Time
 	view *View
+	// isIdle is set if the records changed nothing but the position.
+	isIdle bool
 }
 
 // emptyView is the view before the first record.
@@ -37,11 +39,13 @@ func (t *Timeline) At(instant time.Time) *View {
 	return emptyView
 }
 
-// NextChange returns the instant of the first record at or after from, or zero if there
+// NextChange returns the instant of the first [Timeline.With] at or after from, or zero if there
 // is none.
 func (t *Timeline) NextChange(from time.Time) time.Time {
-	if n := t.countBefore(from); t != nil && n < len(t.moments) {
-		return t.moments[n].at
+	for n := t.countBefore(from); t != nil && n < len(t.moments); n++ {
+		if !t.moments[n].isIdle {
+			return t.moments[n].at
+		}
 	}
 	return time.Time{}
 }
@@ -162,5 +166,17 @@ func (t *Timeline) With(position int64, at time.Time, offset calendar.Offset, ch
 	if err != nil {
 		return nil, err
 	}
-	return &Timeline{moments: append(slices.Clip(moments), moment{at, view}), facts: Apply(t.Facts(), changes)}, nil
+	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: view}), facts: Apply(t.Facts(), changes)}, nil
+}
+
+// WithPosition is [Timeline.With] for records that concern nobody: only the position moves, and
+// [Timeline.NextChange] passes over them. They must come after the last record.
+func (t *Timeline) WithPosition(position int64, at time.Time) *Timeline {
+	var moments []moment
+	if t != nil {
+		moments = t.moments
+	}
+	view := *t.Latest()
+	view.position = position
+	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: &view, isIdle: true}), facts: t.Facts()}
 }

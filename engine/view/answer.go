@@ -34,6 +34,10 @@ func (a Answer) Text(lang i18n.Lang) string {
 	if a.Replayed {
 		head = p.Say("Đã ghi từ trước", "Already recorded")
 	}
+	if a.Watched != nil { // it has no journal
+		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Notice))
+		return p.String()
+	}
 	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
 	p.Table("", 2, a.summaryRows(&p)...)
 	if a.Notice != nil {

@@ -24,6 +24,8 @@ type Audit struct {
 	Cases int64 `json:"cases"`
 	// Entries is the number of journal entries that were verified.
 	Entries int64 `json:"entries"`
+	// Lists is the number of lists of official systems that have the digest which the register records.
+	Lists int64 `json:"lists"`
 	// Erased counts the missing personal values whose erasure an entry records.
 	Erased int64 `json:"erased"`
 	// Withheld counts the personal values that were left out of a copy made for an audit.
@@ -73,6 +75,7 @@ const (
 	CheckOrder        Check = "order"         // commands are in the order of time
 	CheckSummary      Check = "summary"       // lists and counts agree with the journals
 	CheckNames        Check = "names"         // officers' names are those that the register commits to
+	CheckLists        Check = "lists"         // lists of official systems have their digests, and replaced none
 	CheckClosure      Check = "closure"       // days were closed before they had passed
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
@@ -236,6 +239,7 @@ func (v Audit) totals(p *Printer) []string {
 			totals = append(totals, p.Count(int(n), vi, one, many))
 		}
 	}
+	add(v.Lists, "danh sách", "list", "lists")
 	add(v.MissingPapers, "giấy tờ không có tệp ở đây", "document with no file here", "documents with no file here")
 	add(v.Erased, "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased")
 	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này",
@@ -319,7 +323,7 @@ func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; verified by reading back."), c.To, p.Cases(int(c.Cases)),
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
-		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
+		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân của người nộp, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
 	if c.IsRepeat {
 		p.Line("%s", p.Say("Bản sao này đã được khôi phục từ trước; không ghi gì thêm.", "This backup had been restored already; nothing was changed."))
 	}

@@ -144,8 +144,6 @@ func hintFor(err error) i18n.Text {
 		{errors.Is(err, store.ErrCorrupt), "chạy motcua audit replay", "run motcua audit replay"},
 		{errors.Is(err, store.ErrNotVirtual), "bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",
 			"leave the time out, or create the database with migrate --virtual-clock"},
-		{refused.Refusal.Code == casefile.CodeWatched && refused.Refusal.Event == engine.Erase,
-			`dùng case watch với --column "TIÊU ĐỀ=none"`, `use case watch with --column "HEADING=none"`},
 	} {
 		hint := i18n.Text{VI: r.vi, EN: r.en}
 		switch {

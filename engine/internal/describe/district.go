@@ -124,7 +124,8 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 // roleTitles returns the titles of all roles in a district that runs these procedures.
 func (d *District) roleTitles(runs []*procedure.Machine) map[string]string {
 	titles := map[string]string{
-		organisation.Auditor: view.Keyword(organisation.Auditor).In(d.Lang), organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
+		organisation.ListKeeper: view.Keyword(organisation.ListKeeper).In(d.Lang),
+		organisation.Auditor:    view.Keyword(organisation.Auditor).In(d.Lang), organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
 	}
 	for _, m := range runs {
 		for _, role := range m.Roles {

@@ -124,6 +124,22 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, func(_ string, _, e *register.Epoch) string {
 			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, Offset: r.offset}.Message().In(r.Lang)
 		})
+	case register.ListKind:
+		return describeAs(ch, func(_ string, old, l *register.List) string {
+			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, dossiers: %d; digest %.12s"),
+				l.System, view.FormatDate(l.Day), l.File, l.Dossiers, l.Digest)
+			return text + textIf(old != nil, fmt.Sprintf(r.Say("; thay cho %.12s", "; replaces %.12s"), deref(old).Digest))
+		})
+	case register.ListErasureKind:
+		return r.Say("xóa họ tên, điện thoại người nộp của hồ sơ theo dõi ", "applicant's name and telephone erased from the watched dossier ") + ch.Key, nil
+	case register.TokenKind, register.InvitationKind:
+		return describeAs(ch, func(id string, _, c *register.Credential) string {
+			what := r.Say("cấp khóa truy cập ", "token ") + id
+			if ch.Kind == register.InvitationKind {
+				what = r.Say("cấp liên kết đặt mật khẩu", "link to set a password")
+			}
+			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, r.people.Officer(c.Officer), view.FormatTime(c.Until, r.offset))
+		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
 			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),

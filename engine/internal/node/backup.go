@@ -468,6 +468,9 @@ func (c *copier) finish(ctx context.Context) error {
 		if err := c.copySummaries(ctx, l); err != nil {
 			return err
 		}
+		if err := c.copyLists(ctx, l.Name); err != nil {
+			return err
+		}
 		for _, reader := range []string{deliveryReader, correctionReader} {
 			if err := c.moveCursor(ctx, l.Name, reader, l.cursors[reader]); err != nil {
 				return err
@@ -489,7 +492,7 @@ func (c *copier) finish(ctx context.Context) error {
 	}
 	for _, note := range c.notes {
 		isImpersonal := note.Kind == deferredChildKind || note.Kind == NameKind && note.Name == ""
-		if c.options.ForAudit && !isImpersonal || note.Kind == PaperMarkKind {
+		if c.options.ForAudit && !isImpersonal || note.Kind == PaperMarkKind || note.Kind == register.ListKind {
 			continue
 		}
 		if err := c.to.Store.PutNotes(ctx, note.District, []store.Note{note}); err != nil {
@@ -515,6 +518,20 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 		return err
 	}
 	return at.moveTo(ctx, to)
+}
+
+// copyLists copies the lists of official systems, for an audit without their applicants. Unlike other
+// notes they are read after the register, because a list is stored before its record.
+func (c *copier) copyLists(ctx context.Context, district string) error {
+	notes, err := c.Store.Notes(ctx, register.ListKind, district)
+	if err != nil || len(notes) == 0 {
+		return err
+	}
+	for i := 0; c.options.ForAudit && i < len(notes); i++ {
+		list, _ := register.UnpackList(notes[i].Value) // the audit reports one that cannot be read
+		notes[i].Value = register.StoredList{Public: list.Public}.Pack()
+	}
+	return c.to.Store.PutNotes(ctx, district, notes)
 }
 
 // copySummaries copies the summaries that match the last copied entry of their case, and

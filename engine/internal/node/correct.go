@@ -48,16 +48,16 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 	now = AfterLastRecord(state, now)
 	r := &w.correction
 	r.loaded = false // a process that loads a district file moves this cursor without the lease
-	if err := r.load(ctx); err != nil || !state.At.Before(now) {
+	if err := r.load(ctx); err != nil || !state.ChangedAt.Before(now) {
 		return nil, err
 	}
-	if r.value < state.Position {
+	if r.value < state.Changed {
 		if moved, err = n.correctOpenCases(ctx, w, state, now); err == nil {
 			err = n.openDeferredChildren(ctx, w.district)
 		}
-		if err == nil {
-			err = r.moveTo(ctx, state.Position)
-		}
+	}
+	if err == nil && r.value < state.Position {
+		err = r.moveTo(ctx, state.Position)
 	}
 	if err == nil {
 		r.progress.advanceTo(state.Position)

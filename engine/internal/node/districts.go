@@ -214,10 +214,10 @@ func (d *Districts) Append(ctx context.Context, state *register.State, records [
 	return d.put(next), nil
 }
 
-// AfterLastRecord returns now, or one tick later if the register's last record has that
+// AfterLastRecord returns now, or one tick later if the register's last change has that
 // very instant. A record counts only after its instant.
 func AfterLastRecord(s *register.State, now time.Time) time.Time {
-	if now.Equal(s.At) {
+	if now.Equal(s.ChangedAt) {
 		return now.Add(calendar.Tick)
 	}
 	return now

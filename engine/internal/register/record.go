@@ -9,7 +9,7 @@ import (
 )
 
 // The kinds of records that put a calendar or an indicator framework in force. Every
-// other kind but GapKind, EpochKind and NamesKind is an organisation.Kind.
+// other kind but GapKind, EpochKind, NamesKind and those of [Evidence] is an organisation.Kind.
 const (
 	CalendarKind  = "calendar"   // the calendar in force
 	FrameworkKind = "indicators" // the set of indicators in force

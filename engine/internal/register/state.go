@@ -26,6 +26,10 @@ type State struct {
 	Position int64
 	At       time.Time
 	Head     [32]byte
+	// Changed and ChangedAt are the position and instant of the last record that is more than evidence.
+	// No later one concerns a case.
+	Changed   int64
+	ChangedAt time.Time
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
 	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
@@ -38,7 +42,8 @@ type State struct {
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
 	epochs     []Epoch           // likewise
-	names      Names             // in force
+	evidence   *evidence
+	names      Names // in force
 
 	headBeforeEpochs [32]byte
 }
@@ -98,6 +103,8 @@ func (s *State) fold(records []Record) error {
 				reason = s.addNames(r)
 			case EpochKind:
 				reason = s.addEpoch(r)
+			case ListKind, ListErasureKind, TokenKind, InvitationKind:
+				reason = s.addEvidence(r)
 			case GapKind:
 				if err := json.Unmarshal([]byte(r.Body), new(Gap)); err != nil {
 					reason = journal.Unreadable(err)
@@ -116,6 +123,13 @@ func (s *State) fold(records []Record) error {
 		if r.Kind != EpochKind {
 			s.headBeforeEpochs = r.Hash
 		}
+		if !isEvidence(r.Kind) {
+			s.Changed, s.ChangedAt = r.Position, r.At
+		}
+	}
+	if s.Changed < records[0].Position {
+		s.Timeline = s.Timeline.WithPosition(s.Position, s.At)
+		return nil
 	}
 	t, err := s.Timeline.With(s.Position, s.At, s.offset(), changes)
 	if err != nil {

@@ -44,6 +44,8 @@ type Source interface {
 	// Names returns the notes with the names of a district's officers. isCurrent is false if the
 	// register has grown since the audit began, so that they may be newer.
 	Names(district string) (notes []store.Note, isCurrent bool, err error)
+	// List returns the note of a district's list with a digest, or nil.
+	List(district, digest string) ([]byte, error)
 	// IsLive reports whether others may write while the audit runs.
 	IsLive() bool
 	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
@@ -79,7 +81,7 @@ type Source interface {
 //     must give the same bytes;
 //   - each case row against the fold of its entries, including its next wake-up;
 //   - each summary, except for its findings, and the counts of the summaries;
-//   - officers' names against the commitments in the register;
+//   - officers' names against the commitments in the register, and lists against their digests;
 //   - the private values and papers against their commitments;
 //   - that nothing is dated in the future, that commands are in the order of time, and that the
 //     clock is real or virtual as the first record of each register says;
@@ -181,7 +183,7 @@ func (a *audit) run() error {
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
 		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursor, a.auditCases, a.auditLog, a.auditLastInstant,
-			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditSummaries)
+			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditLists, a.auditSummaries)
 		if err != nil {
 			return err
 		}
@@ -192,7 +194,7 @@ func (a *audit) run() error {
 	if err := inOrder(a.auditStore, a.auditClock, a.auditMissingValues, func() error { return a.auditSealedDistricts(districts) }); err != nil {
 		return err
 	}
-	if a.verdict.Entries == 0 {
+	if a.verdict.Entries+a.verdict.Lists == 0 {
 		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there are no cases, so nothing was audited"})
 	}
 	return nil

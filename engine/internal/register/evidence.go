@@ -1,0 +1,147 @@
+package register
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+)
+
+// The kinds of records that are only evidence of who did what. They put nothing in force, so no
+// case has to look at them.
+const (
+	ListKind        = "list"         // a list of an official system was loaded; it replaces an earlier one with its key
+	ListErasureKind = "list-erasure" // the applicant of the dossier whose code is the key was erased
+	TokenKind       = "token"        // a token was issued; the key is its id
+	InvitationKind  = "invitation"   // a link to set a password was issued
+)
+
+func isEvidence(kind string) bool {
+	return kind == ListKind || kind == ListErasureKind || kind == TokenKind || kind == InvitationKind
+}
+
+// List identifies a list of an official system. The list itself is a note of ListKind, named by its digest.
+type List struct {
+	System   string        `json:"system"`
+	Day      calendar.Date `json:"day"`
+	File     string        `json:"file"`
+	Dossiers int           `json:"dossiers"`
+	Digest   string        `json:"digest"` // see [StoredList.Digest]
+}
+
+// Key returns what a list shares with the one that it replaces.
+func (l List) Key() string { return l.System + "/" + l.Day.String() + "/" + l.File }
+
+// Erasure is the body of a record of ListErasureKind.
+type Erasure struct {
+	Reason string `json:"reason,omitempty"`
+}
+
+// Credential is a token or an invitation, without its secret.
+type Credential struct {
+	Officer string    `json:"officer"`
+	Until   time.Time `json:"until"`
+}
+
+// Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
+// List, Erasure or Credential.
+func Evidence(kind, key string, body any) Record {
+	text, _ := json.Marshal(body) // these types cannot fail
+	return Record{Kind: kind, Key: key, Body: string(text)}
+}
+
+// RecordsForEvidence is like RecordsForFile for records that [Evidence] made.
+func (s *State) RecordsForEvidence(records []Record, by string, at time.Time) ([]Record, error) {
+	return s.chain(records, by, at)
+}
+
+// evidence is what a register says of lists, as a chain from the latest record back. So adding to it
+// copies nothing.
+type evidence struct {
+	list    List
+	erased  string // the code of a dossier, in place of a list
+	earlier *evidence
+}
+
+// addEvidence takes in a record of evidence, or returns why it is invalid.
+func (s *State) addEvidence(r *Record) (reason i18n.Text) {
+	var err error
+	switch r.Kind {
+	case ListKind:
+		s.evidence = &evidence{earlier: s.evidence}
+		if err = json.Unmarshal([]byte(r.Body), &s.evidence.list); err == nil && s.evidence.list.Key() != r.Key {
+			return journal.Differs("key", r.Key, s.evidence.list.Key())
+		}
+	case ListErasureKind:
+		s.evidence = &evidence{erased: r.Key, earlier: s.evidence}
+	default:
+		err = json.Unmarshal([]byte(r.Body), new(Credential))
+	}
+	if err != nil {
+		return journal.Unreadable(err)
+	}
+	return reason
+}
+
+// Lists returns the digests of the lists in force by their keys, and the codes of the dossiers whose
+// applicants were erased.
+func (s *State) Lists() (digests map[string]string, erased map[string]bool) {
+	digests, erased = map[string]string{}, map[string]bool{}
+	for e := s.evidence; e != nil; e = e.earlier {
+		if e.erased != "" {
+			erased[e.erased] = true
+		} else if key := e.list.Key(); digests[key] == "" {
+			digests[key] = e.list.Digest
+		}
+	}
+	return digests, erased
+}
+
+// StoredList is the note that holds a list: two lines of JSON, compressed together.
+type StoredList struct {
+	// Public is the list without applicants, and ends in its only newline.
+	Public []byte
+	// Personal has the applicants, or is empty. No digest covers it, so that it can be erased.
+	Personal []byte
+}
+
+// Digest returns the SHA-256 of Public, in hex.
+func (l StoredList) Digest() string {
+	sum := sha256.Sum256(l.Public)
+	return hex.EncodeToString(sum[:])
+}
+
+// Pack returns the value of the note.
+func (l StoredList) Pack() []byte {
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	_, _ = z.Write(l.Public) // a buffer cannot fail
+	_, _ = z.Write(l.Personal)
+	_ = z.Close()
+	return packed.Bytes()
+}
+
+// maxListBytes bounds an unpacked list, because an auditor reads copies that others have made.
+const maxListBytes = 1 << 30
+
+// UnpackList reads the value of a note.
+func UnpackList(value []byte) (StoredList, error) {
+	z, err := gzip.NewReader(bytes.NewReader(value))
+	if err != nil {
+		return StoredList{}, err
+	}
+	text, err := io.ReadAll(io.LimitReader(z, maxListBytes))
+	end := bytes.IndexByte(text, '\n') + 1
+	if err == nil && end == 0 {
+		err = errors.New("the list has no line")
+	}
+	return StoredList{text[:end], text[end:]}, err
+}

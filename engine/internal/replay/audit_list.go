@@ -1,0 +1,37 @@
+package replay
+
+import (
+	"encoding/json"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// auditLists checks that every list which the register records is stored and has its digest. It reports
+// those that replaced another.
+func (a *audit) auditLists() error {
+	earlier := map[string]string{}
+	for i := range a.records {
+		r, l := &a.records[i], register.List{}
+		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it
+			continue
+		}
+		value, err := a.List(a.district.Name, l.Digest)
+		if err != nil {
+			return a.attribute(err, "", 0)
+		}
+		if stored, err := register.UnpackList(value); err != nil || stored.Digest() != l.Digest {
+			return failed(view.CheckLists, a.discrepancy("", 0, i18n.Textf(
+				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
+				"the list %q of %s (record %d of the register) is missing or was altered", l.File, view.FormatDate(l.Day), r.Position)))
+		}
+		if old := earlier[r.Key]; old != "" {
+			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("thay danh sách %q ngày %s: %.12s bằng %.12s",
+				"replaced the list %q of %s: %.12s by %.12s", l.File, view.FormatDate(l.Day), old, l.Digest))
+		}
+		earlier[r.Key] = l.Digest
+		a.verdict.Lists++
+	}
+	return nil
+}
