@@ -275,6 +275,15 @@ func (p *probed) questions() []question {
 		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Audit(ctx, "") }},
 		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Prove(ctx, ref, engine.ProofOptions{}) }},
 		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Audit(ctx, ref) }},
+		{"Inspect", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Inspect(ctx, view.InspectionQuery{Finding: "overdue-step"})
+		}},
+		{"Inspect, between two units", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Inspect(ctx, view.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
+		}},
+		{"Cases, a sample", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Cases(ctx, engine.Query{Sample: &engine.Sample{Size: 5, Seed: "1"}})
+		}},
 		{"Calendar", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "") }},
 		{"Calendar, by version", refused, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "none") }},
 		{"Can", 0, func(ctx ctx, c client, _ string) (any, error) { return nil, c.Can(ctx, engine.OpDistrictList, "") }},

@@ -67,6 +67,9 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	}
 	doc = c.cachedDocument(d, runs)
 	doc.Procedures = slices.Clone(doc.Procedures)
+	for _, x := range d.CaseIndicators() {
+		doc.Findings = append(doc.Findings, view.Choice{Value: x.ID, Title: x.Title.In(d.Lang)})
+	}
 	var bound []string
 	for i, m := range runs {
 		doc.Procedures[i].MayOpen = c.client.isOperator || mayOpen > ReachNothing && opens(d.Organisation(), m, c.client.who.Officer)

@@ -55,6 +55,8 @@ type Query struct {
 	// page, or 0 for all cases.
 	After string
 	Limit int
+	// Sample, if set, draws from the matching cases. It overrides Limit.
+	Sample *Sample
 	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
 	// adds the next moves and the latest entry. Each costs one more read for each case of the page.
 	Applicants, Details bool
@@ -86,11 +88,18 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	if err != nil {
 		return view.Cases{}, err
 	}
-	page, next, err := q.page(ctx, district, &query)
+	doc := view.Cases{IsWorklist: query.Mine != ""}
+	var page []listItem
+	var next string
+	if query.Sample != nil {
+		page, doc.Sample, err = q.draw(ctx, district, &query)
+	} else {
+		page, next, err = q.page(ctx, district, &query)
+	}
 	if err != nil {
 		return view.Cases{}, err
 	}
-	doc := view.Cases{Cases: make([]view.ListedCase, len(page)), IsWorklist: query.Mine != ""}
+	doc.Cases = make([]view.ListedCase, len(page))
 	for i := range page {
 		doc.Cases[i] = *page[i].view
 	}

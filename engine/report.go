@@ -45,7 +45,7 @@ func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Repor
 		if query.Unit != "" && d.Unit(query.Unit) == nil || query.Owner != "" && owner == (finding.Owner{}) {
 			continue
 		}
-		s, err := q.survey(ctx, d, &query, owner)
+		s, err := q.survey(ctx, d, &query, &finding.Survey{Owner: owner})
 		if err != nil {
 			return view.Report{}, err
 		}
@@ -97,12 +97,11 @@ func ownerIn(d *describe.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// survey reads the logs of a ward, and what its report needs besides.
-func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQuery, owner finding.Owner) (_ *describe.Survey, err error) {
-	s := &describe.Survey{District: d, Query: *q, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: &finding.Survey{
-		Machine:   func(identity string) (*procedure.Machine, error) { return c.node.Machines.Get(ctx, identity) },
-		Procedure: q.Procedure, Unit: q.Unit, Owner: owner, Designed: q.Designed,
-	}}
+// survey reads the logs of a ward, and what its report needs besides. It completes of with the query.
+func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
+	s := &describe.Survey{District: d, Query: *q, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: of}
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.node.Machines.Get(ctx, identity) }
+	of.Procedure, of.Unit, of.Designed = q.Procedure, q.Unit, q.Designed
 	if s.From, s.To, err = period(q, d.Calendar().Offset(), c.now); err != nil {
 		return nil, err
 	}

@@ -12,11 +12,12 @@ import (
 // auditPage offers the audit of a district and its exports.
 type auditPage struct {
 	layout
-	Epochs    []string      // the breaks in the history of the audited district
-	Districts []view.Choice // those that the user may audit
-	Audited   string        // the selected district
-	Result    *auditResult
-	Exports   []exportLink
+	Epochs          []string      // the breaks in the history of the audited district
+	Districts       []view.Choice // those that the user may audit
+	Audited         string        // the selected district
+	Result          *auditResult
+	Findings, Units []view.Choice // of the selected district, to look for cases by
+	Exports         []exportLink
 }
 
 // auditResult is the outcome of an audit. Discrepancy describes the first mismatch, if
@@ -63,6 +64,10 @@ func (req *request) showAudit() error {
 			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
 		}
 		if d.District == district {
+			p.Findings = d.Findings
+			for _, u := range d.Units {
+				p.Units = append(p.Units, view.Choice{Value: u.ID, Title: u.Title})
+			}
 			for _, e := range d.Epochs {
 				p.Epochs = append(p.Epochs, e.Message().In(req.lang))
 			}

@@ -45,3 +45,29 @@ func TestPagesNameTheLostHours(t *testing.T) {
 	}
 	p.expect(p.get("an", "/audit"), 200, lost)
 }
+
+func TestAnInspectorFindsCasesFromThePage(t *testing.T) {
+	p := newFixture(t)
+	round, straight := p.fileCase("Trần Thị Nở"), p.fileCase("Lê Văn Tám")
+	p.move(straight, "an", "submit")
+	for range 4 {
+		p.move(round, "an", "submit")
+		p.move(round, "chi", "send_back")
+	}
+	page := p.get("an", "/audit")
+	p.expect(page, 200, `<option value="ping-pong">`, `<option value="lanh-dao">`)
+	for _, query := range []string{"finding=ping-pong", "between=mot-cua&and=lanh-dao", "between=lanh-dao&and=mot-cua&from=" + monday.Format("2006-01-02")} {
+		for _, format := range []string{"", "&format=csv"} {
+			page := p.get("an", "/audit/cases?"+query+format)
+			if p.expect(page, 200, round); strings.Contains(page.text, straight) || strings.HasPrefix(page.text, "\ufeffMã hồ sơ,") == (format == "") {
+				t.Errorf("%s%s: %s", query, format, page.text)
+			}
+		}
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
+	if page := p.get("an", "/audit/cases?between=mot-cua&and=lanh-dao&from="+monday.AddDate(0, 0, 1).Format("2006-01-02")); strings.Contains(page.text, round) {
+		t.Error("a case is listed that went round before the period")
+	}
+	p.expect(p.get("an", "/audit/cases?finding=none"), http.StatusUnprocessableEntity)
+	p.expect(p.get("an", "/audit/sample?sample=5&seed=48213&entries=1"), 200, "Chọn trong 1 hồ sơ", round)
+}

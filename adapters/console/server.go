@@ -80,6 +80,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /reading", s.handle((*request).showLegend))                // legend.go
 	mux.Handle("GET /city", s.handle((*request).showCity))                     // city.go
 	mux.Handle("GET /audit", s.handle((*request).showAudit))                   // audit.go
+	mux.Handle("GET /audit/cases", s.handle((*request).showInspection))        // audit_cases.go
+	mux.Handle("GET /audit/sample", s.handle((*request).showSample))           // audit_cases.go
 	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))          // audit.go
 	mux.Handle("GET /clock", s.handle((*request).showClock))                   // clock.go
 	mux.Handle("POST /clock", s.handle((*request).confirmClock))               // clock.go

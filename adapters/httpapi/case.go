@@ -94,8 +94,20 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 	return c.within(in.District).Cases(c.ctx(), q)
 }
 
-func (c *call) listCases(in *ListParams) (doc view.Cases, err error) {
-	return c.queryCases(in, engine.Query{})
+func (c *call) listCases(in *struct {
+	ListParams
+	Sample int    `query:"sample" minimum:"1" maximum:"500" doc:"Draw this many of the cases: those with the lowest SHA-256 of the seed, a newline and the case number"`
+	Seed   string `query:"seed" maxLength:"256" doc:"The text that decides the sample"`
+	UpTo   string `query:"up_to" maxLength:"4096" doc:"Draw only from the cases opened in the first so many entries of these logs, as a seal gives them: xa-a:120,xa-b:95"`
+}) (doc view.Cases, err error) {
+	var q engine.Query
+	if in.Sample != 0 || in.Seed+in.UpTo != "" {
+		q.Sample = &engine.Sample{Size: in.Sample, Seed: in.Seed}
+		if q.Sample.UpTo, err = view.ParsePositions(in.UpTo); err != nil {
+			return doc, err
+		}
+	}
+	return c.queryCases(&in.ListParams, q)
 }
 
 func (c *call) searchCases(in *struct {

@@ -53,6 +53,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"list-show", "chi", http.MethodGet, "/districts/xa-a/lists/{digest}", ""},
 	{"products", "an", http.MethodGet, "/products", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
+	{"report-cases", "an", http.MethodGet, "/reports/xa-a/cases?between=mot-cua,lanh-dao", ""},
 	{"district-audit", "chi", http.MethodGet, "/districts/xa-a/audit", ""},
 	{"case-audit", "chi", http.MethodGet, "/cases/xa-a-261116-0001/audit", ""},
 	{"seal-list", "an", http.MethodGet, "/seals", ""},

@@ -120,6 +120,8 @@ var operations = []operation{
 		text(
 			"Hồ sơ quá hạn, chậm luân chuyển; tỷ lệ đúng hạn; việc làm tốt",
 			"Report late and passed-around cases, on-time rates and good work")},
+	{"report-cases", http.MethodGet, "/reports/{district}/cases", engine.OpReport, handle((*call).inspect),
+		text("Các hồ sơ có một dấu hiệu, hoặc đi lại giữa hai đơn vị", "List the cases with a finding, or that went round between two units")},
 	{"district-audit", http.MethodGet, "/districts/{district}/audit", engine.OpAudit, handle((*call).auditDistrict),
 		text("Kiểm tra lại nhật ký của địa phương: quyết định lại từng mục", "Audit a district: recompute every entry of its journals")},
 	{"case-audit", http.MethodGet, "/cases/{case}/audit", engine.OpAudit, handle((*call).auditCase),

@@ -1,6 +1,8 @@
 package httpapi
 
 import (
+	"strings"
+
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -29,6 +31,20 @@ func (c *call) showReport(in *struct {
 		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
 		Network: in.Network, Designed: in.Designed, MinCases: in.Least,
 	})
+}
+
+func (c *call) inspect(in *struct {
+	DistrictParam
+	AsOfParam
+	Finding  string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
+	Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases that one of two units got back from the other; a comma separates them"`
+	From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
+	To       string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
+	Designed bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
+}) (doc view.Inspection, err error) {
+	q := view.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To, Designed: in.Designed}
+	q.Between[0], q.Between[1], _ = strings.Cut(in.Between, ",")
+	return c.within(in.District).Inspect(c.ctx(), q)
 }
 
 func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {

@@ -59,6 +59,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"list-show":         {http.MethodGet, "/districts/{district}/lists/{digest}", ""},
 	"feed":              {http.MethodGet, "/feed?district={district}", ""},
 	"report":            {http.MethodGet, "/reports/{district}", ""},
+	"report-cases":      {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
 	"district-audit":    {http.MethodGet, "/districts/{district}/audit", ""},
 	"case-audit":        {http.MethodGet, "/cases/{case}/audit", ""},
 	"seal-list":         {http.MethodGet, "/seals", ""},

@@ -17,11 +17,11 @@ import (
 func auditCmd(a *app) *cobra.Command {
 	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
 		"Verify, seal or export the journals"),
-		auditReplayCmd(a), auditListCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
+		auditReplayCmd(a), auditCasesCmd(a), auditListCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
-	var folder, until string
+	var folder, until, ref string
 	c := &cobra.Command{
 		Use:   "replay",
 		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Replay all journals and report the first entry that does not match"),
@@ -33,9 +33,13 @@ database agrees with itself. With --seals it is also held against the seals that
 kept, which shows a history that was rewritten, cut or back-dated. The exit status is 1 if anything
 disagrees.`),
 		Example: `  motcua audit replay
+  motcua audit replay --case 0001
   motcua audit replay --db audit.db --seals seals`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			if ref != "" {
+				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
+			}
 			seals, err := openSeals(folder)
 			if err == nil && until != "" {
 				seals, err = receivedUntil(seals, until)
@@ -65,7 +69,21 @@ disagrees.`),
 	f := a.Flags(c)
 	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Hold the database against the seals in this folder")
 	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Leave out the seals received after this time, which are newer than the copy")
+	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; audit prove holds it against a seal")
+	c.MarkFlagsMutuallyExclusive("case", "seals")
+	c.MarkFlagsMutuallyExclusive("case", "until")
 	return c
+}
+
+func replayCase(ctx context.Context, s *session, ref string) error {
+	v, err := s.Audit(ctx, ref)
+	if err == nil {
+		err = s.app.Print(v)
+	}
+	if err == nil && !v.OK {
+		return cli.ErrRejected
+	}
+	return err
 }
 
 // openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.

@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,19 +12,28 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func caseListCmd(a *app) *cobra.Command {
 	var f listFlags
+	var sample sampleFlags
 	c := &cobra.Command{
 		Use:   "list",
 		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases with their holders and deadlines"),
 		Example: `  motcua case list --overdue
-  motcua case list --open --unit ho-tich --order due --limit 20`,
+  motcua case list --open --unit ho-tich --order due --limit 20
+  motcua case list --sample 20 --seed "xổ số 03/12: 48213" --seal seal.txt`,
 		Args: cobra.NoArgs,
+		PreRunE: func(c *cobra.Command, _ []string) (err error) {
+			f.Sample, err = sample.parse(c)
+			return err
+		},
 		RunE: a.query(&f.at, f.list),
 	}
 	f.add(a, c)
+	sample.add(a, c)
 	return c
 }
 
@@ -130,4 +141,43 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
 	addAsOfFlag(p, &f.at)
+}
+
+// sampleFlags are the flags with which case list draws a sample.
+type sampleFlags struct {
+	engine.Sample
+	sealFile, upTo string
+}
+
+func (f *sampleFlags) add(a *app, c *cobra.Command) {
+	p := a.Flags(c)
+	p.Add(&f.Size, "--sample N", "chọn N hồ sơ có SHA-256 của chuỗi gieo, dấu xuống dòng và mã hồ sơ nhỏ nhất",
+		"Draw the N cases with the lowest SHA-256 of the seed, a newline and the case number")
+	p.Add(&f.Seed, "--seed TEXT", "chuỗi gieo của mẫu; chọn sau khi đã nhận niêm phong", "Draw the sample with this text, chosen after the seal was taken")
+	p.Add(&f.sealFile, "--seal FILE", "chỉ chọn trong các hồ sơ mà niêm phong này bao gồm", "Draw only from the cases that the seals in this file cover")
+	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "chỉ chọn trong các hồ sơ đã mở trong N mục đầu của nhật ký", "Draw only from the cases opened in the first N entries of these logs")
+	c.MarkFlagsMutuallyExclusive("seal", "up-to")
+	c.MarkFlagsMutuallyExclusive("sample", "limit")
+}
+
+// parse returns the sample, or nil if no flag asks for one.
+func (f *sampleFlags) parse(c *cobra.Command) (_ *engine.Sample, err error) {
+	if !slices.ContainsFunc([]string{"sample", "seed", "seal", "up-to"}, c.Flags().Changed) {
+		return nil, nil
+	}
+	if f.UpTo, err = view.ParsePositions(f.upTo); err != nil || f.sealFile == "" {
+		return &f.Sample, err
+	}
+	text, err := os.ReadFile(f.sealFile)
+	if err != nil {
+		return nil, cli.ReadError(f.sealFile, err)
+	}
+	seals, err := seal.ParseAll(string(text))
+	if err != nil || len(seals) == 0 {
+		return nil, cli.BadInput("%q không phải tệp niêm phong", "%q is not a file of seals", f.sealFile)
+	}
+	for _, s := range seals {
+		f.UpTo[s.District] = s.Log.N
+	}
+	return &f.Sample, nil
 }

@@ -40,6 +40,8 @@ type Survey struct {
 	Owner Owner
 	// Traffic, if set, receives the handovers of the cases opened in the period.
 	Traffic *Traffic
+	// Each, if set, is given the history of every case up to To, and From.
+	Each func(h *history.History, from time.Time)
 
 	// Cases are the unrefuted findings, each in its last version of the period, sorted by
 	// instant, then case.
@@ -206,6 +208,9 @@ func (s *Survey) finishCase(h *history.History) error {
 			})
 			s.pending = append(s.pending, pendingFinding{found, i})
 		}
+	}
+	if s.Each != nil {
+		s.Each(h, s.From)
 	}
 	if s.Traffic != nil && !h.Case.Opened.Before(s.From) {
 		s.Traffic.Add(h)

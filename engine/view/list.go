@@ -16,6 +16,8 @@ type Cases struct {
 	Cases []ListedCase `json:"cases"` // the cases of this page, in the order asked for
 	Next  *string      `json:"next"`  // the cursor of the next page; null on the last
 	AsOf  AsOf         `json:"as_of"` // the instant and the log positions that the document reflects
+	// Sample says how the cases were drawn. It is omitted unless they are a sample.
+	Sample *Sample `json:"sample,omitempty"`
 
 	IsWorklist bool `json:"-"` // the page lists one officer's work
 	// Between are the titles of the two units, if the query asks for the cases between them.
@@ -80,6 +82,9 @@ func (l Cases) Text(lang i18n.Lang) string {
 		rows = p.caseRows(l.Cases)
 	}
 	p.Table("", len(rows[0]), rows...)
+	if l.Sample != nil {
+		p.Line("%s", l.Sample.Message().In(lang))
+	}
 	if l.Next != nil {
 		p.Line(p.Say("Còn nữa, sau %q", "More results after %q"), *l.Next)
 	}

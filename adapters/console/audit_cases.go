@@ -1,0 +1,73 @@
+package console
+
+import (
+	"net/http"
+	"strconv"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// inspectionPage lists the cases with a finding, or that went round between two units.
+type inspectionPage struct {
+	layout
+	Heading  string
+	Rows     []caseRow
+	TableURL string
+}
+
+// showInspection answers the forms of the audit page that look for cases, as a page or as a table.
+func (req *request) showInspection() error {
+	district, err := req.auditedDistrict()
+	if err != nil {
+		return err
+	}
+	params := req.r.URL.Query()
+	doc, err := req.client.Within(district).Inspect(req.ctx(), view.InspectionQuery{
+		Finding: params.Get("finding"), Between: [2]string{params.Get("between"), params.Get("and")}, From: params.Get("from"), To: params.Get("to"),
+	})
+	if err != nil {
+		return err
+	}
+	if params.Get("format") == "csv" {
+		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
+		req.w.Header().Set("Content-Disposition", `attachment; filename="`+doc.District+`.csv"`)
+		return doc.WriteCSV(req.w, req.lang)
+	}
+	params.Set("format", "csv")
+	p := inspectionPage{layout: req.newLayout(doc.Title, "/audit"), Heading: doc.Heading().In(req.lang), TableURL: buildURL(req.r.URL.Path, params)}
+	for i := range doc.Cases {
+		c := &doc.Cases[i]
+		p.Rows = append(p.Rows, caseRow{
+			URL: caseURL(c.CaseNumber), Number: c.CaseNumber, Title: c.ProcedureTitle, Duty: c.Message, Left: doc.Offset.Local(c.To).Format("02/01/2006"),
+		})
+	}
+	return req.render(http.StatusOK, "audit_cases.html", p)
+}
+
+// showSample draws a sample of a district's cases.
+func (req *request) showSample() error {
+	district, err := req.auditedDistrict()
+	if err != nil {
+		return err
+	}
+	params := req.r.URL.Query()
+	sample := engine.Sample{Seed: params.Get("seed")}
+	size, _ := strconv.Atoi(params.Get("sample")) // the client refuses 0
+	sample.Size = min(size, maxSample)
+	if entries := params.Get("entries"); entries != "" {
+		if sample.UpTo, err = view.ParsePositions(district + ":" + entries); err != nil {
+			return err
+		}
+	}
+	found, err := req.client.Within(district).Cases(req.ctx(), engine.Query{Sample: &sample})
+	if err != nil {
+		return err
+	}
+	page := req.newListPage(district, &found)
+	page.layout, page.Heading = req.newLayout(req.say("Mẫu hồ sơ", "A sample of cases"), "/audit"), found.Sample.Message().In(req.lang)
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// maxSample is the largest sample that a page shows.
+const maxSample = 500

@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+func auditCasesCmd(a *app) *cobra.Command {
+	var q view.InspectionQuery
+	var district, between, at string
+	format := "text"
+	c := &cobra.Command{
+		Use: "cases",
+		Short: a.Say("Các hồ sơ có một dấu hiệu, hoặc đi lại giữa hai đơn vị, trong một kỳ",
+			"List the cases with a finding, or that went round between two units, in a period"),
+		Example: `  motcua audit cases --finding ping-pong --from 2026-12-01 --to 2026-12-31
+  motcua audit cases --between trung-tam,ho-tich --format csv > di-lai.csv`,
+		Args: cobra.NoArgs,
+		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
+			a.JSON = a.JSON || format == "json"
+			q.Between[0], q.Between[1], _ = strings.Cut(between, ",")
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			doc, err := s.Inspect(ctx, q)
+			switch {
+			case err != nil:
+				return err
+			case format == "csv":
+				return doc.WriteCSV(a.Out, a.Lang)
+			}
+			return s.printAsOf(doc, doc.AsOf)
+		}),
+	}
+	f := a.Flags(c)
+	f.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	f.Add(&q.Finding, "--finding INDICATOR", "hồ sơ có dấu hiệu này, như ping-pong", "List the cases with this finding, such as ping-pong")
+	f.Add(&between, "--between UNIT,UNIT", "hồ sơ mà một đơn vị chuyển cho đơn vị kia rồi nhận lại", "List the cases that one of these units got back from the other")
+	f.Add(&q.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "Start at this date or time (default: the beginning)")
+	f.Add(&q.To, "--to TIME", "đến ngày hoặc thời điểm này (mặc định: bây giờ)", "End at this date or time (default: now)")
+	f.Add(&q.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "Include loops that the procedure provides for")
+	f.Choice(&format, "--format text|csv|json", "text, csv (cho Excel) hoặc json", "Write the cases in this format; csv is for Excel")
+	addAsOfFlag(f, &at)
+	return c
+}

@@ -1,0 +1,143 @@
+package engine
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Sample draws cases by a rule that anybody can repeat: of those that match a query, the Size whose
+// SHA-256 of the seed, a newline and the case number is lowest, in that order. Watched dossiers
+// are left out. A seal covers the numbers, so a sample with a later seed cannot be steered.
+type Sample struct {
+	Size int
+	Seed string
+	// UpTo, unless empty, draws only from these districts, and from the cases that the first so many
+	// entries of their logs opened, as a seal gives them. Then a query may filter by what changes, such as
+	// the state, only if the client asks about the past.
+	UpTo map[string]int64
+}
+
+// checkSample returns ErrInvalid for a query whose sample could not be drawn again.
+func (c *call) checkSample(q *Query) error {
+	isSteerable := q.State+q.Outcome+q.Unit+q.Officer+string(q.WaitsFor) != "" || q.Due != Span{} || q.Changed != Span{} ||
+		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled || q.Circulating
+	switch {
+	case q.Sample.Size < 1 || q.Sample.Seed == "":
+		return newError(ErrInvalid, "chọn mẫu thì cần số hồ sơ và chuỗi gieo", "a sample needs a size and a seed")
+	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.isBetween() || q.Watched:
+		return newError(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
+			"a sample has its own order and no pages, and is not drawn from a search or from watched dossiers")
+	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:
+		return newError(ErrInvalid, "điều kiện lọc này còn thay đổi được sau khi niêm phong", "this filter can still change after the seal").
+			withHint("hỏi tại một thời điểm trước niêm phong", "ask as of an instant before the seal")
+	}
+	return nil
+}
+
+// lot is a case with its place in a draw.
+type lot struct {
+	store.Key
+	rank [sha256.Size]byte
+}
+
+// draw returns the cases of a query's sample, and how it was drawn.
+func (c *call) draw(ctx context.Context, district string, q *Query) (page []listItem, doc *view.Sample, err error) {
+	if err := c.checkSample(q); err != nil {
+		return nil, nil, err
+	}
+	var lots []lot
+	q.Own, q.Limit = true, 0
+	l := lister{call: c, q: q}
+	err = l.list(ctx, district, func(item listItem) bool {
+		lots = append(lots, lot{keyOf(item.log, item.id), sha256.Sum256([]byte(q.Sample.Seed + "\n" + item.view.Number))})
+		return true
+	})
+	if err == nil {
+		err = c.unlessMissing()
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	doc = &view.Sample{Seed: q.Sample.Seed}
+	if doc.UpTo, err = c.sampleBounds(ctx, district, q.Sample.UpTo); err != nil {
+		return nil, nil, err
+	}
+	later, err := c.openedAfter(ctx, doc.UpTo)
+	if err != nil {
+		return nil, nil, err
+	}
+	lots = slices.DeleteFunc(lots, func(l lot) bool { return doc.UpTo[l.District] == 0 || later[l.Key] })
+	slices.SortFunc(lots, func(a, b lot) int {
+		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
+	})
+	doc.Among = len(lots)
+	var keys []store.Key
+	for _, drawn := range firstN(lots, q.Sample.Size) {
+		keys = append(keys, drawn.Key)
+	}
+	for chunk := range slices.Chunk(keys, pageSize) {
+		items, err := l.loadItems(ctx, chunk)
+		for i := 0; err == nil && i < len(items); i++ {
+			if items[i].view != nil {
+				err, page = l.complete(ctx, &items[i]), append(page, items[i])
+			}
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	return page, doc, nil
+}
+
+// sampleBounds returns up to which position each log of a ward, or of all for "", is drawn from.
+func (c *call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
+	logs, err := c.logsInScope(ctx, c.Engine, district)
+	if err == nil {
+		logs, err = c.allowed(ctx, OpCaseList, logs)
+	}
+	if err != nil {
+		return nil, err
+	}
+	written, err := c.client.engine.node.Logs(ctx, logs...)
+	bounds := map[string]int64{}
+	for _, log := range written {
+		switch position, isNamed := upTo[log.Name]; {
+		case !slices.Contains(logs, log.Name):
+		case len(upTo) == 0:
+			bounds[log.Name] = log.Log
+		case position < 0 || position > log.Log:
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.Textf("nhật ký của «%s» có %d mục, không có mục thứ %s",
+				"the log of «%s» has %d entries, and none at position %s", log.Name, log.Log, strconv.FormatInt(position, 10))}
+		case isNamed:
+			bounds[log.Name] = position
+		}
+	}
+	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
+		return nil, newError(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal is of none of the districts asked about")
+	}
+	return bounds, wrap(err)
+}
+
+// openedAfter returns the cases that were opened after a position of their log.
+func (c *call) openedAfter(ctx context.Context, positions map[string]int64) (map[store.Key]bool, error) {
+	later := map[store.Key]bool{}
+	for log, position := range positions {
+		for rec, err := range c.store.Log(ctx, log, position) {
+			if err != nil {
+				return nil, wrap(err)
+			}
+			if rec.Seq == 1 {
+				later[store.Key{District: log, Case: rec.Case}] = true
+			}
+		}
+	}
+	return later, nil
+}

@@ -1,0 +1,85 @@
+package view
+
+import (
+	"io"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// InspectionQuery asks for the cases with one kind of finding, or for those that went round between two units.
+type InspectionQuery struct {
+	// Finding is the id or title of an indicator that looks at single cases, such as "ping-pong".
+	Finding string
+	// Between are two units, by id or name. A case went round if one got it back from the other.
+	Between [2]string
+	// From, To and Designed are as in [ReportQuery].
+	From, To string
+	Designed bool
+}
+
+// Inspection lists the cases that an inspector has asked for.
+type Inspection struct {
+	District string          `json:"district"` // the id of the district
+	Title    string          `json:"title"`    // what was looked for, in the reader's language
+	From     *time.Time      `json:"from"`     // the start of the period; null if it is from the beginning
+	To       time.Time       `json:"to"`       // the end of the period
+	Cases    []InspectedCase `json:"cases"`    // by number; a case with several such findings comes once for each
+	Offset   calendar.Offset `json:"offset"`   // the offset of the district's local time from UTC, such as "+07:00"
+	AsOf     AsOf            `json:"as_of"`    // the instant and the log positions that the document reflects
+}
+
+// InspectedCase is a case with what was found in it.
+type InspectedCase struct {
+	CaseRef
+	From    time.Time `json:"from"`                   // when it began
+	To      time.Time `json:"to"`                     // when it ended, or the end of the period
+	Count   int       `json:"count"`                  // how often it happened; 0 if the indicator does not count
+	Unit    string    `json:"unit_title,omitempty"`   // the name of the first unit that the finding names
+	Officer string    `json:"officer_name,omitempty"` // the name of its officer, if the finding names one
+	Entries []int64   `json:"entries"`                // the sequence numbers of the entries that prove it
+	Message string    `json:"message"`                // what was found, in a sentence
+}
+
+// Heading says what was looked for, in which period, and how many rows there are.
+func (d Inspection) Heading() i18n.Text {
+	period := i18n.Textf("đến %s", "until %s", FormatTime(d.To, d.Offset))
+	if d.From != nil {
+		period = i18n.Textf("từ %s %v", "from %s %v", FormatTime(*d.From, d.Offset), period)
+	}
+	return i18n.Textf("%s, %v: %d", "%s, %v: %d", d.Title, period, len(d.Cases))
+}
+
+// Text prints a line for each case.
+func (d Inspection) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line("%s", d.Heading().In(lang))
+	rows := [][]string{{p.Say("HỒ SƠ", "CASE"), p.Say("MỤC", "ENTRIES"), p.Say("NỘI DUNG", "WHAT WAS FOUND")}}
+	for _, c := range d.Cases {
+		rows = append(rows, []string{c.CaseNumber, joinMapped(c.Entries, " ", formatSeq), c.Message})
+	}
+	if len(d.Cases) > 0 {
+		p.Table("", len(rows[0]), rows...)
+	}
+	return p.String()
+}
+
+// WriteCSV writes the cases as a table for Excel: with a byte order mark, without which it garbles
+// Vietnamese, with headings in a language, and with local times.
+func (d Inspection) WriteCSV(out io.Writer, lang i18n.Lang) error {
+	if _, err := io.WriteString(out, "\ufeff"); err != nil {
+		return err
+	}
+	p, w := Printer{Lang: lang}, NewCSV(out)
+	_ = w.Write( // Flush reports failures at the end
+		p.Say("Mã hồ sơ", "Case"), p.Say("Thủ tục", "Procedure"), p.Say("Dấu hiệu", "Finding"), p.Say("Từ", "From"), p.Say("Đến", "To"),
+		p.Say("Số lần", "Times"), p.Say("Đơn vị", "Unit"), p.Say("Công chức", "Officer"), p.Say("Mục nhật ký", "Entries"), p.Say("Nội dung", "What was found"))
+	local := func(t time.Time) string { return d.Offset.Local(t).Format("2006-01-02 15:04") }
+	for _, c := range d.Cases {
+		_ = w.Write(c.CaseNumber, c.ProcedureTitle, d.Title, local(c.From), local(c.To), textIf(c.Count > 0, strconv.Itoa(c.Count)),
+			c.Unit, c.Officer, joinMapped(c.Entries, " ", formatSeq), c.Message)
+	}
+	return w.Flush()
+}
