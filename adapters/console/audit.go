@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/motcua/motcua/engine"
@@ -32,7 +33,7 @@ type auditResult struct {
 }
 
 // exportLink is a download for auditors.
-type exportLink struct{ Format, Title, Description string }
+type exportLink struct{ URL, Title, Description string }
 
 // exportExtensions maps the formats that Config.Export writes to file name extensions.
 var exportExtensions = map[string]string{"xes": ".xes.gz", "db": ".db"}
@@ -74,20 +75,29 @@ func (req *request) showAudit() error {
 		}
 	}
 	if req.Export != nil && req.can(engine.OpAuditExport, district) {
-		p.Exports = append(p.Exports, exportLink{
-			"xes", req.say("Nhật ký của địa phương", "The district's journal"),
-			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu của người nộp", "for process mining tools (XES), without applicants' data"),
-		})
-		if req.can(engine.OpAuditExport, "") {
-			p.Exports = append(p.Exports, exportLink{
-				"db", req.say("Bản sao để kiểm tra", "Audit copy"),
-				req.say(
-					"kiểm tra lại được ở máy khác; không có dữ liệu của người nộp, lý do, giấy tờ; có mã công chức, và họ tên công chức trong các danh sách chính thức",
-					"can be audited on another machine; has no applicants' data, reasons or papers; has officers' ids, and their names in official lists"),
-			})
-		}
+		p.Exports = req.exportLinks(district, len(p.Districts) > 1 && req.can(engine.OpAuditExport, ""))
 	}
 	return req.render(http.StatusOK, "audit.html", p)
+}
+
+// exportLinks returns the downloads of a district and, with isAll, the audit copy of all districts.
+func (req *request) exportLinks(district string, isAll bool) []exportLink {
+	query := "?" + url.Values{"district": {district}}.Encode()
+	links := []exportLink{{
+		"/audit/export/xes" + query, req.say("Nhật ký của địa phương", "The district's journal"),
+		req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu của người nộp", "for process mining tools (XES), without applicants' data"),
+	}, {
+		"/audit/export/db" + query, req.say("Bản sao để kiểm tra của địa phương", "The district's audit copy"),
+		req.say(
+			"kiểm tra lại được ở máy khác; không có dữ liệu của người nộp, lý do, giấy tờ; có mã công chức, và họ tên công chức trong các danh sách chính thức",
+			"can be audited on another machine; has no applicants' data, reasons or papers; has officers' ids, and their names in official lists"),
+	}}
+	if isAll {
+		links = append(links, exportLink{
+			"/audit/export/db", req.say("Bản sao để kiểm tra của mọi địa phương", "An audit copy of all districts"), req.say("cũng như vậy, trong một tệp", "is the same in one file"),
+		})
+	}
+	return links
 }
 
 // auditedDistrict returns the district in the URL, or else the user's ward.
@@ -116,18 +126,18 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	return result
 }
 
-// export streams a download for auditors.
+// export streams a download for auditors. An audit copy has all districts if the URL names none, and
+// the user may have them.
 func (req *request) export() error {
 	format := req.r.PathValue("as")
 	district, err := req.auditedDistrict()
 	if err != nil {
 		return err
 	}
-	scope := district
-	if format == "db" {
-		scope = "" // the database holds every district's journals
+	if format == "db" && !req.r.URL.Query().Has("district") && req.can(engine.OpAuditExport, "") {
+		district = ""
 	}
-	if err := req.client.Within(scope).Can(req.ctx(), engine.OpAuditExport, ""); err != nil { // Export knows no caller
+	if err := req.client.Within(district).Can(req.ctx(), engine.OpAuditExport, ""); err != nil { // Export knows no caller
 		return err
 	}
 	extension, ok := exportExtensions[format]
@@ -135,7 +145,7 @@ func (req *request) export() error {
 		return errNoPage
 	}
 	req.w.Header().Set("Content-Type", "application/octet-stream")
-	req.w.Header().Set("Content-Disposition", `attachment; filename="`+district+extension+`"`)
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+cmp.Or(district, "motcua")+extension+`"`)
 	if err := req.Export(req.ctx(), req.w, format, district, req.lang); err != nil {
 		req.Log.ErrorContext(req.ctx(), "an export was interrupted", "as", format, "error", err)
 		panic(http.ErrAbortHandler) // a partial download must not look complete

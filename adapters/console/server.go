@@ -27,8 +27,8 @@ type Config struct {
 	// Systems maps the names of official systems to their URLs, for links from watched
 	// dossiers.
 	Systems map[string]string
-	// Export, if set, writes a download for auditors, without personal data. The format is
-	// "xes" for the journals of a district, or "db" for a copy of the whole database.
+	// Export, if set, writes a download for auditors, without applicants' data. The format is
+	// "xes" for the journals of a district, or "db" for an audit copy of it, or of all districts for "".
 	Export func(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error
 	// BackUp, if set, backs the database up. It is called before an administrator's confirmation of
 	// the clock is recorded.

@@ -109,8 +109,8 @@ func warnOfStandbys(ctx context.Context, st store.Store, log *slog.Logger) {
 func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
 		Engine: eng,
-		Backup: func(ctx context.Context, file string, forAudit bool) error {
-			_, err := a.Backup(ctx, eng, file, engine.BackupOptions{ForAudit: forAudit})
+		Backup: func(ctx context.Context, file string, options engine.BackupOptions) error {
+			_, err := a.Backup(ctx, eng, file, options)
 			return err
 		},
 		NewExport: func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error) {

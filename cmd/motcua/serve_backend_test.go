@@ -25,8 +25,12 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	must(t, err)
 	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "phuong-hoan-kiem.yaml", Text: file}, engine.LoadOptions{})
 	must(t, err)
+	file, err = procedures.District("xa-dong-anh")
+	must(t, err)
+	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "xa-dong-anh.yaml", Text: file}, engine.LoadOptions{})
+	must(t, err)
 	scan := strings.Repeat("A", 86)
-	_, err = eng.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
+	_, err = eng.Operator().Within("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
 		Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
 	}})
 	must(t, err)
@@ -47,6 +51,9 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	there, err := a.OpenStore(t.Context(), name, cli.ReadOnly, false)
 	must(t, err)
 	defer there.Close()
+	if all, err := there.Districts(t.Context()); err != nil || len(all) != 1 {
+		t.Errorf("the copy of one ward has %+v, %v", all, err)
+	}
 	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}

@@ -18,7 +18,7 @@ import (
 type Backend struct {
 	Engine *engine.Engine
 	// Backup writes and verifies a copy of the database, atomically.
-	Backup func(ctx context.Context, file string, forAudit bool) error
+	Backup func(ctx context.Context, file string, options engine.BackupOptions) error
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
 
@@ -31,7 +31,7 @@ type Backend struct {
 // Export writes a download for auditors, as the console requests it.
 func (b Backend) Export(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error {
 	if format == "db" {
-		return b.exportDatabase(ctx, to)
+		return b.exportDatabase(ctx, to, district)
 	}
 	export, err := b.NewExport(ctx, lang, district)
 	if err != nil {
@@ -41,15 +41,15 @@ func (b Backend) Export(ctx context.Context, to io.Writer, format, district stri
 	return errors.Join(export.XES(ctx, packed), packed.Close())
 }
 
-// exportDatabase writes an audit copy to a temporary file, and sends it once it is complete.
-func (b Backend) exportDatabase(ctx context.Context, to io.Writer) error {
+// exportDatabase writes an audit copy of a ward, or of all for "", to a temporary file. It sends it once it is complete.
+func (b Backend) exportDatabase(ctx context.Context, to io.Writer, district string) error {
 	folder, err := os.MkdirTemp("", "motcua-audit-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(folder)
 	name := filepath.Join(folder, "audit.db")
-	if err := b.Backup(ctx, name, true); err != nil {
+	if err := b.Backup(ctx, name, engine.BackupOptions{ForAudit: true, District: district}); err != nil {
 		return err
 	}
 	file, err := os.Open(name)

@@ -39,7 +39,9 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{
-		Engine: eng, Backup: func(_ context.Context, file string, _ bool) error { return os.WriteFile(file, nil, 0o600) },
+		Engine: eng, Backup: func(_ context.Context, file string, _ engine.BackupOptions) error {
+			return os.WriteFile(file, nil, 0o600)
+		},
 	}, slog.New(slog.DiscardHandler))
 	check(err)
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")

@@ -27,7 +27,9 @@ import (
 // monitored runs a server with a listener for management, and returns the URLs of both listeners.
 func monitored(t *testing.T, b server.Backend) (public, manage string) {
 	b.Version, b.Folders = "v1.2.3", map[string]string{"papers": filepath.Join(t.TempDir(), "not", "yet")}
-	b.Backup = func(_ context.Context, file string, _ bool) error { return os.WriteFile(file, nil, 0o600) }
+	b.Backup = func(_ context.Context, file string, _ engine.BackupOptions) error {
+		return os.WriteFile(file, nil, 0o600)
+	}
 	s, err := server.New(t.Context(), server.Settings{Backups: t.TempDir()}, b, slog.New(slog.DiscardHandler))
 	must(t, err)
 	l, err := net.Listen("tcp", "127.0.0.1:0")

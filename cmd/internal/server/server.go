@@ -52,7 +52,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if err != nil {
 		return nil, err
 	}
-	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, false) }}
+	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, engine.BackupOptions{}) }}
 	pages, err := console.New(b.Engine, console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Systems: settings.Systems,
 		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, Log: log,
