@@ -131,7 +131,8 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 			return nil, err
 		}
 		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
-		if !isFollowed && (isRenamed || earlier.Voided && who.is(theirs)) {
+		wouldName := earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure // to everybody
+		if !isFollowed && !wouldName && (isRenamed || earlier.Voided && who.is(theirs)) {
 			found = append(found, k)
 		}
 	}

@@ -26,10 +26,6 @@ func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.C
 	if seesAll, err := c.seesAll(ctx, f.District); err != nil || seesAll {
 		return false, err
 	}
-	if c.actor != "" {
-		access, err := c.accessOf(ctx, m, f, c.actor)
-		return access == casefile.NoAccess, err
-	}
 	may, err := c.mayRead(ctx, m, f)
 	return !may, err
 }

@@ -1,11 +1,13 @@
 package engine_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // licenceOf opens a licence for an applicant whom only the form names.
@@ -71,6 +73,9 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	must(t, c.Settle(t.Context()))
 	child := c.row("ward", id).Children[0].ID
 	due := c.row("police", child).Visit.Due
+	if got, err := c.Case(t.Context(), "0001.1"); err != nil || got.ID != child {
+		t.Errorf("by the end of its number: %v", err)
+	}
 	correct := func(name string, hour int) {
 		c.expect("", id, because(engine.Correct, "binh", march(2, hour), "name", name))
 		must(t, c.Settle(t.Context()))
@@ -93,4 +98,29 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 		t.Errorf("the child's journal: %s", got)
 	}
 	c.checkAudit()
+}
+
+func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
+	c := licenceCity(t)
+	late := c.licenceOf("Mai Thị Hòa", monday)
+	c.expect("", late, because(engine.Void, "binh", march(10, 9)))
+	c.do(late, engine.Confirm, "chi", march(10, 9))
+	o := openLicence(9, march(10, 10)) // the larger size has not run out
+	o.Follows, o.Values["name"] = late, "Lê Văn Tám"
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) {
+		t.Fatalf("another applicant follows it: %v", err)
+	}
+	o.Values["name"] = "Mai Thị Hòa"
+	follower, err := c.OpenCase(t.Context(), o)
+	must(t, err)
+	wantLate := func(want int) {
+		t.Helper()
+		report, err := c.Report(t.Context(), view.ReportQuery{})
+		if must(t, err); report.Districts[0].Cases.Due.Late != want {
+			t.Errorf("counted as %+v", report.Districts[0].Cases.Due)
+		}
+	}
+	wantLate(0)
+	c.do(follower.Case, "withdraw", "binh", march(10, 11))
+	wantLate(1)
 }

@@ -189,6 +189,16 @@ func (c *call) follow(ctx context.Context, r *request) error {
 		return newError(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
 			"a confidential case can only be followed by a case of the same procedure")
 	}
+	if earlier.Voided { // the new case takes over its receipt and its lateness
+		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
+		if err != nil {
+			return err
+		}
+		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
+			return newError(ErrInvalid, "hồ sơ đã hủy "+earlier.number+" ghi người nộp khác", "the voided case "+earlier.number+" names another applicant").
+				withHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the dossier was received")
+		}
+	}
 	r.opening.Follows, r.newCase.Follows = k.Case.String(), k.Case.String()
 	r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now)
 	return wrap(err)
@@ -206,6 +216,7 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 	if r.isWatched {
 		return q.watchedAnswer(ctx, &r)
 	}
+	q.actAs(r.Entry.Actor)
 	after := loadedCase{r.after, r.machine, r.Number}
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -195,12 +196,20 @@ func (e *Engine) casesNumbered(ctx context.Context, n store.Number, logs []strin
 		return found, nil
 	}
 	parents, err := e.casesNumbered(ctx, parentNumber, logs)
+	if err != nil {
+		return nil, err
+	}
+	return e.nthChildren(ctx, parents, nth)
+}
+
+// nthChildren returns a child of each parent that has so many, counted from 1.
+func (e *Engine) nthChildren(ctx context.Context, parents []foundCase, nth int) (found []foundCase, err error) {
 	for _, p := range parents {
 		parent, err := e.loadCase(ctx, p.Key)
 		if err != nil {
 			return nil, err
 		}
-		if nth <= len(parent.Children) {
+		if nth >= 1 && nth <= len(parent.Children) {
 			child := parent.Children[nth-1]
 			found = append(found, foundCase{Key: keyOf(child.District, child.ID)})
 		}
@@ -248,6 +257,14 @@ func (c *call) visibleLogs(ctx context.Context, logs func() ([]string, error)) (
 const minIDLength = 4
 
 func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	if at := strings.LastIndexByte(ref, '.'); at > strings.LastIndexByte(ref, '-') { // a child, as in "0001.2"
+		nth, _ := strconv.Atoi(ref[at+1:])
+		parents, err := c.casesByNumberEnd(ctx, ref[:at], logs)
+		if err != nil {
+			return nil, err
+		}
+		return c.today().nthChildren(ctx, parents, nth)
+	}
 	end, ok := parseNumberEnd(ref)
 	if !ok || len(ref) < minIDLength {
 		return nil, nil

@@ -260,6 +260,8 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	switch reach, err := c.reach(ctx, OpCasePersonal, f.District); {
 	case err != nil || reach == ReachNothing:
 		return casefile.NoAccess, err
+	case c.actor != "" && m.Confidential:
+		return c.accessOf(ctx, m, f, c.actor)
 	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
 		return casefile.MemberAccess, nil
 	}

@@ -132,6 +132,9 @@ func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lan
 // shortCount matches a number whose count lacks its leading zeros, as in "261201-7".
 var shortCount = regexp.MustCompile(`(\d{6})[\s\p{Pd}]+(\d{1,3})(\D*)$`)
 
+// asDigits reads the letters that people type for digits.
+var asDigits = strings.NewReplacer("o", "0", "l", "1", "i", "1")
+
 // splitReceiptNumber reduces a typed number to letters and digits, and splits it before the ten
 // digits of its day and count.
 func splitReceiptNumber(typed string) (office, end string) {
@@ -140,7 +143,7 @@ func splitReceiptNumber(typed string) (office, end string) {
 	}
 	folded := strings.TrimSuffix(i18n.Fold(typed), "tnhs")
 	at := max(0, len(folded)-len("2612010001"))
-	return folded[:at], folded[at:]
+	return folded[:at], asDigits.Replace(folded[at:])
 }
 
 // ReceiptKey returns at most ten bytes that are the same for every way to write a number that
@@ -161,7 +164,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 	if err != nil || len(found) > 0 || len(end) < len("2612010001") {
 		return found, err
 	}
-	alike, err := c.visibleMatches(ctx, c.casesByNumberEnd, "-"+end[:6]+"-"+end[6:], "")
+	alike, err := c.visibleMatches(ctx, c.casesByNumberEnd, end[:6]+"-"+end[6:], "")
 	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
 		return alike, err
 	}

@@ -113,7 +113,7 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 		return p.get("", "/lookup?"+url.Values{"number": {number}, "letters": {letters}}.Encode())
 	}
 	for _, typed := range []string{
-		"Số: xa-a-261116-0001/TNHS", "Xa-a-261116-0001", "XA A 261116 0001 / tnhs", "mã hồ sơ xã-a–261116–0001.", "261116-0001", "2611160001", "so 261116-1",
+		"Số: xa-a-261116-0001/TNHS", "Xa-a-261116-0001", "XA A 261116 0001 / tnhs", "mã hồ sơ xã-a–261116–0001.", "261116-0001", "2611160001", "so 261116-1", "xa-a-261116-OOO1",
 	} {
 		p.expect(try(typed, letters[:4]+"-"+letters[4:]), http.StatusOK, number)
 		p.expect(try(typed, "BBBBBBBB"), http.StatusNotFound)

@@ -3,6 +3,7 @@ package casefile
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
@@ -169,6 +170,7 @@ func (c *Case) applyOpening(e *Entry) {
 	c.Procedure, c.Version, c.Identity, c.Wording = o.Procedure, o.Version, o.Identity, o.Wording
 	c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
+	c.fold.excluded = slices.AppendSeq(c.fold.excluded[:0], strings.FieldsSeq(o.Predecessor.Excluded))
 	c.Opened, c.Arrived, c.Calendar = e.At, e.At, e.Calendar
 	c.reserve()
 }

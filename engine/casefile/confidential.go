@@ -59,6 +59,10 @@ func (d *decider) exclude(e *Entry) error {
 	if !slices.Contains(d.excludable(), e.Officer) {
 		return d.refuse(CodeNeeds, textBadExcluded, officerName)
 	}
+	// An accused colleague at the desk must not be able to take the case from whoever received it.
+	if e.Officer != e.Actor && slices.Contains(d.c.fold.actions, action{EventOpen, e.Officer}) && d.received(cmp.Or(e.For, e.Actor)) {
+		return d.refuse(CodeNotYours, textExcludesOpener)
+	}
 	if err := d.checkSomebodyIsLeft(e.Holder, e.Officer); err != nil {
 		return err
 	}
@@ -104,6 +108,8 @@ var (
 		"the procedure is not confidential, so nobody can be excluded")
 	textMayNotExclude = text("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
 		"only the receiving unit or the holder may exclude an officer")
+	textExcludesOpener = text("người đã tiếp nhận hồ sơ chỉ tự loại trừ mình, hoặc do người xử lý ở bước sau loại trừ",
+		"whoever opened the case can only exclude themselves, or be excluded by an officer of a later step")
 	textBadExcluded    = text("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
 	textNoSecondReader = text("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; giao vai trò cho thêm một người",
 		"a second reader must confirm the correction of a confidential case, but nobody else may read it; give one of its roles to another officer")

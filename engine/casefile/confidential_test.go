@@ -21,6 +21,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `)
 	w.do(t, "2026-03-02 09:00", "duc open")
+	w.refused(t, "2026-03-02 09:01", "dao "+EventExclude+" officer=duc reason=first", CodeNotYours)
 	w.do(t, "2026-03-02 09:05", "duc "+EventExclude+" officer=dao reason=accused")
 	for line, want := range map[string]string{
 		"dao close":                         textConfidential.EN,
@@ -32,4 +33,14 @@ states:
 			t.Errorf("%s: %v", line, err)
 		}
 	}
+
+	var earlier PredecessorBuilder
+	for i := range w.journal {
+		if err := earlier.Step(&w.journal[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	again := &world{m: w.m, cal: w.cal, org: w.org, c: &Case{ID: "case-2", District: "d1", Follows: w.c.ID, Predecessor: earlier.Predecessor(w.m.Name)}}
+	again.do(t, "2026-03-02 11:00", "duc open")
+	again.refused(t, "2026-03-02 11:05", "dao close", CodeNotYours)
 }

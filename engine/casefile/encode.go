@@ -304,6 +304,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.instant(8, &pred.Since)
 		c.instant(9, &pred.Due)
 		c.instant(10, &pred.Receipt)
+		str(c, 11, &pred.Excluded)
 		c.endOptional()
 	}
 }

@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -32,6 +33,8 @@ type Predecessor struct {
 	// Receipt is set if the earlier case was voided, and not as a duplicate. It is when that case
 	// was received. The new case counts from then, so that the mistake wins the office no time.
 	Receipt time.Time
+	// Excluded are the officers to whom it was closed, separated by spaces. They stay excluded.
+	Excluded string
 }
 
 // followWithin is how long after a case is voided another one takes over its time of receipt.
@@ -98,6 +101,7 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 		return Predecessor{}
 	}
 	pred := Predecessor{FirstOpened: c.Received(), Seq: c.Seq, Unit: p.last.Unit, Officer: p.last.Officer, Outcome: c.Outcome}
+	pred.Excluded = strings.Join(c.fold.excluded, " ")
 	if !c.Ended() {
 		return pred
 	}

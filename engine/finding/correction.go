@@ -118,9 +118,11 @@ type overdueVoid struct {
 }
 
 // takeOver lets a case that counts from the receipt of a voided one take its place in the
-// tallies. The two may be added in either order.
-func (s *Sum) takeOver(c *casefile.Case) {
-	if c.Predecessor.Receipt.IsZero() {
+// tallies. The two may be added in either order. One that is dropped in time takes no place, or
+// any lateness could be thrown away with it.
+func (s *Sum) takeOver(f *caseCount) {
+	c := f.Case
+	if c.Predecessor.Receipt.IsZero() || f.isExcused() || !isAnswered(c) && f.judge(dueInForce, f.Until) != endedLate {
 		return
 	}
 	if s.followed == nil {

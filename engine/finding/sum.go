@@ -58,7 +58,7 @@ func (s *Sum) Add(h *history.History) bool {
 	}
 	s.charge(&f)
 	s.countCorrections(h)
-	s.takeOver(h.Case)
+	s.takeOver(&f)
 	if f.settledBefore(s.From) {
 		return false
 	}

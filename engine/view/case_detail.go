@@ -322,7 +322,7 @@ func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 			p.Say("Hồ sơ thành phần:", "Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
 		})
 	}
-	if v.Follows != nil {
+	if v.Follows != nil && v.Numbers[*v.Follows] != "" { // the reader may not see that case
 		rows = append(rows, []string{
 			p.Say("Tiếp nối:", "Follows:"), v.Numbers[*v.Follows] +
 				textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (matched by applicant)")),

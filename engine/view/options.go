@@ -2,6 +2,7 @@ package view
 
 import (
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -80,6 +81,8 @@ type Options struct {
 	Case string `json:"-"`
 	// IsEnded reports that the case has ended, so that only corrections and answers are left.
 	IsEnded bool `json:"-"`
+	// Offset is the district's local time, in which the text shows instants.
+	Offset calendar.Offset `json:"-"`
 }
 
 // Text lists the possible commands with their forms, then the others with the reasons.
@@ -96,7 +99,7 @@ func (o Options) Text(lang i18n.Lang) string {
 			continue
 		}
 		p.Line("%s — %s", n.Event, n.Title)
-		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p) })...)
+		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p, o.Offset) })...)
 		if n.Preview != nil {
 			for _, e := range n.Preview.Effects {
 				p.Line("  → %s: %s", e.Title, e.Text)
@@ -110,7 +113,7 @@ func (o Options) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (f *FormField) row(p *Printer) []string {
+func (f *FormField) row(p *Printer, offset calendar.Offset) []string {
 	need := map[casefile.FieldNeed]string{
 		casefile.Required:    p.Say("bắt buộc", "required"),
 		casefile.Optional:    p.Say("không bắt buộc", "optional"),
@@ -133,11 +136,17 @@ func (f *FormField) row(p *Printer) []string {
 	if len(choices) > 0 {
 		about += ": " + strings.Join(choices, ", ")
 	}
+	bound := func(text string) string {
+		if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
+			return FormatTime(at, offset)
+		}
+		return text
+	}
 	if f.Min != nil {
-		about += p.Say(", từ ", ", from ") + *f.Min
+		about += p.Say(", từ ", ", from ") + bound(*f.Min)
 	}
 	if f.Max != nil {
-		most := *f.Max
+		most := bound(*f.Max)
 		if limit, err := calendar.ParseLimit(most); err == nil && f.Kind == casefile.AmountField && p.Lang == i18n.VI {
 			most = limit.Text().VI + " (" + most + ")" // followed by the form to type
 		}

@@ -144,7 +144,8 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		say(c.say("Hồ sơ", "Case"), c.say("Hủy, không tính vào báo cáo; hồ sơ thay thế giữ thời điểm tiếp nhận",
 			"Voided and counted in no rate; a case that follows it keeps the time of receipt"))
 	case len(doc.Dues) == 0:
-		say(c.say("Thời hạn", "Time limits"), c.say("Không đổi", "Unchanged"))
+		say(c.say("Thời hạn", "Time limits"), c.say("Không đổi", "Unchanged")+
+			textIf(isOverdue, c.say("; hạn đã qua thì không lùi được", "; a due that has passed is never moved later")))
 	}
 	onReceipt := func(d casefile.Datum) bool {
 		return d.Name == c.ApplicantField() || slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
@@ -157,7 +158,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 			c.say(" sau khi được xác nhận", " once this is confirmed")))
 	}
 	if p.Event == casefile.EventCorrect {
-		c.previewChildren(p.After, say)
+		c.previewReach(p.After, say)
 	}
 	switch who := c.say("Người xác nhận", "Confirmed by"); {
 	case o.Event == casefile.EventConfirm:
@@ -172,11 +173,21 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	return doc
 }
 
-// previewChildren says which child cases a correction reaches, and which have ended with the old value.
-func (c *Case) previewChildren(after *casefile.Case, say func(title, text string)) {
+// previewReach says how far new values reach: to which relatives, and not into the past.
+func (c *Case) previewReach(after *casefile.Case, say func(title, text string)) {
 	changed := casefile.Entry{Seq: after.Seq}
 	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d casefile.Datum) bool { return slices.Contains(c.File.Data, d) })
 	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool { return slices.Contains(c.File.Documents, d) })
+	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }) {
+		say(c.say("Các bước đã qua", "Past steps"), c.say("Giữ nguyên; không bước hay hồ sơ thành phần nào được làm lại hoặc mở thêm",
+			"They stand; no step is repeated, and no child case is opened or closed"))
+	}
+	if c.File.Parent.Case != "" && slices.ContainsFunc(c.Machine.Open.Needs, func(n procedure.Need) bool {
+		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == n.Name })
+	}) {
+		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Vẫn giữ nội dung cũ; nên báo nơi tiếp nhận sửa ở đó, để mọi hồ sơ thành phần được sửa theo",
+			"It keeps the old value; better ask its desk to correct it there, which reaches all its children"))
+	}
 	for _, p := range casefile.PassOn(c.Machine, after, &changed) {
 		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == p.To.Case })
 		if i < 0 {
