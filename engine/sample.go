@@ -5,10 +5,14 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
+	"maps"
 	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -23,6 +27,35 @@ type Sample struct {
 	// entries of their logs opened, as a seal gives them. Then a query may filter by what changes, such as
 	// the state, only if the client asks about the past.
 	UpTo map[string]int64
+	// Seals, if any, set UpTo for their districts. The draw is ErrConflict unless the logs begin with
+	// what they cover.
+	Seals []seal.Checkpoint
+}
+
+// checkSeals holds the logs against a sample's seals, and returns the sample with their sizes in UpTo.
+func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
+	upTo := map[string]int64{}
+	maps.Copy(upTo, s.UpTo)
+	for _, sealed := range s.Seals {
+		upTo[sealed.District] = sealed.Log.N
+		now, _, err := c.client.engine.trees(ctx, sealed.District)
+		if errors.Is(err, ErrNotFound) || err == nil && sealed.Log.N > now.Log.N {
+			continue // a district of another copy is left out, and the draw refuses a log that is too short
+		}
+		if err != nil {
+			return nil, err
+		}
+		then, err := node.ReadTrees(ctx, c.client.engine.store, store.District{Name: sealed.District, Log: sealed.Log.N, Register: now.Register.N})
+		if err != nil {
+			return nil, wrap(err)
+		}
+		if then.Log != sealed.Log {
+			return nil, newError(ErrConflict, "nhật ký của «"+sealed.District+"» không khớp niêm phong", "the log of «"+sealed.District+"» disagrees with the seal").
+				withHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
+		}
+	}
+	s.UpTo = upTo
+	return &s, nil
 }
 
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
@@ -50,6 +83,9 @@ type lot struct {
 
 // draw returns the cases of a query's sample, and how it was drawn.
 func (c *call) draw(ctx context.Context, district string, q *Query) (page []listItem, doc *view.Sample, err error) {
+	if q.Sample, err = c.checkSeals(ctx, *q.Sample); err != nil {
+		return nil, nil, err
+	}
 	if err := c.checkSample(q); err != nil {
 		return nil, nil, err
 	}

@@ -140,6 +140,7 @@ func (f Folder) read(district, name string) (k seal.Kept, err error) {
 	if k.Seal, err = seal.Parse(string(text)); err != nil {
 		return k, i18n.NewError("%s: %v", "%s: %v", path, err)
 	}
+	k.Contradicts = strings.HasSuffix(name, contradicting)
 	k.Received, err = receivedAt(name)
 	if err != nil || k.District != district {
 		return k, i18n.NewError("%s: tệp đã bị đổi tên hoặc chuyển chỗ", "%s: the file was renamed or moved", path)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -37,6 +38,10 @@ disagrees.`),
   motcua audit replay --db audit.db --seals seals`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, args []string) error {
+			if ref != "" && folder+until != "" {
+				return cli.BadInput("--case không đi với niêm phong; để đối chiếu một hồ sơ, dùng motcua audit prove HỒ-SƠ --seals THƯ-MỤC",
+					"--case takes no seals; to hold one case against them, use motcua audit prove CASE --seals FOLDER")
+			}
 			if ref != "" {
 				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
 			}
@@ -60,6 +65,10 @@ disagrees.`),
 			if err != nil {
 				return err
 			}
+			if seals != nil && v.OK && v.Seals == nil {
+				fmt.Fprintln(a.Err, a.Say("Không dùng được niêm phong nào: chúng được nhận sau --until, hoặc đã hỏng vì khôi phục dữ liệu.",
+					"None of the seals was of use: they were received after --until, or a restore has broken them."))
+			}
 			if err := a.Print(v); err != nil || v.OK {
 				return err
 			}
@@ -70,8 +79,6 @@ disagrees.`),
 	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Hold the database against the seals in this folder")
 	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Leave out the seals received after this time, which are newer than the copy")
 	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; audit prove holds it against a seal")
-	c.MarkFlagsMutuallyExclusive("case", "seals")
-	c.MarkFlagsMutuallyExclusive("case", "until")
 	return c
 }
 

@@ -48,8 +48,6 @@ func caseOpenCmd(a *app) *cobra.Command {
 	}
 	f.add(a, c)
 	addReceivedFlag(a, c, &received)
-	a.Flags(c).Add(func(typed string) error { return f.parseValue(engine.Reason + "=" + typed) }, "--reason TEXT",
-		"vì sao vào sổ muộn; như --set reason=…", "State why it is entered late; the same as --set reason=…")
 	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier one that it follows")
 	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
 		"Identify the applicant, ideally with an identity number (stored as personal data)")

@@ -64,13 +64,7 @@ func (f *correctionFlags) verb(a *app, c *cobra.Command) *cobra.Command {
 // add adds the flags of every command, and those of every correction.
 func (f *correctionFlags) add(a *app, c *cobra.Command) {
 	f.commandFlags.add(a, c)
-	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao; như --set reason=…", "State why; the same as --set reason=…")
 	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Only say what the correction would do")
-}
-
-// setter returns the parser of a flag that stands for --set name=….
-func (f *correctionFlags) setter(name string) func(string) error {
-	return func(typed string) error { return f.parseValue(name + "=" + typed) }
 }
 
 // correct says what the command would do to the case in args[0], and then sends it.

@@ -36,6 +36,9 @@ func newCommandFlags(event string) *commandFlags {
 func (f *commandFlags) add(a *app, c *cobra.Command) {
 	f.addContent(a, c)
 	p := a.Flags(c)
+	if f.Event != engine.Erase && f.Event != engine.AnswerFinding { // these explain their own flags for it
+		p.Add(f.setter(engine.Reason), "--reason TEXT", "vì sao; như --set reason=…", "State why; the same as --set reason=…")
+	}
 	p.Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "Set the command's id; a retry with the same id returns the first answer")
 	p.Add(&f.Expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "Refuse the command if the case has changed since entry N")
 	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
@@ -57,6 +60,11 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 		"Ask for a paper that the procedure does not list (repeatable)")
 	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign), yêu cầu ai (ask_explanation)", "Name who receives the case (assign) or is asked (ask_explanation)")
 	p.Add(&f.Answer, "--answer N", "số mục của câu trả lời (accept_answer, return_answer)", "Review the answer in entry N (accept_answer, return_answer)")
+}
+
+// setter returns the parser of a flag that stands for --set name=….
+func (f *commandFlags) setter(name string) func(string) error {
+	return func(typed string) error { return f.parseValue(name + "=" + typed) }
 }
 
 func (f *commandFlags) parseUnit(typed string) error {

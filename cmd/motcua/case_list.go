@@ -177,7 +177,7 @@ func (f *sampleFlags) parse(c *cobra.Command) (_ *engine.Sample, err error) {
 		return nil, cli.BadInput("%q không phải tệp niêm phong", "%q is not a file of seals", f.sealFile)
 	}
 	for _, s := range seals {
-		f.UpTo[s.District] = s.Log.N
+		f.Seals = append(f.Seals, s.Checkpoint)
 	}
 	return &f.Sample, nil
 }

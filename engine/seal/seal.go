@@ -53,6 +53,9 @@ type Kept struct {
 	Seal
 	// Received is when it arrived, by the witness's clock.
 	Received time.Time
+	// Contradicts is set if the witness found that it contradicts an earlier seal, with no restore
+	// to explain that.
+	Contradicts bool
 }
 
 // Archive is what a witness keeps.
@@ -128,8 +131,10 @@ func (c Checkpoint) Sign(secret []byte) (Seal, error) {
 var form = regexp.MustCompile(`^` + originPrefix + `([\w][\w-]*)\n(\d+)\n(\S+)\nregister (\d+) (\S+) (\S+)\nkey (\S+)\n\n— \S+ \S+\n$`)
 
 var (
-	errForm      = i18n.NewError("không phải niêm phong của motcua, hoặc bị chép thiếu", "it is not a motcua seal, or it was not copied whole")
-	errSignature = i18n.NewError("chữ ký không khớp nội dung của niêm phong", "the signature does not match what the seal says")
+	errForm = i18n.NewError("không phải niêm phong của motcua, hoặc bị chép thiếu; tệp phải là văn bản UTF-8, không có gì khác ngoài niêm phong",
+		"it is not a motcua seal, or it was not copied whole; the file must be UTF-8 text with nothing around the seals")
+	errSignature = i18n.NewError("chữ ký không khớp nội dung của niêm phong; nếu nó bị ngắt dòng khi gửi, hãy xin lại dưới dạng tệp đính kèm",
+		"the signature does not match what the seal says; if its lines were wrapped on the way, ask for it as an attachment")
 )
 
 // Parse reads exactly one seal and verifies its signature. The error is an [i18n.Error].

@@ -59,6 +59,10 @@ type SealCover struct {
 	Newer int64 `json:"newer_entries"`
 	// Gone counts the sealed entries that recorded restores have lost.
 	Gone int64 `json:"entries_gone"`
+	// Unchecked counts the entries that restores have kept, but whose only earlier seals they have broken.
+	Unchecked int64 `json:"entries_unchecked"`
+	// Absent are the ids of the districts that have seals, but that this audit copy lacks.
+	Absent []string `json:"absent"`
 	// Unsealed are the ids of the districts that have no seal that holds.
 	Unsealed []string `json:"unsealed"`
 	// Undated reports that a district has a virtual clock, whose dates no seal can vouch for.
@@ -184,6 +188,13 @@ func (c *SealCover) claim(lang i18n.Lang) string {
 	}
 	fmt.Fprintf(&p, p.Say(". Khoảng trống dài nhất %s; %s.", ". Longest gap %s; %s."),
 		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Count(int(c.Newer), "mục mới hơn", "entry is newer", "entries are newer"))
+	if c.Unchecked > 0 {
+		fmt.Fprintf(&p, p.Say(" Lần khôi phục làm hỏng niêm phong của %s trước đó, nên không loại trừ được việc các mục ấy đã bị viết lại.",
+			" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out."), p.Count(int(c.Unchecked), "mục", "entry", "entries"))
+	}
+	if len(c.Absent) > 0 {
+		fmt.Fprintf(&p, p.Say(" Bản sao này thiếu %s, dù có niêm phong.", " This copy lacks %s, of which there are seals."), strings.Join(c.Absent, ", "))
+	}
 	if len(c.Unsealed) > 0 {
 		fmt.Fprintf(&p, p.Say(" Không có niêm phong của %s, nên ở đó không loại trừ được việc nhật ký đã bị viết lại.",
 			" Without seals of %s, a rewritten history cannot be ruled out there."), strings.Join(c.Unsealed, ", "))

@@ -68,6 +68,9 @@ type ProofCheck struct {
 	Key       string          `json:"key"`      // that signed the seal
 	Received  *time.Time      `json:"received"` // when a witness first received that seal; null if none was asked
 	Entries   []VerifiedEntry `json:"entries"`
+	// AfterRestore reports that the witness has an earlier seal over the same positions, from before
+	// a restore. The entries may then differ from those that it covered.
+	AfterRestore bool `json:"after_restore"`
 }
 
 // VerifiedEntry is what an entry of a proof says. Officers and units are ids.
@@ -106,6 +109,10 @@ func (v ProofCheck) Text(lang i18n.Lang) string {
 		p.Line(p.Say("Ai cũng tạo được một niêm phong. Niêm phong này chỉ có giá trị nếu người giữ niêm phong cũng có nó, hoặc biết khóa của nó:",
 			"Anybody can make a seal. This one counts only if a witness has it too, or knows its key:"))
 		p.Line("  %d %s\n  %s", v.Size, v.Root, v.Key)
+	}
+	if v.AfterRestore {
+		p.Line("%s", p.Say("Chú ý: niêm phong này có sau một lần khôi phục dữ liệu. Các mục trên có thể khác với các mục đã được niêm phong trước đó.",
+			"Note: this seal is from after a restore. These entries may differ from those that were sealed before it."))
 	}
 	p.Line("%s", p.Say("Chứng minh này không cho biết hồ sơ có còn mục nào sau đó hay không.", "A proof does not show that the case has no later entries."))
 	return p.String()

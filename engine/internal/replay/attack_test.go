@@ -184,6 +184,13 @@ var attacks = []struct {
 		s.passes("by 3 seals, except for 5 sealed entries lost in a restore", "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
 
 		s.seals["ward"] = s.seals["ward"][:3]
+		s.rewrite(append(slices.Clip(cut), open(thursday.Add(30*time.Minute), "fake"))) // and is then said to have survived
+		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
+		s.onlySealsCatch(view.CheckSealLog, "said to have survived a restore")
+		s.rewrite(append(slices.Clip(cut), open(thursday.Add(-30*time.Minute), "fake"))) // nothing can disprove this one
+		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
+		s.passes("so a rewrite there cannot be ruled out")
+
 		s.rewrite(cut)
 		s.onlySealsCatch(view.CheckSealLog, "the log had 11 entries, and now has 6")
 		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the seal does not explain it

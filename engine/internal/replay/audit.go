@@ -150,7 +150,7 @@ func newAudit(s Source, d store.District) *audit {
 		machines:      map[string]*procedure.Machine{},
 		versions:      map[version]string{},
 		verdict:       view.Audit{Findings: []view.AuditFinding{}},
-		cover:         view.SealCover{Unsealed: []string{}},
+		cover:         view.SealCover{Unsealed: []string{}, Absent: []string{}},
 		fingerprint:   sha256.New(),
 		erased:        map[casefile.Commitment]bool{},
 	}

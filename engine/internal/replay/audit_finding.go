@@ -128,6 +128,10 @@ func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
 	if a.cover.Gone += gone; len(a.seals) > 0 {
 		what = i18n.Textf("%v; số mục có niêm phong đã mất: %d", "%v; sealed entries gone: %d", what, gone)
 	}
+	if n := a.unchecked(e); n > 0 {
+		a.cover.Unchecked += n
+		what = i18n.Textf("%v; số mục trước đó không còn đối chiếu được với niêm phong: %d", "%v; entries before that which their seal can no longer check: %d", what, n)
+	}
 	a.reportRecord(view.CheckRestore, r, &tally{count: gone}, what)
 }
 

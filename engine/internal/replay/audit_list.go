@@ -9,9 +9,9 @@ import (
 )
 
 // auditLists checks that every list which the register records is stored and has its digest. It reports
-// those that replaced another.
+// each that is not the first of its system and day, because only one of those counts.
 func (a *audit) auditLists() error {
-	earlier := map[string]string{}
+	earlier := map[string]register.List{}
 	for i := range a.records {
 		r, l := &a.records[i], register.List{}
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it
@@ -26,11 +26,15 @@ func (a *audit) auditLists() error {
 				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
 				"the list %q of %s (record %d of the register) is missing or was altered", l.File, view.FormatDate(l.Day), r.Position)))
 		}
-		if old := earlier[r.Key]; old != "" {
+		day := l.System + "/" + l.Day.String()
+		if old, ok := earlier[day]; ok && old.File != l.File {
+			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("nạp danh sách thứ hai cho ngày %s: %q (%.12s) bên cạnh %q (%.12s)",
+				"loaded a second list of %s: %q (%.12s) beside %q (%.12s)", view.FormatDate(l.Day), l.File, l.Digest, old.File, old.Digest))
+		} else if ok {
 			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("thay danh sách %q ngày %s: %.12s bằng %.12s",
-				"replaced the list %q of %s: %.12s by %.12s", l.File, view.FormatDate(l.Day), old, l.Digest))
+				"replaced the list %q of %s: %.12s by %.12s", l.File, view.FormatDate(l.Day), old.Digest, l.Digest))
 		}
-		earlier[r.Key] = l.Digest
+		earlier[day] = l
 		a.verdict.Lists++
 	}
 	return nil

@@ -21,6 +21,8 @@ type heldSeal struct {
 	// lostLog and lostRegister are the position of the record of a restore that has lost the end of
 	// what the seal covers, or 0.
 	lostLog, lostRegister int64
+	// survived is how many entries of the seal's log are said to have survived all restores since.
+	survived int64
 	// logHolds is set once the log has been read, if it begins with what the seal covers.
 	logHolds bool
 }
@@ -34,14 +36,14 @@ func (a *audit) readSeals() error {
 	kept, err := a.archive.Seals(a.district.Name)
 	epochs := a.state.Epochs()
 	for _, k := range kept {
-		s := heldSeal{Kept: k}
+		s := heldSeal{Kept: k, survived: k.Log.N}
 		known := slices.IndexFunc(epochs, func(e register.Epoch) bool { return e.ID == k.Epoch })
 		for _, e := range slices.Backward(epochs[known+1:]) {
 			if !e.Cause.IsLoss() || !a.state.Virtual && k.Received.Sub(e.At) > clockTolerance {
 				continue
 			}
 			if k.Log.N > e.Position {
-				s.lostLog = e.Record
+				s.lostLog, s.survived = e.Record, min(s.survived, e.Position)
 			}
 			if k.Register.N >= e.Record {
 				s.lostRegister = e.Record
@@ -129,6 +131,16 @@ func (a *audit) auditKeys() error {
 	return nil
 }
 
+// hasOtherKey reports whether the district would sign with another key than its seals have. An audit
+// copy lacks the secret, so that cannot be told of it.
+func (a *audit) hasOtherKey() bool {
+	if a.isAuditCopy || len(a.seals) == 0 {
+		return false
+	}
+	again, err := a.seals[0].Sign(a.secret)
+	return err == nil && again.Key != a.seals[0].Key
+}
+
 // auditTree reports the first seal that a tree contradicts: which entries it is about, and between
 // which two seals they changed.
 func (a *audit) auditTree(t *sealedTree) error {
@@ -155,6 +167,11 @@ func (a *audit) auditTree(t *sealedTree) error {
 		what = i18n.Textf("%v từng có %d mục, nay chỉ còn %d", "%v had %d entries, and now has %d", t.name, size, t.size)
 	}
 	d := a.sealDiscrepancy(a.discrepancy("", 0, what), first, last, next)
+	if a.hasOtherKey() {
+		d.Message = i18n.Textf("%v; hoặc đây là niêm phong của cơ sở dữ liệu khác, vì khóa không trùng",
+			"%v; or these are the seals of another database, since their key differs", d.Message)
+		d.English = d.Message.EN
+	}
 	if size > t.size && a.isCopy && (a.isVirtual || a.now.Before(first.Received)) {
 		d.Message = i18n.Textf("%v, trừ khi bản sao này được lập trước đó; khi ấy bỏ qua các niêm phong mới hơn nó",
 			"%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
@@ -216,6 +233,24 @@ func (a *audit) sealedAndLost(e register.Epoch) (n int64) {
 	return n
 }
 
+// unchecked returns how many of the entries that survived a restore were sealed only by seals that it
+// has broken. The operator chooses what survives, so these may be others than were sealed.
+func (a *audit) unchecked(e register.Epoch) int64 {
+	if a.sealedAndLost(e) == 0 {
+		return 0
+	}
+	checked := int64(0)
+	for _, s := range a.seals {
+		if s.lostLog == e.Record {
+			break // later seals may be of the new history
+		}
+		if s.logHolds {
+			checked = max(checked, s.Log.N)
+		}
+	}
+	return max(0, e.Position-checked)
+}
+
 // auditSealedDistricts checks that every district that has a seal is in the store. An audit copy may
 // be of one ward only.
 func (a *audit) auditSealedDistricts(audited []store.District) error {
@@ -228,6 +263,7 @@ func (a *audit) auditSealedDistricts(audited []store.District) error {
 		switch a.district.Name = name; {
 		case slices.ContainsFunc(audited, func(d store.District) bool { return d.Name == name }):
 		case a.isAuditCopy:
+			a.cover.Absent = append(a.cover.Absent, name)
 			a.report(view.AuditFinding{Check: view.CheckSealOrigin, Message: why})
 		default:
 			return failed(view.CheckSealOrigin, a.discrepancy("", 0, why))

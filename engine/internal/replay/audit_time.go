@@ -18,8 +18,9 @@ type timeline struct {
 	latest time.Time // of the entries so far
 	// fences are the seals and restores that the log has not passed yet, by position.
 	fences []fence
-	seal   *heldSeal // the latest seal that it has passed
-	epoch  time.Time // the latest restore that it has passed
+	seal   *heldSeal   // the latest seal that it has passed
+	epoch  time.Time   // the latest restore that it has passed
+	broken []*heldSeal // the seals whose end a restore has lost, in the order of their receipt
 
 	outOfOrder int64 // commands on a virtual clock, which allows that
 	first      error // the first command that breaks a rule; reported if no root disagrees
@@ -39,6 +40,8 @@ func (a *audit) newTimeline() (t timeline) {
 	for i := range a.seals {
 		if s := &a.seals[i]; s.lostLog == 0 {
 			t.fences = append(t.fences, fence{s.Log.N, s, s.Received})
+		} else {
+			t.broken = append(t.broken, s)
 		}
 	}
 	for _, e := range a.state.Epochs() {
@@ -76,6 +79,11 @@ func (a *audit) noteTime(l *record.Leaf) error {
 	if t.seal != nil && isBefore(t.seal.Received) {
 		t.first = a.backdated(a.entryDiscrepancy(l, i18n.Text{}), e.At, t.seal, func(s *heldSeal) bool { return s.lostLog == 0 && s.Log.N >= l.Position })
 	}
+	if s := a.brokenSealOver(l.Position); t.first == nil && s != nil && e.At.Sub(s.Received) > clockTolerance {
+		t.first = failed(view.CheckSealLog, a.sealDiscrepancy(a.entryDiscrepancy(l, i18n.Textf(
+			"đề lúc %s và được khai là còn lại sau khi khôi phục, nhưng vị trí ấy đã có mục khác từ trước",
+			"it is dated %s and said to have survived a restore, but another entry had its position before", minute(e.At))), s, s, nil))
+	}
 	if t.first == nil && isBefore(t.epoch) {
 		t.first = failed(view.CheckRestore, a.entryDiscrepancy(l, i18n.Textf("đề lúc %s, nhưng được ghi sau lần khôi phục lúc %s",
 			"it is dated %s, but was entered after the restore of %s", minute(e.At), minute(t.epoch))))
@@ -89,6 +97,17 @@ func (a *audit) noteTime(l *record.Leaf) error {
 	}
 	t.first = failed(view.CheckOrder, a.entryDiscrepancy(l, i18n.Textf("đề lúc %s, nhưng được ghi sau một mục đề lúc %s",
 		"it is dated %s, but was entered after an entry of %s", minute(e.At), minute(t.latest))))
+	return nil
+}
+
+// brokenSealOver returns the earliest seal that a restore has broken, if the restore says that an entry
+// which it covered has survived at a position. That entry is then older than the seal.
+func (a *audit) brokenSealOver(position int64) *heldSeal {
+	for _, s := range a.times.broken {
+		if position <= s.survived {
+			return s
+		}
+	}
 	return nil
 }
 

@@ -20,9 +20,10 @@ import (
 )
 
 // Verify checks the JSON of a [view.CaseProof], by the steps in the guide for an auditor. If seals is
-// not nil, the proof's seal must be among them. A proof that fails is no error: the error means that
+// not nil, the proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that
 // the file is not a proof at all, or that seals cannot be read.
 func Verify(file []byte, seals seal.Archive) (view.ProofCheck, error) {
+	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
 	var head struct{ Format string }
 	if json.Unmarshal(file, &head) != nil || head.Format != view.ProofFormat {
 		return view.ProofCheck{}, i18n.NewError("không phải tệp chứng minh của motcua", "it is not a motcua proof")
@@ -43,7 +44,15 @@ func Verify(file []byte, seals seal.Archive) (view.ProofCheck, error) {
 	if i < 0 {
 		return view.ProofCheck{Message: i18n.Text{VI: "người giữ niêm phong không có niêm phong này", EN: "the witness does not have this seal"}}, nil
 	}
+	if kept[i].Contradicts || kept[i].Key != kept[0].Key {
+		return view.ProofCheck{Message: i18n.Text{
+			VI: "niêm phong này mâu thuẫn với một niêm phong mà người giữ đã nhận trước đó", EN: "this seal contradicts one that the witness had received before",
+		}}, nil
+	}
 	v.doc.Received = &kept[i].Received
+	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(k seal.Kept) bool {
+		return k.Epoch != v.seal.Epoch && k.Log.N >= v.proof.Entries[0].Position
+	})
 	return v.doc, nil
 }
 
