@@ -24,7 +24,7 @@ func benchCmd(a *cli.App) *cobra.Command {
 		Long: a.Say(`Đo cả động cơ (điều kiện, đồng hồ, chuỗi băm) trên SQLite và PostgreSQL, bên cạnh mức trần: cùng những dòng ấy, ghi bằng một câu lệnh
 chuẩn bị sẵn, mỗi lần một giao dịch, 16 kết nối. Tỷ lệ luôn tính với mức trần của cùng vòng đo; giá trị giữa, kèm thấp nhất và cao nhất.
 Không có --db thì tự dựng một máy chủ PostgreSQL tạm (cần cài sẵn) và một tệp SQLite tạm. Có --db postgres://… thì đo cơ sở dữ liệu ấy, phải trống.
-Với --city thì chỉ đo motcua serve trên thành phố ấy, 4 người gọi, trừ khi có --districts, --callers, --events.`,
+Với --city thì chỉ đo motcua serve trên thành phố ấy, 4 người gọi, trừ khi có --districts, --callers, --events; --wards cũng vậy.`,
 			`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
 the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
 Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
@@ -33,12 +33,13 @@ Without --db, a temporary SQLite file and a temporary PostgreSQL server are used
 installed. With --db postgres://…, that database is measured, and must be empty.
 
 With --city, only motcua serve is measured, with 4 callers, unless you also give --districts,
---callers or --events.`),
+--callers or --events. The same goes for --wards.`),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
 			"  motcua-lab bench --store postgres --districts 20 --history 1000000\n" +
 			"  motcua-lab bench --audit 100000\n" +
+			"  motcua-lab bench --store postgres --wards 3300 --program ./motcua\n" +
 			"  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
 		Args: cobra.NoArgs,
 	}
@@ -52,7 +53,9 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 	f.Range(&o.History, 0, cli.Unlimited, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "First write N journal entries of closed cases")
 	f.Add(&o.City, "--city N", "đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
 		"Measure motcua serve on a city of 120 districts with N past cases")
-	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city)", "With --city, start this motcua program")
+	f.Range(&o.Wards, 0, cli.Unlimited, "--wards N", "đo những yêu cầu đầu tiên và bộ nhớ của motcua serve khi có bấy nhiêu địa phương; 0: không đo",
+		"Measure the first requests and the memory of motcua serve with N wards")
+	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city, --wards)", "With --city or --wards, start this motcua program")
 	f.Add(&o.Steady, "--steady DURATION", "rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
 		"With --city, keep the server under load for this long and record its memory")
 	f.Range(&o.Audit, 400, 180_000, "--audit N", "chỉ đo việc kiểm tra lại một địa phương có bấy nhiêu mục, rồi niêm phong nó",
@@ -70,10 +73,11 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 		if o.City > 0 && !given("callers") {
 			callers = "4" // callers never pause, so four exceed the load of a city
 		}
-		if (o.City > 0 || o.Audit > 0) && !given("events") {
+		serves := o.City > 0 || o.Wards > 0
+		if (serves || o.Audit > 0) && !given("events") {
 			o.Events = 0
 		}
-		if o.City == 0 && o.Audit == 0 || given("districts") {
+		if !serves && o.Audit == 0 || given("districts") {
 			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
 				return err
 			}
@@ -94,7 +98,7 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 			return cli.BadInput("--time ít nhất 10ms, --steady không âm, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
 				"--time must be at least 10ms, --steady not negative, --events 0 or at least 1000, and --city 0 or at least 120")
 		}
-		if o.City > 0 { // fail now, not after minutes of filling the database
+		if serves { // fail now, not after minutes of filling the database
 			if _, err := exec.LookPath(o.Program); err != nil {
 				return cli.BadInput("không có chương trình %q để chạy; go build ./cmd/motcua, rồi --program ./motcua",
 					"program %q not found; run go build ./cmd/motcua and pass --program ./motcua", o.Program)

@@ -37,6 +37,9 @@ type Options struct {
 	City    int
 	Program string
 	Steady  time.Duration
+	// Wards, if not 0, is the number of wards on which Program is started; see CountryResult. With Wards, Districts has
+	// no default.
+	Wards int
 	// Pending, if not 0, turns the timer benchmark on; see TimerResult.
 	Pending, Storm int
 	// Audit, if not 0, is the number of entries of a ward that is audited, and Sealed the length at which it is
@@ -52,7 +55,7 @@ type Options struct {
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
-	if len(o.Districts) == 0 && o.City == 0 && o.Audit == 0 {
+	if len(o.Districts) == 0 && o.City == 0 && o.Wards == 0 && o.Audit == 0 {
 		o.Districts = []int{1, 20, 200}
 	}
 	if len(o.Callers) == 0 {
@@ -68,11 +71,12 @@ func (o Options) withDefaults() Options {
 
 // Report holds all results.
 type Report struct {
-	Machine Machine        `json:"machine"`
-	Rows    []Row          `json:"rows"`
-	Timers  []TimerResult  `json:"timers,omitempty"`
-	Served  []ServerResult `json:"served,omitempty"`
-	Audits  []AuditResult  `json:"audits,omitempty"`
+	Machine Machine         `json:"machine"`
+	Rows    []Row           `json:"rows"`
+	Timers  []TimerResult   `json:"timers,omitempty"`
+	Served  []ServerResult  `json:"served,omitempty"`
+	Audits  []AuditResult   `json:"audits,omitempty"`
+	Country []CountryResult `json:"country,omitempty"`
 	// Reading is null if it was not requested.
 	Reading *ReadResult `json:"reading"`
 }
@@ -166,6 +170,13 @@ func measureStore(ctx context.Context, o Options, p database, r *Report, steps *
 			return fmt.Errorf("serve: %w", err)
 		}
 		r.Served = append(r.Served, s)
+	}
+	if o.Wards > 0 {
+		c, err := measureCountry(ctx, o, p, steps)
+		if err != nil {
+			return fmt.Errorf("wards: %w", err)
+		}
+		r.Country = append(r.Country, c)
 	}
 	return nil
 }
@@ -264,7 +275,7 @@ func (s *progress) step() {
 }
 
 func (o Options) stepCount() int {
-	each := len(o.Districts) * (1 + o.Rounds*(1+len(o.Callers)))
+	each := len(o.Districts)*(1+o.Rounds*(1+len(o.Callers))) + o.Wards
 	if o.Audit > 0 {
 		each += auditSteps
 	}

@@ -44,13 +44,15 @@ func (w *client) sendAs(ctx context.Context, district, officer, method, path, bo
 	return w.send(ctx, w.tokens[district+officer], method, path, body)
 }
 
-// send sends a request and reads the whole response.
+// send sends a request, with a token unless that is "", and reads the whole response.
 func (w *client) send(ctx context.Context, token, method, path, body string) error {
 	r, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Authorization", "Bearer "+token)
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
 	a, err := w.http.Do(r)
 	if err != nil {
 		return err

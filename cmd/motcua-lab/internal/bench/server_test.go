@@ -91,3 +91,16 @@ func TestServed(t *testing.T) {
 		}
 	}
 }
+
+func TestCountry(t *testing.T) {
+	o := Options{Wards: 3, Program: os.Args[0]}.withDefaults()
+	p, err := openDatabase(t.Context(), "sqlite", o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.close()
+	c, err := measureCountry(t.Context(), o, p, &progress{report: func(int, int) {}})
+	if err != nil || len(c.Requests) != len(countryPaths) || slices.ContainsFunc(c.Requests, func(r FirstRequest) bool { return r.First <= 0 || *r.Peak <= 0 }) {
+		t.Errorf("%+v, %v", c, err)
+	}
+}

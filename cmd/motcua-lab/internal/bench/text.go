@@ -58,6 +58,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for i := range r.Audits {
 		printAudit(p, &r.Audits[i])
 	}
+	for i := range r.Country {
+		printCountry(p, &r.Country[i])
+	}
 	printReading(p, r.Reading)
 	return p.String()
 }
@@ -84,6 +87,21 @@ func printServed(p *view.Printer, s *ServerResult) {
 	if s.Behind != nil {
 		fmt.Fprintf(p, p.Say("tổng quan tính đủ mọi hồ sơ %.0f s sau đó\n", "the overview included all cases %.0f s later\n"), *s.Behind)
 	}
+}
+
+// printCountry prints the times of a clerk's first requests.
+func printCountry(p *view.Printer, c *CountryResult) {
+	fmt.Fprintf(p, p.Say("\n%s, motcua serve vừa khởi động: %d địa phương\n", "\n%s, motcua serve, just started: %d wards\n"), c.Store, c.Wards)
+	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(w, p.Say("\tlần đầu, ms\tlần sau, ms\tbộ nhớ nhiều nhất, MB\t", "\tfirst ms\tagain ms\tpeak memory MB\t"))
+	for _, x := range c.Requests {
+		var megabytes *float64
+		if x.Peak != nil {
+			megabytes = new(float64(*x.Peak) / 1e6)
+		}
+		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%s\t\n", x.Path, x.First, x.Again, formatOptional(megabytes, 0))
+	}
+	w.Flush()
 }
 
 func printReading(p *view.Printer, r *ReadResult) {
