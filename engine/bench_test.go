@@ -2,12 +2,15 @@ package engine_test
 
 import (
 	"fmt"
+	"runtime"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/procedures"
 )
 
 // BenchmarkDo executes commands on a store in memory, to measure the engine without a
@@ -46,4 +49,33 @@ func BenchmarkDo(b *testing.B) {
 			all.Wait()
 		})
 	}
+}
+
+// BenchmarkReadRegisters has a new engine read the registers of 100 copies of a sample ward. It
+// reports the time and the memory that is kept, for each ward.
+func BenchmarkReadRegisters(b *testing.B) {
+	const wards = 100
+	sample, err := procedures.District("phuong-hoan-kiem")
+	must(b, err)
+	config := engine.Config{Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar}
+	c := openCity(b, config)
+	for i := range wards {
+		_, err := c.Operator().LoadDistrict(b.Context(), districtFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i))), engine.LoadOptions{})
+		must(b, err)
+	}
+	heap := func() float64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc)
+	}
+	for b.Loop() {
+		c = openCity(b, config)
+		must(b, errOf(c.Officers(b.Context(), "")))
+	}
+	with := heap()
+	runtime.KeepAlive(c)
+	b.ReportMetric((with-heap())/wards, "kept-B/ward")
+	b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/wards, "µs/ward")
+	runtime.KeepAlive(config)
 }

@@ -29,8 +29,9 @@ func Truncate(t time.Time) time.Time { return t.UTC().Truncate(Tick) }
 // use. Create one with New.
 type Calendar struct {
 	data    Data // normalised: closures and worked days are sorted by date
-	json    string
 	version string
+	// named and rest are the canonical JSON up to the end of the name, and after it.
+	named, rest string
 
 	offset      int64      // µs
 	first, last int64      // validity in days since 1970-01-01, both included
@@ -53,15 +54,19 @@ func New(d Data) (*Calendar, error) {
 	if err != nil {
 		return nil, err
 	}
-	sum := sha256.Sum256(canonical)
-	c.json = string(canonical)
-	c.version = d.Name + "@" + d.Edition + "#" + hex.EncodeToString(sum[:])[:12]
+	c.named, c.rest = cutName(string(canonical))
+	c.version = versionOf(&d, canonical)
 	c.offset = int64(d.Offset) * minute
 	c.first, c.last = int64(d.From), int64(d.To)
 	if err := c.buildIndex(); err != nil {
 		return nil, err
 	}
 	return c, nil
+}
+
+func versionOf(d *Data, canonical []byte) string {
+	sum := sha256.Sum256(canonical)
+	return d.Name + "@" + d.Edition + "#" + hex.EncodeToString(sum[:])[:12]
 }
 
 // normalise copies the data and sorts its lists by date, so that equivalent files get
@@ -121,7 +126,7 @@ func (c *Calendar) Version() string { return c.version }
 func (c *Calendar) Data() Data { return c.data }
 
 // JSON returns the canonical JSON of the data, which Version hashes.
-func (c *Calendar) JSON() string { return c.json }
+func (c *Calendar) JSON() string { return c.named + c.rest }
 
 // Offset returns the offset of local time from UTC.
 func (c *Calendar) Offset() Offset { return c.data.Offset }

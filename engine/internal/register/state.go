@@ -38,6 +38,8 @@ type State struct {
 	// Peer may be set on the empty state to another district's. If both use the same
 	// indicator framework, as is usual, With shares it instead of parsing it again.
 	Peer *State
+	// Calendars, if set, reads the calendars of this state and of those that follow it.
+	Calendars *calendar.Pool
 
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
@@ -168,12 +170,8 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	c := r.calendar
 	if c == nil || c.JSON() != r.Body {
-		var data calendar.Data
-		err := json.Unmarshal([]byte(r.Body), &data)
-		if err == nil {
-			c, err = calendar.New(data)
-		}
-		if err != nil {
+		var err error
+		if c, err = s.Calendars.Read(r.Body); err != nil {
 			return journal.Unreadable(err)
 		}
 	}
