@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -44,7 +45,9 @@ type caches struct {
 	outlines  sync.Map // outline by district
 	uploads   sync.Map // *uploads by Identity
 	lists     listCache
-	sealing   chan struct{} // semaphore of one slot
+
+	wardTitles atomic.Pointer[cachedTitles]
+	sealing    chan struct{} // semaphore of one slot
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
@@ -229,26 +232,6 @@ func (e *Engine) Progress(ctx context.Context, districts ...string) (p Progress,
 	}
 	p.Missing, err = node.Missing(err)
 	return p, wrap(err)
-}
-
-// Notes gives other packages access to the notes of districts, for their own data under
-// their own kinds. Its methods return errors of this package.
-func (e *Engine) Notes() store.Notes { return notes{e.store} }
-
-type notes struct{ store store.Notes }
-
-func (n notes) PutNotes(ctx context.Context, district string, all []store.Note) error {
-	return wrap(n.store.PutNotes(ctx, district, all))
-}
-
-func (n notes) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
-	value, err := n.store.Note(ctx, kind, district, name)
-	return value, wrap(err)
-}
-
-func (n notes) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
-	all, err := n.store.Notes(ctx, kind, district)
-	return all, wrap(err)
 }
 
 // Defaults of Config.

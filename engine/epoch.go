@@ -58,6 +58,7 @@ func (e *Engine) guard() node.Guard {
 func (c *caches) clear() {
 	c.secrets.Clear()
 	c.names.Clear()
+	c.wardTitles.Store(nil)
 	c.labels.Clear()
 	c.recent.Clear()
 	c.outlines.Clear()

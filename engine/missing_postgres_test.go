@@ -92,8 +92,6 @@ func answersWithinASecond(t *testing.T, c *city, during time.Duration, wards ...
 	t.Logf("the slowest answer took %s", slowest)
 }
 
-func errOf[T any](_ T, err error) error { return err }
-
 func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	address := pgtest.Start(t)
 	c := servedCity(t, address, "locked", "east", "west")

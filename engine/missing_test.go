@@ -138,6 +138,9 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 						t.Errorf("work in the other wards waited for %s", took)
 					}
 
+					if titles, err := c.Wards(ctx); err != nil || len(titles) != 3 {
+						t.Errorf("the wards to sign in to: %v, %v", titles, err)
+					}
 					namesWhatItLacks(t, c.Operator())
 					namesWhatItLacks(t, c.As(engine.Identity{District: "ward", Officer: "em"}).Within(""))
 					if _, err := c.Operator().Case(ctx, "0002"); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
@@ -255,3 +258,5 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 		must(t, err)
 	})
 }
+
+func errOf[T any](_ T, err error) error { return err }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -181,20 +182,69 @@ func (e *Engine) renamed(
 	return changes, notes, nil
 }
 
-// saveTitle stores the title that a file gives its district.
+// wardKind is the kind of the note that has a ward's title, or its id. A district loses it when
+// another continues it. So all wards can be listed without their registers and names.
+const wardKind = "ward"
+
+// saveTitle stores the title that a file gives its district, and lists the ward in place of those
+// that it continues.
 func (e *Engine) saveTitle(ctx context.Context, f *organisation.File) error {
-	note := store.Note{Kind: node.NameKind}
+	title, _ := json.Marshal(cmp.Or(f.Title, i18n.Verbatim(f.District))) // strings cannot fail
+	name := store.Note{Kind: node.NameKind}
 	if !f.Title.IsZero() {
-		note.Value, _ = json.Marshal(f.Title) // strings cannot fail
+		name.Value = title
 	}
-	old, err := e.store.Note(ctx, node.NameKind, f.District, "")
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return wrap(err)
+	defer e.wardTitles.Store(nil)
+	err := e.replaceNotes(ctx, f.District, name, store.Note{Kind: wardKind, Value: title})
+	for i := 0; err == nil && i < len(f.Continues); i++ {
+		err = e.replaceNotes(ctx, f.Continues[i], store.Note{Kind: wardKind})
 	}
-	if bytes.Equal(old, note.Value) {
-		return nil
+	return err
+}
+
+// replaceNotes is putNames for those notes that would change.
+func (e *Engine) replaceNotes(ctx context.Context, district string, notes ...store.Note) error {
+	var changed []store.Note
+	for _, note := range notes {
+		old, err := e.store.Note(ctx, note.Kind, district, note.Name)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return wrap(err)
+		}
+		if !bytes.Equal(old, note.Value) {
+			changed = append(changed, note)
+		}
 	}
-	return e.putNames(ctx, f.District, []store.Note{note})
+	return e.putNames(ctx, district, changed)
+}
+
+// cachedTitles are the titles of all wards, and when they were read.
+type cachedTitles struct {
+	byWard map[string]i18n.Text
+	readAt time.Time
+}
+
+// Wards returns the titles of all wards that answer, by id, for those who are about to sign in. It
+// reads no register, so it is quick however many there are. A ward that another engine has loaded
+// shows within ten seconds. The result is shared and must not be changed.
+func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
+	now := e.config.Now()
+	if cached := e.wardTitles.Load(); cached != nil && now.Sub(cached.readAt) < namesTTL {
+		return cached.byWard, nil
+	}
+	notes, err := e.notesOf(ctx, wardKind, "")
+	if _, err := node.Missing(err); err != nil {
+		return nil, wrap(err)
+	}
+	titles := make(map[string]i18n.Text, len(notes))
+	for _, note := range notes {
+		var title i18n.Text
+		if err := json.Unmarshal(note.Value, &title); err != nil {
+			return nil, wrap(note.Unreadable(err))
+		}
+		titles[note.District] = title
+	}
+	e.wardTitles.Store(&cachedTitles{titles, now})
+	return titles, nil
 }
 
 func (e *Engine) putNames(ctx context.Context, district string, notes []store.Note) error {

@@ -190,36 +190,10 @@ func (e *Engine) applyPlans(ctx context.Context, now time.Time) (applied bool, e
 	return applied, errors.Join(errs...)
 }
 
-// planNotes returns the notes of the plans of a district, or of all districts for "". If it has to
-// ask them one by one, its errors are those of [node.Gather], and it misses districts that are
-// themselves only planned.
-func (e *Engine) planNotes(ctx context.Context, district string) ([]store.Note, error) {
-	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
-		for i := 0; err == nil && i < len(districts); i++ {
-			var notes []store.Note
-			notes, err = e.store.Notes(ctx, planKind, districts[i])
-			all = append(all, notes...)
-		}
-		return all, err
-	}
-	if district != "" || e.virtual {
-		return read(ctx, []string{district})
-	}
-	if notes, err := node.Ask(ctx, e.node.Directory, "", read); err == nil {
-		return notes, nil
-	}
-	names, err := e.node.Directory.Names(ctx)
-	if err != nil {
-		return nil, err
-	}
-	parts, err := node.Gather(ctx, e.node.Directory, names, read)
-	return slices.Concat(parts...), err
-}
-
 // loadPlans returns the plans of a district, or of all districts for "", sorted by date. With a
 // *node.MissingError it returns those of the others.
 func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error) {
-	notes, readErr := e.planNotes(ctx, district)
+	notes, readErr := e.notesOf(ctx, planKind, district)
 	if _, err := node.Missing(readErr); err != nil {
 		return nil, wrap(err)
 	}

@@ -129,7 +129,7 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	for _, name := range namesOf(logs) {
 		all.add(name, e.continuedBy(ctx, name) != "", e.districtTitle(ctx, name))
 	}
-	plans, err := e.planNotes(ctx, "")
+	plans, err := e.notesOf(ctx, planKind, "")
 	if _, err := node.Missing(err); err != nil {
 		return "", wrap(err)
 	}

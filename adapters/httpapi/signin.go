@@ -190,13 +190,17 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 			})
 		}
 	}
-	rosters, err := s.engine.Officers(r.Context(), "")
+	titles, err := s.engine.Wards(r.Context())
+	var rosters engine.Officers
+	if page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0; page.CanImpersonate {
+		rosters, err = s.engine.Officers(r.Context(), "")
+	}
 	if err != nil {
 		return err
 	}
-	for _, id := range slices.Sorted(maps.Keys(rosters)) {
-		p := districtChoice{ID: id, Title: rosters[id].Title.In(lang)}
-		if page.CanImpersonate = s.canImpersonate(r); page.CanImpersonate {
+	for _, id := range slices.Sorted(maps.Keys(titles)) {
+		p := districtChoice{ID: id, Title: titles[id].In(lang)}
+		if rosters[id].Organisation != nil {
 			p.Units = personas(rosters[id], lang)
 		}
 		page.Districts = append(page.Districts, p)

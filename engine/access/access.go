@@ -51,7 +51,7 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
-	return &Access{engine: e, notes: e.Notes(), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
+	return &Access{engine: e, notes: e.Notes(tokenKind), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
 // roster returns who serves in a district. It is zero for an unknown one.

@@ -20,6 +20,11 @@ var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
 // Districts caches the folded register of each district. It is safe for concurrent use.
 type Districts struct {
 	store store.Registers
+	// linger is [Node.Linger].
+	linger time.Duration
+	readAt sync.Map // by district: the time.Time at which the last read by Recent began
+
+	calendars calendar.Pool
 
 	mu    sync.RWMutex
 	known map[string]*register.State
@@ -79,7 +84,7 @@ func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, 
 func (d *Districts) Empty(name string) *register.State {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	return &register.State{District: name, Peer: d.last}
+	return &register.State{District: name, Peer: d.last, Calendars: &d.calendars}
 }
 
 // put caches a register unless a longer one is cached, and returns the cached one.
@@ -136,14 +141,28 @@ func WithRegisterCache(ctx context.Context) context.Context {
 func (d *Districts) Recent(ctx context.Context, name string) (*register.State, error) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !ok {
-		return d.Refresh(ctx, name)
+		return d.lately(ctx, name)
 	}
 	if at, ok := cache.readAt.Load(registerKey{d, name}); ok && time.Since(at.(time.Time)) < registerTTL {
 		return d.Get(ctx, name)
 	}
-	state, err := d.Refresh(ctx, name)
+	state, err := d.lately(ctx, name)
 	if err == nil {
 		cache.readAt.Store(registerKey{d, name}, time.Now())
+	}
+	return state, err
+}
+
+// lately is Refresh, unless a read began less than linger ago. It still returns every record whose
+// Append has returned.
+func (d *Districts) lately(ctx context.Context, name string) (*register.State, error) {
+	if at, ok := d.readAt.Load(name); ok && time.Since(at.(time.Time)) < d.linger {
+		return d.Get(ctx, name)
+	}
+	began := time.Now()
+	state, err := d.Refresh(ctx, name)
+	if err == nil && d.linger > 0 {
+		d.readAt.Store(name, began)
 	}
 	return state, err
 }
@@ -189,13 +208,19 @@ func (d *Districts) Records(ctx context.Context, name string, after int64) ([]re
 }
 
 // Append appends records to the register that ends at state, and returns the new state. It
-// fails with store.ErrConflict if someone else has appended meanwhile.
-func (d *Districts) Append(ctx context.Context, state *register.State, records []register.Record) (*register.State, error) {
+// fails with store.ErrConflict if someone else has appended meanwhile. It returns once no node
+// relies on the old state any more.
+func (d *Districts) Append(ctx context.Context, state *register.State, records []register.Record) (_ *register.State, err error) {
+	defer func() {
+		if state.Position > 0 && !errors.Is(err, store.ErrConflict) { // nobody has a copy of an empty register
+			time.Sleep(d.linger)
+		}
+	}()
 	rows := make([]store.RegisterRecord, len(records))
 	for i, r := range records {
 		rows[i] = store.RegisterRecord{Position: r.Position, At: r.At, Kind: r.Kind, Bytes: r.Bytes, Hash: r.Hash}
 	}
-	err := d.store.Append(ctx, state.District, state.Position, rows)
+	err = d.store.Append(ctx, state.District, state.Position, rows)
 	if errors.Is(err, store.ErrUnavailable) {
 		// The outcome is unknown: the records may have been stored.
 		last := &records[len(records)-1]

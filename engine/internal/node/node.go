@@ -92,6 +92,7 @@ func New(config Config) *Node {
 	}
 	if n.Districts == nil {
 		n.Districts = newDistricts(n.Store)
+		n.Districts.linger = n.Linger()
 	}
 	if n.Directory == nil {
 		n.Directory = newDirectory(n.Store)
@@ -105,6 +106,17 @@ func New(config Config) *Node {
 	n.wakeup = make(chan struct{}, 1)
 	n.sweepTurns = n.semaphore(maxSettling)
 	return n
+}
+
+// Linger returns how long a node relies on a register or a token that it has read from a server, so
+// that a program's every request need not read both again. Whoever changes one waits as long before
+// saying that it is done, so no node acts on what is known to be changed. For a store in this
+// process, where reading is cheap, it is 0.
+func (n *Node) Linger() time.Duration {
+	if _, isServer := n.Store.(store.WallClock); isServer {
+		return 100 * time.Millisecond
+	}
+	return 0
 }
 
 // NewID returns a UUID v7 with the given instant, so that recent ids are neighbours in

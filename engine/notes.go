@@ -1,0 +1,110 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Notes gives other packages access to the notes of districts, for their own data under
+// their own kinds. Its methods return errors of this package.
+//
+// frequent are kinds that are read far more often than written; every writer must name them. On a
+// database server Note then keeps a copy for 100 ms, and PutNotes returns only when no engine has one
+// of the old value.
+func (e *Engine) Notes(frequent ...string) store.Notes {
+	n := &notes{store: e.store, linger: e.node.Linger(), copies: map[noteKey]noteCopy{}}
+	if n.linger > 0 {
+		n.frequent = frequent
+	}
+	return n
+}
+
+type notes struct {
+	store    store.Notes
+	frequent []string
+	linger   time.Duration
+
+	mu     sync.Mutex
+	copies map[noteKey]noteCopy
+}
+
+type noteKey struct{ kind, district, name string }
+
+// noteCopy is the value of a note, and when its reading began.
+type noteCopy struct {
+	value  []byte
+	readAt time.Time
+}
+
+// maxNoteCopies is the number of copies at which all are dropped.
+const maxNoteCopies = 4096
+
+func (n *notes) PutNotes(ctx context.Context, district string, all []store.Note) error {
+	err := n.store.PutNotes(ctx, district, all)
+	if slices.ContainsFunc(all, func(note store.Note) bool { return slices.Contains(n.frequent, note.Kind) }) {
+		time.Sleep(n.linger)
+	}
+	return wrap(err)
+}
+
+func (n *notes) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+	if !slices.Contains(n.frequent, kind) {
+		value, err := n.store.Note(ctx, kind, district, name)
+		return value, wrap(err)
+	}
+	k := noteKey{kind, district, name}
+	n.mu.Lock()
+	known, ok := n.copies[k]
+	n.mu.Unlock()
+	if ok && time.Since(known.readAt) < n.linger {
+		return bytes.Clone(known.value), nil
+	}
+	began := time.Now()
+	value, err := n.store.Note(ctx, kind, district, name)
+	if err != nil {
+		return nil, wrap(err)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if len(n.copies) == maxNoteCopies {
+		clear(n.copies)
+	}
+	n.copies[k] = noteCopy{bytes.Clone(value), began}
+	return value, nil
+}
+
+func (n *notes) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
+	all, err := n.store.Notes(ctx, kind, district)
+	return all, wrap(err)
+}
+
+// notesOf returns the notes of a kind in a district, or in all for "". If it has to ask them one by
+// one, its errors are those of [node.Gather], and it misses districts that are only planned.
+func (e *Engine) notesOf(ctx context.Context, kind, district string) ([]store.Note, error) {
+	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
+		for i := 0; err == nil && i < len(districts); i++ {
+			var notes []store.Note
+			notes, err = e.store.Notes(ctx, kind, districts[i])
+			all = append(all, notes...)
+		}
+		return all, err
+	}
+	if district != "" || e.virtual {
+		return read(ctx, []string{district})
+	}
+	if notes, err := node.Ask(ctx, e.node.Directory, "", read); err == nil {
+		return notes, nil
+	}
+	names, err := e.node.Directory.Names(ctx)
+	if err != nil {
+		return nil, err
+	}
+	parts, err := node.Gather(ctx, e.node.Directory, names, read)
+	return slices.Concat(parts...), err
+}
