@@ -20,13 +20,8 @@
 //
 // # Setting up a server
 //
-// An administrator creates the owner, the application role and the database:
-//
-//	create role motcua login password '…';      -- owns the tables
-//	create role motcua_app nologin;             -- the application role
-//	grant motcua_app to motcua;
-//	create database motcua owner motcua template template0 encoding 'UTF8';
-//	create role motcua_node login password '…' in role motcua_app;   -- for machines that never migrate
+// The guide for an operator, README.md in this folder, creates the database and three roles: the
+// owner motcua, the application role motcua_app, and motcua_node for machines that never migrate.
 //
 // With the owner's URL the store migrates and then switches to motcua_app. With the URL of
 // motcua_node it does neither. Only that URL may go through a pooler in transaction mode, because

@@ -41,7 +41,8 @@
 //
 // # Papers and backups
 //
-// Uploaded papers are kept in the folder motcua-papers next to the database (--papers).
+// Uploaded papers are kept in the folder motcua-papers next to the database, or in the folder or
+// S3 bucket of --papers.
 // backup FILE copies everything while people work. A backup answers as of the instant it was
 // made, and restore FILE makes a database of it again. With --district they move one ward.
 // Databases, backups, papers and exported files can be read

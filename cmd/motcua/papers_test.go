@@ -54,13 +54,13 @@ func TestServersShareABucket(t *testing.T) {
 	}
 	bucket := server.NewBucket(t)
 	serversSharePapers(t, "s3://"+bucket+"/province")
-	if keys := server.Keys(t, bucket); len(keys) != 2 {
-		t.Errorf("want the mark and the paper that was not erased, got %v", keys)
+	if keys := server.Keys(t, bucket); len(keys) != 4 {
+		t.Errorf("want the mark, the paper that was not erased and two restored ones, got %v", keys)
 	}
 	wantOutput(t, cli.StatusFailed, "missing", "serve", "--listen", "127.0.0.1:0", "--db", "ward.db", "--papers", "s3://missing")
 }
 
-// serversSharePapers hands a paper in through two servers, and then audits, backs up and erases it.
+// serversSharePapers hands a paper in through two servers, and then audits, backs up, restores and erases it.
 func serversSharePapers(t *testing.T, place string) {
 	t.Setenv("MOTCUA_DB", pgtest.Start(t))
 	t.Setenv("MOTCUA_PAPERS", place)
@@ -99,10 +99,17 @@ func serversSharePapers(t *testing.T, place string) {
 	must(t, os.Mkdir("safe", 0o700))
 	wantOutput(t, 0, `"documents": 2`, "backup", "safe/today.db", "--json")
 	wantOutput(t, 0, "a copy", "case", "paper", "0001", "copy", "--db", "safe/today.db", "--papers", "")
+	wantOutput(t, 0, `"documents": 2`, "restore", "safe/today.db", "--db", "restored.db", "--papers", place+"/restored", "--json")
+	wantOutput(t, 0, "a copy", "case", "paper", "0001", "copy", "--db", "restored.db", "--papers", place+"/restored")
 
 	const elsewhere = "the papers of this database are not in"
 	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--papers", "own")
 	wantOutput(t, cli.StatusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--papers", "own", "--doc", "copy=safe/today.db")
+	wantOutput(t, 0, "", "district", "new", "joining")
+	wantOutput(t, 0, "", "district", "load", "joining.yaml", "--db", "joining.db", "--papers", "")
+	wantOutput(t, 0, "", "case", "open", "certified-copy", "--db", "joining.db", "--papers", "", "--as", "diep",
+		"--set", "requester=A", "--set", "copies=1", "--doc", "original=joining.yaml", "--doc", "copy=joining.yaml")
+	wantOutput(t, cli.StatusFailed, elsewhere, "restore", "joining.db", "--district", "joining", "--papers", "own")
 
 	wantOutput(t, 0, "", "case", "erase", "0001", "original", "--as", "diep", "--reason", "another person's")
 	ask(second, http.MethodGet, "/cases/0001/documents/original", "", http.StatusNotFound)
