@@ -35,15 +35,19 @@ var _ store.Papers = (*Bucket)(nil)
 
 // Bucket is the papers under one prefix of a bucket, which must exist.
 type Bucket struct {
-	client       *minio.Client
+	client *minio.Client
+	// writer sends no request twice. An attempt that was given up may still take effect, even after
+	// the paper was erased. So the upload fails instead, and what arrives late stays unattached.
+	writer       *minio.Client
 	name, prefix string
 	exists       atomic.Bool // the bucket has been seen
 }
 
-// A server that does not answer fails an upload well before its sender gives up.
+// Limits of a request. A server that does not answer fails it within a minute.
 const (
 	attempts      = 3
 	answerTimeout = 10 * time.Second
+	writeTimeout  = 45 * time.Second
 )
 
 // New returns the papers at an address like s3://bucket/prefix?endpoint=URL&region=NAME. It does not
@@ -76,16 +80,22 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	if err != nil || server.Scheme != "https" && server.Scheme != "http" || server.User != nil || strings.Trim(server.Path, "/") != "" {
 		return nil, noServer
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.ResponseHeaderTimeout, transport.DisableCompression = answerTimeout, true
-	client, err := minio.New(server.Host, &minio.Options{
-		Creds:  credentials.NewStaticV4(getenv("AWS_ACCESS_KEY_ID"), getenv("AWS_SECRET_ACCESS_KEY"), getenv("AWS_SESSION_TOKEN")),
-		Secure: server.Scheme == "https", Region: region, Transport: transport, MaxRetries: attempts,
-	})
+	newClient := func(attempts int, timeout time.Duration) (*minio.Client, error) {
+		transport := http.DefaultTransport.(*http.Transport).Clone()
+		transport.ResponseHeaderTimeout, transport.DisableCompression = timeout, true
+		return minio.New(server.Host, &minio.Options{
+			Creds:  credentials.NewStaticV4(getenv("AWS_ACCESS_KEY_ID"), getenv("AWS_SECRET_ACCESS_KEY"), getenv("AWS_SESSION_TOKEN")),
+			Secure: server.Scheme == "https", Region: region, Transport: transport, MaxRetries: attempts,
+		})
+	}
+	b := &Bucket{name: u.Host, prefix: strings.Trim(u.Path, "/")}
+	if b.client, err = newClient(attempts, answerTimeout); err == nil {
+		b.writer, err = newClient(1, writeTimeout)
+	}
 	if err != nil {
 		return nil, noServer
 	}
-	return &Bucket{client: client, name: u.Host, prefix: strings.Trim(u.Path, "/")}, nil
+	return b, nil
 }
 
 // addressError says what is wrong with an address.
@@ -131,7 +141,7 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 
 // put writes an object in one request, whose checksum the server verifies.
 func (b *Bucket) put(ctx context.Context, key string, content io.Reader, size int64) error {
-	_, err := b.client.PutObject(ctx, b.name, key, content, size, minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true})
+	_, err := b.writer.PutObject(ctx, b.name, key, content, size, minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true})
 	return unavailable(err)
 }
 

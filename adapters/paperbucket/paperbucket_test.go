@@ -3,7 +3,12 @@ package paperbucket
 import (
 	"errors"
 	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -63,6 +68,27 @@ func TestBucket(t *testing.T) {
 			t.Errorf("%v, %v", names, err)
 		}
 		wantEmpty(t, bucket)
+	})
+	t.Run("content whose answer is lost stays unattached", func(t *testing.T) {
+		target, err := url.Parse(server.Getenv("AWS_ENDPOINT_URL"))
+		must(t, err)
+		var sent atomic.Int64
+		proxy := httputil.NewSingleHostReverseProxy(target)
+		proxy.ModifyResponse = func(r *http.Response) error {
+			if r.Request.Method == http.MethodPut && strings.Contains(r.Request.URL.Path, "/d4/") && sent.Add(1) == 1 {
+				r.StatusCode = http.StatusGatewayTimeout
+			}
+			return nil
+		}
+		front := httptest.NewServer(proxy)
+		defer front.Close()
+		b := open(t, "s3://"+server.NewBucket(t)+"?endpoint="+front.URL)
+		if err := b.Put(t.Context(), scan); !errors.Is(err, store.ErrUnavailable) || sent.Load() != 1 {
+			t.Errorf("sent %d times: %v", sent.Load(), err)
+		}
+		if names, err := b.Unattached(t.Context(), time.Now().Add(time.Minute)); err != nil || len(names) != 1 {
+			t.Errorf("%v, %v", names, err)
+		}
 	})
 	t.Run("a wrong setting is not a missing paper", func(t *testing.T) {
 		bucket := server.NewBucket(t)
