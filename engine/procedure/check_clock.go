@@ -1,9 +1,9 @@
 package procedure
 
 import (
-	"math"
+	"fmt"
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -287,7 +287,8 @@ func (w *pathSearch) lengthText() string {
 	case estimated:
 		t = i18n.Textf("khoảng %s", "about %s", t)
 	case w.longest%one != 0 && (unit == calendar.WorkingDay || unit == calendar.Day):
-		n := i18n.Number(strconv.FormatFloat(math.Ceil(float64(w.longest)*100/float64(one))/100, 'f', -1, 64))
+		hundredths := (w.longest*100 + one - 1) / one
+		n := i18n.Number(strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%02d", hundredths/100, hundredths%100), "0"), "."))
 		days := calendar.Limit{N: 2, Unit: unit}.Text()
 		t = i18n.Text{VI: n.VI + days.VI[1:], EN: n.EN + days.EN[1:]}
 	}
