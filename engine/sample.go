@@ -142,7 +142,7 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 	if err != nil {
 		return nil, err
 	}
-	written, err := c.client.engine.node.Logs(ctx, logs...)
+	written, err := c.store.Districts(ctx, logs...) // as far as this call has read them
 	bounds := map[string]int64{}
 	for _, log := range written {
 		switch position, isNamed := upTo[log.Name]; {

@@ -49,7 +49,7 @@ func (d Inspection) Heading() i18n.Text {
 	if d.From != nil {
 		period = i18n.Textf("từ %s %v", "from %s %v", FormatTime(*d.From, d.Offset), period)
 	}
-	return i18n.Textf("%s, %v: %d", "%s, %v: %d", d.Title, period, len(d.Cases))
+	return i18n.Textf("%s: thấy %d, %v", "%s: %d found, %v", d.Title, len(d.Cases), period)
 }
 
 // Text prints a line for each case.
