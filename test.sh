@@ -136,6 +136,7 @@ everything() {
   export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
   local flags packages log status=0
   postgres
+  [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "Citus: the SQL has changed since it last passed there; run ./test.sh citus before a release"
   server
   linter
   flags=$(race)
@@ -216,7 +217,15 @@ citus() {
   say "Citus"
   mapfile -t packages < <(holding 'Citus')
   go test -count=1 -timeout 30m -p 1 -v -run '^TestCitus' "${packages[@]}"
+  [ -n "${MOTCUA_TEST_CITUS_DSN:-}" ] || sql_sum >"$ran_on_citus"
 }
+
+# sql_sum prints a hash of all SQL that PostgreSQL gets. No rule about its text foresees everything
+# that Citus refuses, so the last sum that passed there is kept.
+sql_sum() {
+  cat adapters/internal/sqlstore/sql.go adapters/postgres/sql.go adapters/postgres/migration/*.sql | git hash-object --stdin
+}
+ran_on_citus=adapters/postgres/testdata/citus.sum
 
 bucket() {
   local installed=$PWD/.cache/seaweedfs

@@ -53,6 +53,7 @@ func TestCitusPassesTheSuite(t *testing.T) {
 	if !s.distributed {
 		t.Fatal("a new schema is not distributed")
 	}
+	checkPoison(t, s) // in a transaction, so the coordinator runs the function itself
 	runSuite(t, address(s), func(*Store) {})
 }
 

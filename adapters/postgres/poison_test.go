@@ -48,8 +48,9 @@ func noise(n int) string {
 
 // A change that passes Check but is rejected by the server fails alone, because the batch is
 // repeated one change at a time.
-func TestAChangeTheServerRefusesHarmsNoNeighbour(t *testing.T) {
-	s := fresh(t, false)
+func TestAChangeTheServerRefusesHarmsNoNeighbour(t *testing.T) { checkPoison(t, fresh(t, false)) }
+
+func checkPoison(t *testing.T, s *Store) {
 	enrol(t, s, "d1", "d2")
 	for name, spoil := range map[string]func(*store.Change){
 		"a key too long":          func(c *store.Change) { c.Row.Unit = noise(9000) },

@@ -297,7 +297,7 @@ func (l *traffic) run(k clerk) {
 		l.longest = max(l.longest, time.Since(from))
 		return err == nil
 	}
-	for ; !l.stop.Load(); time.Sleep(100 * time.Millisecond) {
+	for ; !l.stop.Load(); time.Sleep(time.Second) { // the servers share one machine, and must not saturate it
 		var a view.Answer
 		if !insist(func(key string) (err error) { a, err = k.open(ctx, key); return err }) ||
 			!insist(func(key string) error { return k.do(ctx, key, a.Number, "give") }) {
