@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -95,6 +96,12 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, cmp.Or[error](err, noCase(r.key.Case.String()))
 	}
 
+	if r.newCase != nil && !c.isTrial {
+		if err := checkInForce(tx.Loaded.Machine, tx.Loaded.Calendar.DateOf(r.now)); err != nil {
+			return Result{}, err
+		}
+	}
+
 	// Prepare the command: parse its values and replace personal ones with commitments.
 	cmd, err := r.prepare(tx.Loaded.Case, tx.Loaded.Machine, tx.Loaded.Calendar)
 	if err != nil {
@@ -122,6 +129,17 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 			Entry: *res.Entry, after: res.After, machine: tx.Loaded.Machine,
 		}, nil
 	}
+}
+
+// checkInForce returns an ErrInvalid if a version of a procedure takes effect only after today.
+func checkInForce(m *procedure.Machine, today calendar.Date) error {
+	if today >= m.Legal.From {
+		return nil
+	}
+	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s", "version %d of «%s» takes effect only on %s",
+		m.Version, m.Title, view.FormatDate(m.Legal.From))
+	return newError(ErrInvalid, t.VI, t.EN).
+		withHint("đề nghị quản trị viên áp dụng phiên bản đang có hiệu lực", "ask an administrator to put the current version in force")
 }
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id

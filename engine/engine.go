@@ -27,6 +27,8 @@ type Engine struct {
 	store   store.Store
 	node    *node.Node
 	virtual bool
+	// isTrial is set in an engine that tries a draft, which may be dated in the future.
+	isTrial bool
 	*caches
 	plans planSchedule
 	// projector is set in the engine that serves one query.

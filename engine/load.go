@@ -274,6 +274,13 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	}
 	if opts.on > 0 { // otherwise a virtual clock has not started
 		faults = append(faults, parsed.CheckValidOn(running, opts.on)...)
+		early, err := e.holdBackEarly(ctx, f, orgs.find(f.District), machines, opts.on)
+		if err == nil && len(early) > 0 { // the file must also suit the versions that stay
+			err = parsed.Check(running, orgs.withNames, slices.Concat(older, early)...).Err()
+		}
+		if err = cmp.Or(orgs.err, err); err != nil {
+			return loaded{}, publishError(err)
+		}
 	}
 	if err := publish(ctx); err != nil {
 		return loaded{}, publishError(err)
@@ -304,6 +311,29 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		return out, err
 	}
 	return out, e.correctOpenCases(ctx, &out)
+}
+
+// holdBackEarly keeps a district on the version that it runs wherever its file names one that takes
+// effect only after the date on. It changes f and machines to match, and returns the versions
+// that must wait. current is nil for a new district.
+func (e *Engine) holdBackEarly(
+	ctx context.Context, f *organisation.File, current *organisation.View, machines map[string]node.Published, on calendar.Date,
+) (early []*procedure.Machine, err error) {
+	if current == nil {
+		return nil, nil
+	}
+	for i := range f.Procedures {
+		p := &f.Procedures[i]
+		m, running := machines[p.Name].Machine, current.Version(p.Name)
+		if on >= m.Legal.From || running == 0 || running == p.Version {
+			continue
+		}
+		if machines[p.Name], err = e.node.Machines.Find(ctx, p.Name, running); err != nil {
+			return nil, err
+		}
+		p.Version, early = running, append(early, m)
+	}
+	return early, nil
 }
 
 // correctOpenCases applies the new records to the open cases of the ward.
@@ -375,7 +405,9 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) 
 			continue
 		}
 		f := node.File{Name: p.Name, Text: b}
-		if name, version := e.node.Machines.Declares(f); name == p.Name && version == p.Version {
+		name, version := e.node.Machines.Declares(f)
+		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
+		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
 			return f, nil
 		}
 	}

@@ -42,6 +42,7 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 	if err != nil {
 		return nil, err
 	}
+	trial.isTrial = true
 	name, _ := e.node.Machines.Declares(node.File{Name: draft.Name, Text: draft.Text})
 	others, err := e.copyTrialData(ctx, in, district, name)
 	if err != nil {

@@ -62,7 +62,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || end() != entries || string(m.File) != files["permit"] {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}
-	draft.Text = []byte(strings.Replace(string(draft.Text), "to: sign}", "to: nowhere}", 1))
+	draft.Text = []byte(strings.Replace(string(draft.Text), "owner: signer", "owner: nowhere", 1))
 	if _, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
 		t.Error("a faulty draft:", err)
 	}

@@ -1,6 +1,6 @@
 // Package procedures embeds the data that ships with motcua: the catalogue of procedures,
-// sample districts, calendars and skeletons for new files. The JSON
-// Schemas in this folder are for editors.
+// examples from abroad, sample districts, calendars and skeletons for new files, the reference
+// of the language, and its JSON Schema for editors.
 //
 // It holds no rules. Procedures and districts are returned as bytes for package source to
 // read; [Calendar] returns a parsed value.
@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
+//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml README.md procedure.schema.json
 var files embed.FS
 
 // collection is one kind of shipped file.
@@ -31,7 +31,8 @@ type collection struct {
 
 var (
 	catalogue = collection{i18n.Text{VI: "thủ tục", EN: "procedure"}, "catalogue", ".yaml"}
-	mappings  = collection{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "catalogue", ".mapping.yaml"}
+	examples  = collection{catalogue.what, "examples", ".yaml"}
+	mappings  = collection{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "examples", ".mapping.yaml"}
 	districts = collection{i18n.Text{VI: "địa phương mẫu", EN: "sample district"}, "districts", ".yaml"}
 	calendars = collection{i18n.Text{VI: "lịch", EN: "calendar"}, "calendars", ".yaml"}
 )
@@ -72,12 +73,17 @@ func (e *UnknownError) Text() i18n.Text {
 	return i18n.Textf("không có %s %q; có: %s", "no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }
 
-// Names returns the names of the shipped procedures, sorted.
+// Names returns the names of the procedures in the catalogue, sorted.
 func Names() []string { return catalogue.names() }
 
-// Load returns the file of a shipped procedure. The caller owns the bytes. The error is an
-// *UnknownError.
-func Load(name string) ([]byte, error) { return catalogue.load(name) }
+// Load returns the file of a shipped procedure: one of the catalogue, or an example, which no
+// Vietnamese district runs. The caller owns the bytes. The error is an *UnknownError.
+func Load(name string) ([]byte, error) {
+	if b, err := examples.load(name); err == nil {
+		return b, nil
+	}
+	return catalogue.load(name)
+}
 
 // Mapping returns the file that maps the log of a foreign system to cases of the named
 // procedure. The error is an *UnknownError.
@@ -121,3 +127,18 @@ func Calendar(name string) (*calendar.Calendar, error) {
 
 // parsed caches calendars by name. They are immutable.
 var parsed sync.Map
+
+// Schema returns the JSON Schema of procedure files. The caller owns the bytes.
+func Schema() []byte {
+	b, _ := files.ReadFile("procedure.schema.json") // embedded: cannot fail
+	return b
+}
+
+// Reference returns the reference of the procedure language, in English, for a terminal: that
+// chapter of the guide, without the marks around its examples.
+func Reference() string {
+	b, _ := files.ReadFile("README.md") // embedded: cannot fail
+	_, chapter, _ := strings.Cut(string(b), "\n## The language\n\n")
+	chapter, _, _ = strings.Cut(chapter, "\n## ")
+	return strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(chapter)
+}

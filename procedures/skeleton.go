@@ -22,7 +22,7 @@ func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
 	return []byte(strings.NewReplacer(append(replacements, "NAME", name)...).Replace(string(b)))
 }
 
-// Skeleton returns a commented procedure file to start from, which has no faults. Its comments
+// Skeleton returns a commented procedure file in the short form to start from, which has no faults. Its comments
 // are in one language and its texts in both.
 func Skeleton(name string, l i18n.Lang) []byte { return skeleton("procedure", name, l) }
 

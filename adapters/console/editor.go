@@ -235,7 +235,8 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	add("title", d.Title == skeleton.Title)
 	add("legal.basis", slices.Equal(d.Legal.Basis, skeleton.Legal.Basis))
 	for _, k := range d.Clocks {
-		add("clocks."+k.Name+".basis", slices.Equal(k.Basis, skeleton.Legal.Basis))
+		_, isWritten := positions["clocks."+k.Name] // and not added by a template
+		add("clocks."+k.Name+".basis", isWritten && slices.Equal(k.Basis, skeleton.Legal.Basis))
 	}
 	return faults
 }

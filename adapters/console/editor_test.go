@@ -115,7 +115,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	p.load(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile))
 	page = p.get("chi", "/editor?from=permit")
 	p.expect(page, 200, `formaction="/editor/publish"`)
-	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "4 lỗi phải sửa", "còn như trong mẫu", "procedure</small>", "title</small>", "legal.basis</small>", "clocks.legal.basis</small>")
+	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "3 lỗi phải sửa", "còn như trong mẫu", "procedure</small>", "title</small>", "legal.basis</small>")
 	p.expect(p.post("chi", "/editor/publish", formOf(page, nil)), 200, "Công bố “Cấp giấy phép”, bản 2, cho mọi địa phương?", `name="sure"`)
 	p.expect(p.get("an", "/procedures/permit?version=2"), http.StatusNotFound)
 	sure := url.Values{"sure": {"1"}}

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-const catalogue = "../../procedures/catalogue/"
+const examples = "../../procedures/examples/"
 
 func read(t testing.TB, path string) []byte {
 	t.Helper()
@@ -28,18 +28,18 @@ func read(t testing.TB, path string) []byte {
 func receipt(t testing.TB) (*procedure.Machine, *Mapping, *calendar.Calendar) {
 	t.Helper()
 	const name = "environmental-permit-receipt"
-	machine, _, f := source.Procedure(name+".yaml", read(t, catalogue+name+".yaml"), nil)
+	machine, _, f := source.Procedure(name+".yaml", read(t, examples+name+".yaml"), nil)
 	if machine == nil {
 		t.Fatal(f)
 	}
-	m, err := ParseMapping(name+".mapping.yaml", read(t, catalogue+name+".mapping.yaml"))
+	m, err := ParseMapping(name+".mapping.yaml", read(t, examples+name+".mapping.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := m.Check(machine); err != nil {
 		t.Fatal(err)
 	}
-	base, err := source.Calendar(m.Calendar, read(t, filepath.Join(catalogue, "..", "calendars", m.Calendar+".yaml")))
+	base, err := source.Calendar(m.Calendar, read(t, filepath.Join(examples, "..", "calendars", m.Calendar+".yaml")))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -54,7 +54,8 @@ func caseOpenCmd(a *app) *cobra.Command {
 	return c
 }
 
-// resolveProcedure returns the name of the procedure that arg refers to. If arg is a file, it publishes the file first.
+// resolveProcedure returns the name of the procedure that arg refers to. If arg is a file, it publishes the file first,
+// and refuses a version other than the one in force.
 func (s *session) resolveProcedure(ctx context.Context, arg string) (string, error) {
 	if _, err := procedures.Load(arg); err == nil {
 		return arg, nil
@@ -69,7 +70,16 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 	if _, err := s.Publish(ctx, engine.File{Name: arg, Text: b, Beside: lookupInFolder(filepath.Dir(arg))}); err != nil {
 		return "", err
 	}
-	return source.Read(b).Definition.Name, nil
+	file := source.Read(b).Definition
+	district, err := s.District(ctx)
+	for _, p := range district.Procedures {
+		if p.Procedure == file.Name && p.Version != file.Version {
+			return "", cli.BadInput("%s là phiên bản %d, còn địa phương đang áp dụng phiên bản %d; áp dụng phiên bản của tệp trước, hoặc gọi thủ tục bằng tên: %s",
+				"%s is version %d, but the district runs version %d; put the file's version in force first, or name the procedure: %s",
+				arg, file.Version, p.Version, file.Name)
+		}
+	}
+	return file.Name, err
 }
 
 // printRefusal returns an error. With --json, it first prints the document of a refusal.

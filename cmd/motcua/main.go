@@ -26,6 +26,7 @@ var program = cli.Program{
 		root.AddCommand(
 			auditCmd(a), backupCmd(a), restoreCmd(a), calendarCmd(a), caseCmd(a), catalogueCmd(a), clockCmd(a), epochCmd(a), demoCmd(a), districtCmd(a), logCmd(a),
 			migrateCmd(a), passwordCmd(a), procedureCmd(a), productsCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a),
+			languageTopic(a),
 		)
 	},
 }

@@ -108,7 +108,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 		must(t, err)
 		return strings.TrimSpace(string(out))
 	}
-	motcua("district", "load", "phuong-hoan-kiem")
+	motcua("district", "load", "testdata/nodes/ward.yaml")
 	token := motcua("token", "new", "--as", "thuy")
 	n := newNodes(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
@@ -131,7 +131,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 	for desk := range desks {
 		go func() {
 			for i := 0; i < each*rounds && ctx.Err() == nil; {
-				a, err := ask(http.MethodPost, "/cases", `{"procedure": "environmental-permit-receipt", "values": {"deadline": "2099-01-01T10:00"}}`,
+				a, err := ask(http.MethodPost, "/cases", `{"procedure": "letter"}`,
 					"Idempotency-Key", fmt.Sprintf("%d-%d", desk, i))
 				if err != nil {
 					time.Sleep(20 * time.Millisecond)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 
 	"github.com/spf13/cobra"
@@ -8,11 +9,35 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 func procedureCmd(a *app) *cobra.Command {
 	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and create procedure files"),
-		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
+		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a), procedureSchemaCmd(a))
+}
+
+// languageTopic is `motcua help language`.
+func languageTopic(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "language",
+		Short: a.Say("Cách viết tệp thủ tục: mọi khóa, điều kiện và phép kiểm tra", "The language of procedure files: every key, condition and check"),
+		Long: a.Say("Tài liệu này viết bằng tiếng Anh. «motcua procedure schema» giải thích từng khóa bằng tiếng Việt.\n\n", "") +
+			procedures.Reference(),
+	}
+}
+
+func procedureSchemaCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:     "schema",
+		Short:   a.Say("In lược đồ JSON của tệp thủ tục, cho trình soạn thảo", "Print the JSON Schema of procedure files, for editors"),
+		Example: "  motcua procedure schema > procedure.schema.json",
+		Args:    cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			schema := procedures.Schema()
+			return a.PrintEither(json.RawMessage(schema), string(schema))
+		},
+	}
 }
 
 func procedureShowCmd(a *app) *cobra.Command {

@@ -17,6 +17,8 @@ func (c *compiler) checkGraph() {
 	c.checkSupplements(g)
 	spans := c.checkClockSpans(g)
 	c.checkKnown(g)
+	c.checkLateFacts(g, spans)
+	c.checkTimedWaits(g)
 	c.checkDesignedPaths(g, spans)
 	c.checkUsed()
 	c.checkDependencies()
@@ -262,5 +264,25 @@ func (c *compiler) checkUsed() {
 	}
 	for _, f := range c.m.Fields {
 		unused("data.", f.Name, facts)
+	}
+}
+
+// checkTimedWaits warns about a state that only an automatic move carries forward, but that
+// does not say what it waits for (C47). Its owner would answer for the wait in every case.
+func (c *compiler) checkTimedWaits(g *graph) {
+	for i, s := range g.states {
+		automatic, byHand := false, false
+		for _, e := range g.out[i] {
+			switch to := g.states[e.to]; {
+			case e.move.everywhere || e.branch.SendsBack || to.Final() && to.Outcome != Done && e.move.After == nil:
+			case e.move.After != nil:
+				automatic = true
+			case !e.move.canIssue(SupplementRequest):
+				byHand = byHand || slices.ContainsFunc(e.move.By, func(by string) bool { return by != ByApplicant && by != ByParent })
+			}
+		}
+		if s.Works() && automatic && !byHand {
+			c.warn("C47", "states."+s.Name, s.Name)
+		}
 	}
 }

@@ -43,6 +43,75 @@ func (c *compiler) checkKnown(g *graph) {
 	}
 }
 
+// checkLateFacts reports a limit that is chosen by a fact which may come only while the limit
+// runs (C46). A limit is chosen once, when it starts, so that fact would change nothing. It is
+// an error if the fact can never be there at the first start.
+func (c *compiler) checkLateFacts(g *graph, spans []clockSpan) {
+	known := g.knownNames()
+	check := func(path string, a Allowance, starts func(s int) bool, during func(s int, m *Move) bool) {
+		for _, f := range c.m.Fields {
+			i := slices.IndexFunc(a.Limits, func(l GuardedLimit) bool { return l.When.Reads(f.Name) })
+			if i < 0 {
+				continue
+			}
+			at := itemPath(path, i, len(a.Limits)) + ".when"
+			unsure, event := false, ""
+			for s, state := range g.states {
+				unsure = unsure || g.reached[s] && starts(s) && !slices.Contains(known[s], f.Name)
+				for _, m := range state.Moves {
+					if event == "" && during(s, m) && m.accepts(f.Name) {
+						event = m.Event
+					}
+				}
+			}
+			if unsure && event != "" && !slices.ContainsFunc(c.faults, func(x Fault) bool { return x.Path == at }) {
+				c.add(Fault{Code: "C46", Path: at, Args: []string{f.Name, event}, Warning: g.mayKnowBefore(f.Name, starts)})
+			}
+		}
+	}
+	for i, k := range c.m.Clocks {
+		check("clocks."+k.Name+".within", k.Within, func(s int) bool { return k.startsIn(g, s) }, func(s int, _ *Move) bool { return spans[i].on[s] })
+	}
+	for i, state := range g.states {
+		here := func(s int) bool { return s == i }
+		check("states."+state.Name+".within", state.Within, here, func(s int, m *Move) bool { return s == i && m.canStay() })
+	}
+}
+
+// mayKnowBefore reports whether a field can have a value when a case first enters one of the
+// states for which starts is true.
+func (g *graph) mayKnowBefore(field string, starts func(s int) bool) bool {
+	seen := make([]bool, len(g.states))
+	var gives func(e edge) bool
+	gives = func(e edge) bool {
+		if e.move.accepts(field) {
+			return true
+		}
+		if starts(e.to) || seen[e.to] {
+			return false
+		}
+		seen[e.to] = true
+		s := g.states[e.to]
+		returned := func(c Child) bool { return slices.ContainsFunc(c.Returns, func(p Pair) bool { return p.To == field }) }
+		return slices.ContainsFunc(s.Opens, returned) || slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.accepts(field) }) ||
+			slices.ContainsFunc(g.out[e.to], gives)
+	}
+	return slices.ContainsFunc(g.openings, gives)
+}
+
+// canStay reports whether the move can leave the case in its state.
+func (m *Move) canStay() bool {
+	return slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.To == "" && b.Refuse.IsZero() })
+}
+
+// accepts reports whether the move or one of its branches takes a value for name.
+func (m *Move) accepts(name string) bool {
+	takes := func(needs []Need) bool {
+		return slices.ContainsFunc(needs, func(n Need) bool { return n.Name == name })
+	}
+	return takes(m.Needs) || slices.ContainsFunc(m.Branches, func(b Branch) bool { return takes(b.Needs) })
+}
+
 // startsIn reports whether entering state s may start the clock.
 func (k *Clock) startsIn(g *graph, s int) bool {
 	if len(k.Starts) == 0 {
@@ -163,5 +232,9 @@ func (r knownCheck) require(path string, known nameSet, name string) {
 	if slices.ContainsFunc(r.c.faults, same) {
 		return // one example is enough
 	}
-	r.c.fault("C21", path, name, strings.Join(example, " → "))
+	code := "C21"
+	if strings.Contains(path, ".within.") && strings.HasSuffix(path, ".when") {
+		code = "C21 limit" // has() would hide the fault, not mend it
+	}
+	r.c.fault(code, path, name, strings.Join(example, " → "))
 }

@@ -199,6 +199,10 @@ var messages = map[string]i18n.Text{
 		EN: "«{0}» is personal data, so no condition or limit may depend on it; use another field",
 		VI: "«{0}» là dữ liệu cá nhân, không dùng cho điều kiện hay thời hạn; dùng trường khác",
 	},
+	"C21 limit": {
+		EN: "this limit is chosen when it starts, and «{0}» may be unknown then, on path «{1}»; need it earlier or, if it is learnt later, add the time with extends in the move that learns it",
+		VI: "thời hạn được chọn ngay lúc bắt đầu tính, khi «{0}» có thể chưa có giá trị, trên đường «{1}»; yêu cầu sớm hơn, hoặc nếu về sau mới biết thì gia hạn bằng extends ở bước biết được điều đó",
+	},
 	"C21": {
 		EN: "«{0}» may be unknown here on path «{1}»; need it earlier or ask has()",
 		VI: "«{0}» có thể chưa có giá trị trên đường «{1}»; yêu cầu sớm hơn hoặc dùng has()",
@@ -365,6 +369,14 @@ var messages = map[string]i18n.Text{
 		EN: "«{0}» waits for papers, so exactly one move must lead to an open state once they are supplied; " +
 			"add that move, or keep only one; after: supplied is allowed only in such a state",
 		VI: "«{0}» là bước chờ bổ sung giấy tờ nên phải có đúng một bước chuyển đi tiếp đến một trạng thái đang mở khi đã đủ giấy tờ; thêm, hoặc chỉ giữ một; after: supplied chỉ dùng ở trạng thái như vậy",
+	},
+	"C46": {
+		EN: "this limit is chosen when it starts, so «{0}» changes nothing when «{1}» gives it later; add the time with extends in that move",
+		VI: "thời hạn được chọn ngay lúc bắt đầu tính, nên «{0}» do «{1}» ghi về sau không làm đổi hạn; gia hạn bằng extends ở bước đó",
+	},
+	"C47": {
+		EN: "only an automatic move carries a case on from «{0}», yet its owner answers for the time and may be overdue in every case; add waits_for",
+		VI: "hồ sơ chỉ đi tiếp từ «{0}» bằng bước tự động, mà thời gian ở đó vẫn tính cho người giữ, nên hồ sơ nào cũng có thể bị quá hạn; thêm waits_for",
 	},
 	"L01": {
 		EN: "papers can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); " +

@@ -39,22 +39,42 @@ func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+const permit = `language: 1
+procedure: permit
+version: 1
+title: Permit
+legal: {basis: [Decree 1]}
+follows: one-stop-1
+within: 5 working days
+data: {floors: {type: integer, title: Floors}}
+steps: {check: {owner: one_stop, duty: Check it}}
+`
+
+const ward = `language: 1
+district: ward
+calendar: weekdays
+units: {desk: {title: Desk, level: commune, head: uy, officers: {uy: one_stop}}}
+roles: {one_stop: desk}
+procedures: {permit: {version: 1}}
+`
+
 func Example_form() {
 	ctx := context.Background()
-	eng, _ := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar})
-	file, _ := procedures.District("phuong-hoan-kiem")
-	_, _ = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: file}, engine.LoadOptions{})
-	uy := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "uy"}).In(i18n.EN)
+	eng, _ := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
+	_, _ = eng.Operator().Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(permit)})
+	_, _ = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, engine.LoadOptions{})
+	uy := eng.As(engine.Identity{District: "ward", Officer: "uy"}).In(i18n.EN)
 	w := httptest.NewRecorder()
-	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/environmental-permit-receipt", nil))
-	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/environmental-permit-receipt?deadline=2099-01-01T10:00", nil))
+	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/permit", nil))
+	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/permit?floors=3", nil))
 	fmt.Println(w.Body)
 	// Output:
-	// <h1>Record the receipt</h1><form method="post">
-	// <label>Deadline to decide as registered <input name="deadline" required></label>
+	// <h1>Receive</h1><form method="post">
+	// <label>Floors <input name="floors" required></label>
+	// <label>Application <input name="application" ></label>
 	// <label>Address <input name="address" ></label>
 	// <label>Telephone, e-mail <input name="phone" ></label>
 	// <label>Result delivery <input name="result_by" ></label>
-	// <button>Record the receipt</button></form>
+	// <button>Receive</button></form>
 	// opened, now at check <nil>
 }

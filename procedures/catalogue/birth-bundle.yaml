@@ -9,7 +9,6 @@ legal:
   basis:
     - "Nghị định 301/2026/NĐ-CP, hiệu lực 01/9/2026: thêm thẻ căn cước; 3 ngày làm việc, 5 ngày khi phải xác minh; bổ sung trong 7 ngày làm việc; sự cố hệ thống không tính vào thời hạn"
     - "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024; Quyết định 296/QĐ-VPCP năm 2024"
-  from: "2026-09-01"
   source: "Nghị định 301/2026/NĐ-CP, bản lưu không chính thức"
   unverified: ["sự cố hệ thống không tính vào thời hạn: chưa thể hiện ở đây, ghi ngày nghỉ của địa phương nếu cả ngày", thời hạn từng phần của nhóm, "hồ sơ sau 15 giờ được tính từ ngày làm việc tiếp theo", mã của nhóm thủ tục]
 fee: Miễn phí | None

@@ -10,7 +10,6 @@ legal:
   basis:
     - "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024: liên thông điện tử nhóm thủ tục khai tử"
     - "Nghị định 301/2026/NĐ-CP, hiệu lực 01/9/2026: sửa đổi Nghị định 63/2024/NĐ-CP"
-  from: "2026-09-01"
   source: Danh mục thủ tục công khai của địa phương năm 2026, thủ tục 2.002913
   unverified:
     - "18 ngày làm việc, 6 ngày đối với đối tượng bảo trợ xã hội: theo thủ tục 2.002622, đã được thay thế"

@@ -10,7 +10,6 @@ legal:
     - "Luật Khiếu nại 2011, hiệu lực 01/7/2012: Điều 10, 11, 27, 28, 29, 30, 31"
     - "Nghị định 155/2026/NĐ-CP, hiệu lực 01/7/2026: Điều 10 (7 ngày làm việc để thụ lý), Điều 12 (tạm đình chỉ)"
     - "Nghị định 124/2020/NĐ-CP, hiệu lực 10/12/2020"
-  from: "2026-07-01"
   source: "Bộ pháp điển, bản lưu tháng 7/2026"
   unverified:
     - thời hạn từng bước nội bộ

@@ -9,7 +9,6 @@ legal:
   basis:
     - "Nghị định 335/2026/NĐ-CP, hiệu lực 05/10/2026: chính sách trợ giúp xã hội, thay Nghị định 20/2021/NĐ-CP"
     - "Nghị định 309/2026/NĐ-CP, hiệu lực 05/8/2026: Điều 9 (tính từ khi nhận đủ hồ sơ, nêu mọi thiếu sót một lần)"
-  from: "2026-10-05"
   source: Danh mục thủ tục công khai của địa phương năm 2026, thủ tục 1.116910, trước đây 1.001731
   unverified:
     - thời hạn từng bước nội bộ

@@ -185,9 +185,8 @@ func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 func TestEveryProcedureHasAScenario(t *testing.T) {
 	for _, m := range machines(t) {
 		b, err := os.ReadFile(filepath.Join("testdata", m.Name, "scenario.txt"))
-		foreign := m.Name == "environmental-permit-receipt" // covered by its log
 		parents := slices.Equal(m.Open.By, []string{procedure.ByParent})
-		if !foreign && !parents && (err != nil || !strings.Contains(string(b), "\n# What goes wrong: ")) {
+		if !parents && (err != nil || !strings.Contains(string(b), "\n# What goes wrong: ")) {
 			t.Errorf("%s has none: %v", m.Name, err)
 		}
 	}

@@ -35,16 +35,16 @@ units:
     level: commune
     head: hanh
     officers:
-      hanh: {name: Vũ Thị Hạnh, login: hanh, roles: [office, lead, supporter, authoriser]}
-      ich: {name: Đỗ Văn Ích, login: ich, roles: [office, lead, supporter, checker, administrator]}
+      hanh: {name: Vũ Thị Hạnh, login: hanh, roles: [office, lead, supporter]}
+      ich: {name: Đỗ Văn Ích, login: ich, roles: [office, lead, supporter, administrator]}
   van-thu:
     title: Tổ Văn thư | Registry
     parent: van-phong
     level: commune
     head: kim
     officers:
-      kim: {name: Bùi Thị Kim, login: kim, roles: [clerk, dispatch]}
-      lan: {name: Đặng Thị Lan, login: lan, roles: [clerk, dispatch]}
+      kim: {name: Bùi Thị Kim, login: kim, roles: [clerk]}
+      lan: {name: Đặng Thị Lan, login: lan, roles: [clerk]}
   ho-tich:
     title: Tổ Hộ tịch | Civil status
     parent: van-phong
@@ -71,16 +71,16 @@ units:
     head: sang
     officers:
       sang: {name: Trần Văn Sang, login: sang, roles: [appraiser_head, land_head, lead, supporter, consulted]}
-      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [appraiser, land, lead, supporter, consulted, handler]}
-      uy: {name: Hồ Quốc Uy, login: uy, roles: [appraiser, land, lead, supporter, handler]}
+      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [appraiser, land, lead, supporter, consulted]}
+      uy: {name: Hồ Quốc Uy, login: uy, roles: [appraiser, land, lead, supporter]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: vy
     officers:
-      vy: {name: Lý Thảo Vy, login: vy, roles: [social_head, social, council, lead, supporter, expert]}
-      xuan: {name: Nguyễn Thị Xuân, login: xuan, roles: [social, council, lead, supporter, expert]}
+      vy: {name: Lý Thảo Vy, login: vy, roles: [social_head, social, council, lead, supporter]}
+      xuan: {name: Nguyễn Thị Xuân, login: xuan, roles: [social, council, lead, supporter]}
   thanh-tra:
     title: Tổ xác minh | Verification team
     parent: van-phong
@@ -167,11 +167,6 @@ roles:
   fire_police: [canh-sat-pccc]
   infrastructure: [do-thi]
   consulted: [canh-sat-pccc, do-thi]
-  handler: [do-thi]
-  checker: [van-phong]
-  authoriser: [van-phong]
-  dispatch: [van-thu]
-  expert: [van-hoa]
 procedures:
   alcohol-retail-licence: {version: 1}
   assigned-task: {version: 2}
@@ -186,7 +181,6 @@ procedures:
   death-registration: {version: 3}
   denunciation: {version: 1}
   disability-level: {version: 1}
-  environmental-permit-receipt: {version: 1}
   first-complaint: {version: 2}
   first-land-certificate: {version: 1}
   funeral-support: {version: 2}

@@ -23,8 +23,8 @@ units:
     level: commune
     head: khoa
     officers:
-      khoa: {name: Lê Đăng Khoa, login: khoa, roles: [office, clerk, lead, supporter, dispatch]}
-      yen: {name: Phạm Thị Yến, login: yen, roles: [office, clerk, lead, supporter, dispatch, administrator]}
+      khoa: {name: Lê Đăng Khoa, login: khoa, roles: [office, clerk, lead, supporter]}
+      yen: {name: Phạm Thị Yến, login: yen, roles: [office, clerk, lead, supporter, administrator]}
   mot-cua:
     title: Trung tâm Phục vụ hành chính công | Public administration service centre
     parent: ubnd
@@ -47,17 +47,17 @@ units:
     level: commune
     head: giang
     officers:
-      giang: {name: Hoàng Thị Giang, login: giang, roles: [economy_head, appraiser_head, land_head, authoriser, lead, supporter]}
-      hai: {name: Vũ Minh Hải, login: hai, roles: [economy, appraiser, land, handler, checker, lead, supporter]}
-      khanh: {name: Đỗ Gia Khánh, login: khanh, roles: [economy, appraiser, land, handler, checker, lead, supporter]}
+      giang: {name: Hoàng Thị Giang, login: giang, roles: [economy_head, appraiser_head, land_head, lead, supporter]}
+      hai: {name: Vũ Minh Hải, login: hai, roles: [economy, appraiser, land, lead, supporter]}
+      khanh: {name: Đỗ Gia Khánh, login: khanh, roles: [economy, appraiser, land, lead, supporter]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: mai
     officers:
-      mai: {name: Bùi Thị Mai, login: mai, roles: [social_head, social, council, lead, supporter, inspector, expert]}
-      nam: {name: Đặng Hoài Nam, login: nam, roles: [social, council, lead, supporter, inspector, expert]}
+      mai: {name: Bùi Thị Mai, login: mai, roles: [social_head, social, council, lead, supporter, inspector]}
+      nam: {name: Đặng Hoài Nam, login: nam, roles: [social, council, lead, supporter, inspector]}
   tiep-dan:
     title: Bộ phận tiếp công dân | Citizen reception
     parent: van-phong
@@ -134,11 +134,6 @@ roles:
   fire_police: [cong-an]
   infrastructure: [ha-tang]
   consulted: [cong-an, ha-tang]
-  handler: [kinh-te]
-  checker: [kinh-te]
-  authoriser: [kinh-te]
-  dispatch: [van-phong]
-  expert: [van-hoa]
 procedures:
   alcohol-retail-licence: {version: 1}
   assigned-task: {version: 2}
@@ -155,7 +150,6 @@ procedures:
   death-registration: {version: 3}
   denunciation: {version: 1}
   disability-level: {version: 1}
-  environmental-permit-receipt: {version: 1}
   first-complaint: {version: 2}
   first-land-certificate: {version: 1}
   funeral-support: {version: 2}

@@ -25,8 +25,8 @@ units:
     level: commune
     head: duc
     officers:
-      duc: {name: Lê Minh Đức, login: duc, roles: [office, clerk, lead, supporter, reception, dispatch]}
-      hien: {name: Phạm Thị Hiền, login: hien, roles: [office, clerk, lead, supporter, reception, dispatch, administrator]}
+      duc: {name: Lê Minh Đức, login: duc, roles: [office, clerk, lead, supporter, reception]}
+      hien: {name: Phạm Thị Hiền, login: hien, roles: [office, clerk, lead, supporter, reception, administrator]}
   mot-cua:
     title: Trung tâm Phục vụ hành chính công | Public administration service centre
     parent: van-phong
@@ -49,17 +49,17 @@ units:
     level: commune
     head: quy
     officers:
-      quy: {name: Đặng Văn Quý, login: quy, roles: [economy_head, appraiser_head, land_head, lead, supporter, consulted, authoriser]}
-      sy: {name: Phan Văn Sỹ, login: sy, roles: [economy, appraiser, land, lead, supporter, consulted, handler, checker]}
-      thu: {name: Ngô Thị Thu, login: thu, roles: [economy, appraiser, land, lead, supporter, handler, checker]}
+      quy: {name: Đặng Văn Quý, login: quy, roles: [economy_head, appraiser_head, land_head, lead, supporter, consulted]}
+      sy: {name: Phan Văn Sỹ, login: sy, roles: [economy, appraiser, land, lead, supporter, consulted]}
+      thu: {name: Ngô Thị Thu, login: thu, roles: [economy, appraiser, land, lead, supporter]}
   xa-hoi:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: vui
     officers:
-      vui: {name: Nguyễn Thị Vui, login: vui, roles: [social_head, social, council, lead, supporter, expert]}
-      xuyen: {name: Trần Văn Xuyên, login: xuyen, roles: [social, council, lead, supporter, expert]}
+      vui: {name: Nguyễn Thị Vui, login: vui, roles: [social_head, social, council, lead, supporter]}
+      xuyen: {name: Trần Văn Xuyên, login: xuyen, roles: [social, council, lead, supporter]}
   cong-an:
     title: Công an xã | Commune police
     level: commune
@@ -122,11 +122,6 @@ roles:
   fire_police: [cong-an]
   infrastructure: [chuyen-mon]
   consulted: [cong-an, chuyen-mon]
-  handler: [chuyen-mon]
-  checker: [chuyen-mon]
-  authoriser: [chuyen-mon]
-  dispatch: [van-phong]
-  expert: [xa-hoi]
 procedures:
   alcohol-retail-licence: {version: 1}
   assigned-task: {version: 2}
@@ -141,7 +136,6 @@ procedures:
   death-registration: {version: 3}
   denunciation: {version: 1}
   disability-level: {version: 1}
-  environmental-permit-receipt: {version: 1}
   first-complaint: {version: 2}
   first-land-certificate: {version: 1}
   funeral-support: {version: 2}

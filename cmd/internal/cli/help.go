@@ -22,7 +22,10 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		return err
 	})
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
-		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(cmp.Or(c.Long, c.Short), "\n"), "\n\n", a.usage(c))
+		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(cmp.Or(c.Long, c.Short), "\n"), "\n")
+		if !c.IsAdditionalHelpTopicCommand() {
+			fmt.Fprint(c.OutOrStdout(), "\n", a.usage(c))
+		}
 	})
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -66,6 +69,11 @@ func (a *App) usage(c *cobra.Command) string {
 		}
 		p.Line("\n%s", p.Say("Các lệnh:", "Available Commands:"))
 		p.Table("  ", 2, rows...)
+	}
+	for _, sub := range c.Commands() {
+		if sub.IsAdditionalHelpTopicCommand() {
+			p.Line("\n%s help %s\n  %s", c.CommandPath(), sub.Name(), sub.Short)
+		}
 	}
 	if c.HasAvailableLocalFlags() {
 		p.Line("\n%s", p.Say("Tùy chọn:", "Flags:"))

@@ -86,7 +86,7 @@ func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
 		})
 	}
 	all := []string{"L01", "L02", "L03"}
-	for i := range 45 {
+	for i := range 48 {
 		all = append(all, fmt.Sprintf("C%02d", i))
 	}
 	for _, code := range all {

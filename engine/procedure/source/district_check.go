@@ -96,8 +96,8 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		}
 		switch path, l := pathOf(&p), def.Legal; {
 		case on < l.From:
-			f := c.report(path, "phiên bản %d của «%s» áp dụng từ %s; nạp tệp này cho ngày đó",
-				"version %d of «%s» takes effect on %s; load this file for that date", p.Version, p.Name, l.From)
+			f := c.report(path, "phiên bản %d của «%s» áp dụng từ %s, trước đó không hồ sơ nào được tiếp nhận theo nó; nạp tệp này cho ngày đó",
+				"version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date", p.Version, p.Name, l.From)
 			f.Warning, f.Cause = true, causeEarly
 		case l.To != 0 && on > l.To:
 			c.report(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",

@@ -1,0 +1,54 @@
+# The same with has(), which would leave every case at 10 days.
+language: 1
+procedure: sample
+version: 1
+title: Mẫu | Sample
+legal: {basis: [Nghị định 1]}
+roles:
+  desk: Bộ phận Một cửa | One-stop desk
+  signer: Lãnh đạo | Signatory
+documents:
+  application: Đơn | Application
+data:
+  doubtful: {type: boolean, title: Cần xác minh | Must be verified}
+  floors: {type: integer, title: Số tầng | Floors}
+clocks:
+  legal:
+    title: Thời hạn | Time limit
+    basis: [Nghị định 1]
+    within: [{when: "has(data.doubtful) && data.doubtful", within: 30 working days}, 10 working days]
+    stops: [collect]
+    paused_in: [supplement]
+open: {title: Tiếp nhận | Receive, by: desk, needs: [application, floors], issues: receipt, to: check}
+states:
+  check:
+    owner: desk
+    duty: Kiểm tra | Check
+    within: 2 working days
+    moves:
+      submit: {title: Trình ký | Submit, needs: doubtful, to: sign}
+      request: {title: Yêu cầu bổ sung | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
+  supplement:
+    owner: desk
+    duty: Theo dõi | Follow up
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: application, to: check}
+      lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
+  sign:
+    owner: signer
+    duty: Ký | Sign
+    within: 1 working day
+    moves:
+      sign: {title: Ký | Sign, not_by: submit, to: collect}
+      send_back: {title: Trả lại | Send back, needs: reason, sends_back: true, to: check}
+  collect:
+    owner: desk
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: Lúc nào cũng được | At any time
+    moves:
+      give: {title: Trả | Give, issues: result, to: done}
+  done: {title: Xong | Done, outcome: done}
+  lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
