@@ -80,7 +80,7 @@ type LostError struct {
 }
 
 // Error names the shared position.
-func (e *LostError) Error() string { return "the log is shared only up to " + e.Shared.String() }
+func (e *LostError) Error() string { return "lost history after " + e.Shared.String() }
 
 // checkFeedID returns an ErrGone unless a position lies in a log that ends at end.
 func checkFeedID(state *register.State, end int64, id view.FeedID) error {

@@ -156,7 +156,8 @@ func (p *markedPapers) putMark(ctx context.Context, random io.Reader) (string, e
 	}
 	name := hex.EncodeToString(id)
 	err := p.Papers.Put(ctx, func(w io.Writer) (string, error) {
-		_, err := io.WriteString(w, "By this file, motcua recognises the papers of a database.\n")
+		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
+			"By this file, motcua recognises the papers of a database.")
 		return name, err
 	})
 	if err == nil {

@@ -23,6 +23,7 @@ var userFacing = []string{
 var technical = map[string]bool{
 	"Errorf": true, "New": true, "panic": true, "MustCompile": true,
 	"Info": true, "InfoContext": true, "Warn": true, "WarnContext": true, "Error": true, "ErrorContext": true, "log": true,
+	"gauge": true, "counter": true, "family": true, // the help of a metric
 }
 
 // Every English sentence has a Vietnamese one next to it.

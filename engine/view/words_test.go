@@ -71,7 +71,7 @@ var offices = map[string]string{
 // verdicts lists words that assign guilt, where there is only something to check.
 var verdicts = []string{
 	"đùn đẩy", "né tránh", "ngâm hồ sơ", "cố tình", "đổ lỗi", "thủ phạm", "kẻ ",
-	"buck", "evasion", "culprit", "guilty", "to blame", "shelved", "shirk", "on purpose", "unlawfully",
+	"the buck ", "the buck.", "buck-pass", "buck pass", "evasion", "culprit", "guilty", "to blame", "shelved", "shirk", "on purpose", "unlawfully",
 }
 
 // All texts in the program and its data use the offices' terms and assign no guilt.

@@ -112,13 +112,14 @@ func printFlags(p *view.Printer, set *pflag.FlagSet) {
 
 // placeholders translates the names of arguments and of the values of flags into Vietnamese.
 var placeholders = map[string]string{
-	"CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ", "DATABASE": "CƠ-SỞ-DỮ-LIỆU",
-	"DATE": "NGÀY", "DISTRICT": "ĐỊA-PHƯƠNG", "DOCUMENT": "GIẤY-TỜ", "DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG",
-	"FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC", "FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY",
-	"ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI", "MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN",
-	"OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "ORDER": "THỨ-TỰ", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PROCEDURE": "THỦ-TỤC",
-	"QUERY": "TỪ-KHÓA", "RULE": "CÁCH-TÍNH", "SECRET": "KHÓA-BÍ-MẬT", "STATE": "TRẠNG-THÁI", "TEXT": "NỘI-DUNG", "TIME": "THỜI-ĐIỂM",
-	"TO": "ĐẾN", "UNIT": "ĐƠN-VỊ", "URL": "ĐỊA-CHỈ", "VALUE": "GIÁ-TRỊ", "VERSION": "PHIÊN-BẢN", "YEAR": "NĂM",
+	"ADDRESS": "ĐỊA-CHỈ", "CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ",
+	"DATABASE": "CƠ-SỞ-DỮ-LIỆU", "DATE": "NGÀY", "DIGEST": "MÃ-BĂM", "DISTRICT": "ĐỊA-PHƯƠNG", "DOCUMENT": "GIẤY-TỜ",
+	"DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG", "FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC",
+	"FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY", "ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI",
+	"MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN", "OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "ORDER": "THỨ-TỰ",
+	"OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PROCEDURE": "THỦ-TỤC", "QUERY": "TỪ-KHÓA", "RULE": "CÁCH-TÍNH", "SECRET": "KHÓA-BÍ-MẬT",
+	"STATE": "TRẠNG-THÁI", "TEXT": "NỘI-DUNG", "TIME": "THỜI-ĐIỂM", "TO": "ĐẾN", "UNIT": "ĐƠN-VỊ", "URL": "ĐỊA-CHỈ", "VALUE": "GIÁ-TRỊ",
+	"VERSION": "PHIÊN-BẢN", "YEAR": "NĂM",
 }
 
 var upperCaseWord = regexp.MustCompile(`[A-Z]+`)
