@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/office"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -247,7 +248,7 @@ func readFile(name string, corrections Corrections) (*List, error) {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	b, err := io.ReadAll(io.LimitReader(f, office.MaxFile+1))
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/office"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -137,7 +138,7 @@ func cell(r []string, i int) string {
 	if i >= len(r) {
 		return ""
 	}
-	return clean(r[i])
+	return office.Clean(r[i])
 }
 
 // raw returns the raw text of the row's cell with a meaning.
@@ -149,7 +150,7 @@ func (l *layout) raw(r []string, w Meaning) string {
 }
 
 // value returns the clean text of the row's cell with a meaning.
-func (l *layout) value(r []string, w Meaning) string { return clean(l.raw(r, w)) }
+func (l *layout) value(r []string, w Meaning) string { return office.Clean(l.raw(r, w)) }
 
 // Corrections are the user's meanings for headings. They override the built-in table.
 type Corrections map[string]Meaning
@@ -161,7 +162,7 @@ const correctable = "code, due, unit, officer, status, received, filed, ended, p
 // syntax in both languages.
 func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
-	heading, word := clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
+	heading, word := office.Clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
 		return i18n.NewError(`không hiểu cột %q; viết như "Hạn xử lý=due", sau dấu = là một trong: %s`,
 			`cannot read column %q; write it like "Hạn xử lý=due", with one of these after =: %s`, correction, correctable)
@@ -202,7 +203,7 @@ func loadCorrections(dir string) (Corrections, error) {
 	if err != nil {
 		return nil, &FileError{File: name, Err: err}
 	}
-	for line := range strings.Lines(decode(b)) {
+	for line := range strings.Lines(office.Decode(b)) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}

@@ -85,7 +85,7 @@ func TestHostileFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const large, damaged = "the file is too large for a list of dossiers", "the file is damaged or truncated; export it again"
+	const large, damaged = "the file is too large; split it into several", "the file is damaged or truncated; export it again"
 	const csvHead = "STT;Mã hồ sơ;Trạng thái;Hẹn trả\n"
 	for name, c := range map[string]struct{ file, want string }{
 		"a list": {list, listDescribed},

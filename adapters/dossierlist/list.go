@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unique"
 
+	"github.com/motcua/motcua/adapters/internal/office"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
@@ -66,13 +67,13 @@ type parser struct {
 
 // parse finds the dossiers in a file. The error is a *NoListError, or a hint if the
 // codes are under another heading.
-func parse(b *book, corrections Corrections) (*List, error) {
+func parse(b *office.Book, corrections Corrections) (*List, error) {
 	r := &parser{
-		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, epoch: b.epoch,
+		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, epoch: b.Epoch,
 		texts: map[string]string{}, dates: map[string]watch.Moment{}, seen: evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
 	}
-	for i := range b.sheets {
-		r.parseSheet(&b.sheets[i])
+	for i := range b.Sheets {
+		r.parseSheet(&b.Sheets[i])
 	}
 	r.list.Doubts = r.seen.doubts(r.list.Dossiers)
 	empty := len(r.list.Dossiers) == 0
@@ -100,22 +101,22 @@ func (l *List) addColumns(under *layout) {
 }
 
 // parseSheet reads a sheet. A hidden one is left out, with a warning if it has dossiers.
-func (r *parser) parseSheet(s *sheet) {
+func (r *parser) parseSheet(s *office.Sheet) {
 	var above []string
-	for _, row := range s.rows {
-		if !s.isHidden {
+	for _, row := range s.Rows {
+		if !s.IsHidden {
 			r.parseRow(s, row, above)
-		} else if slices.ContainsFunc(row.cells, codePattern.MatchString) {
-			r.warn(s.name, row.line, "trang tính bị ẩn nên không được đọc", "the sheet is hidden and is left out")
+		} else if slices.ContainsFunc(row.Cells, codePattern.MatchString) {
+			r.warn(s.Name, row.Line, "trang tính bị ẩn nên không được đọc", "the sheet is hidden and is left out")
 			return
 		}
-		above = row.cells
+		above = row.Cells
 	}
 }
 
-func (r *parser) parseRow(sheet *sheet, row row, above []string) {
+func (r *parser) parseRow(sheet *office.Sheet, row office.Row, above []string) {
 	if r.layout != nil {
-		code, _, _ := strings.Cut(r.layout.value(row.cells, Code), " ")
+		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
 		if codePattern.MatchString(code) {
 			if !r.layout.hasDossiers {
 				r.layout.hasDossiers = true
@@ -125,26 +126,26 @@ func (r *parser) parseRow(sheet *sheet, row row, above []string) {
 			return
 		}
 	}
-	if l := findLayout(above, row.cells, r.corrections); l != nil {
+	if l := findLayout(above, row.Cells, r.corrections); l != nil {
 		r.layout = l
 		return
 	}
-	r.readRemark(row.cells)
+	r.readRemark(row.Cells)
 	if r.layout == nil {
-		r.findPlace(row.cells)
+		r.findPlace(row.Cells)
 		return
 	}
-	for i, c := range row.cells {
+	for i, c := range row.Cells {
 		if i < len(r.layout.columns) && codePattern.MatchString(c) {
 			r.codeHeading, r.notCodes = r.layout.columns[i].Heading, true
 		}
 	}
-	code := r.layout.value(row.cells, Code)
+	code := r.layout.value(row.Cells, Code)
 	if _, err := strconv.Atoi(code); err == nil {
 		r.notCodes = true
-	} else if due, ok := parseMoment(r.layout.value(row.cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
+	} else if due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
 		r.seen.rows++
-		r.warn(sheet.name, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
+		r.warn(sheet.Name, row.Line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
 			"the code "+strconv.Quote(code)+" is malformed; the row is skipped")
 	}
 }
@@ -155,16 +156,16 @@ func (r *parser) warn(sheet string, line int, vi, en string) {
 
 // addDossier adds the dossier in a row. Among rows with the same code, the last counts,
 // but a hidden row never replaces a visible one.
-func (r *parser) addDossier(code string, sheet *sheet, row row) {
+func (r *parser) addDossier(code string, sheet *office.Sheet, row office.Row) {
 	date := func(w Meaning) watch.Moment {
-		m, ok := r.date(r.layout.raw(row.cells, w))
+		m, ok := r.date(r.layout.raw(row.Cells, w))
 		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
-			s := strconv.Quote(r.layout.value(row.cells, w))
-			r.warn(sheet.name, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
+			s := strconv.Quote(r.layout.value(row.Cells, w))
+			r.warn(sheet.Name, row.Line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
 		}
 		return m
 	}
-	text := func(w Meaning) string { return r.text(r.layout.raw(row.cells, w)) }
+	text := func(w Meaning) string { return r.text(r.layout.raw(row.Cells, w)) }
 	d := watch.Dossier{
 		Code: unique.Make(code).Value(), Unit: text(Unit), Officer: text(Officer), Status: text(Status), Procedure: text(Procedure), Field: text(Field),
 		Applicant: text(Applicant), Phone: text(Phone),
@@ -172,11 +173,11 @@ func (r *parser) addDossier(code string, sheet *sheet, row row) {
 	}
 	d.Condition = watch.ConditionOf(d.Status, d.Ended)
 	r.seen.rows++
-	r.seen.addDue(r.layout.raw(row.cells, Due), d.Due)
-	if d.Due.IsZero() && r.layout.value(row.cells, Due) != "" {
+	r.seen.addDue(r.layout.raw(row.Cells, Due), d.Due)
+	if d.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
 		r.seen.unreadableDue[d.Code] = true
 	}
-	isHidden := sheet.hidden[row.line]
+	isHidden := sheet.Hidden[row.Line]
 	if i, ok := r.indexByCode[code]; ok {
 		if isHidden == r.seen.hidden[code] {
 			r.seen.addRepeated(&r.list.Dossiers[i], &d)
@@ -196,7 +197,7 @@ func (r *parser) addDossier(code string, sheet *sheet, row row) {
 func (r *parser) text(raw string) string {
 	s, ok := r.texts[raw]
 	if !ok {
-		s = unique.Make(clean(raw)).Value()
+		s = unique.Make(office.Clean(raw)).Value()
 		r.texts[raw] = s
 	}
 	return s
@@ -205,7 +206,7 @@ func (r *parser) text(raw string) string {
 func (r *parser) date(raw string) (watch.Moment, bool) {
 	m, ok := r.dates[raw]
 	if !ok {
-		if m, ok = parseMoment(clean(raw), r.epoch); ok {
+		if m, ok = parseMoment(office.Clean(raw), r.epoch); ok {
 			r.dates[raw] = m
 		}
 	}
@@ -229,13 +230,13 @@ func (r *parser) findPlace(cells []string) {
 
 // likelyHeadings returns the texts of the row that looks most like a header: the one
 // with the most short cells without digits.
-func likelyHeadings(b *book) []string {
+func likelyHeadings(b *office.Book) []string {
 	var best []string
-	for _, s := range b.sheets {
-		for _, row := range s.rows[:min(len(s.rows), 100)] {
+	for _, s := range b.Sheets {
+		for _, row := range s.Rows[:min(len(s.Rows), 100)] {
 			var texts []string
-			for i := range row.cells {
-				if c := cell(row.cells, i); c != "" && len(c) < 100 && !strings.ContainsFunc(c, unicode.IsDigit) {
+			for i := range row.Cells {
+				if c := cell(row.Cells, i); c != "" && len(c) < 100 && !strings.ContainsFunc(c, unicode.IsDigit) {
 					texts = append(texts, c)
 				}
 			}
@@ -248,14 +249,14 @@ func likelyHeadings(b *book) []string {
 }
 
 // hasHeadings reports whether a file has a header row, ignoring corrections.
-func (b *book) hasHeadings() bool {
-	for _, s := range b.sheets {
+func hasHeadings(b *office.Book) bool {
+	for _, s := range b.Sheets {
 		var above []string
-		for _, row := range s.rows {
-			if findLayout(above, row.cells, nil) != nil {
+		for _, row := range s.Rows {
+			if findLayout(above, row.Cells, nil) != nil {
 				return true
 			}
-			above = row.cells
+			above = row.Cells
 		}
 	}
 	return false

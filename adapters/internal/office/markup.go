@@ -1,4 +1,4 @@
-package dossierlist
+package office
 
 import (
 	"bytes"
@@ -34,7 +34,7 @@ func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 			if m.Err() == io.EOF {
 				return nil
 			}
-			return errDamaged
+			return ErrDamaged
 		case html.StartTagToken, html.SelfClosingTagToken, html.EndTagToken:
 			m.readTag()
 		}
@@ -93,9 +93,9 @@ func (m *markup) number(name string, fallback int) int {
 	return fallback
 }
 
-// readXML reads an Excel 2003 XML spreadsheet.
-func readXML(text string) (*book, error) {
-	out := &book{}
+// ReadXML reads an Excel 2003 XML spreadsheet.
+func ReadXML(text string) (*Book, error) {
+	out := &Book{}
 	line, column, next, down := 0, 0, 0, 0
 	var value strings.Builder
 	inside, whole := false, false
@@ -111,7 +111,7 @@ func readXML(text string) (*book, error) {
 			out.addSheet(m.attr("name"))
 			line = 0
 		case m.opens("date1904"):
-			out.epoch = epoch1904
+			out.Epoch = epoch1904
 		case m.opens("row"):
 			line, next = m.number("index", line+1), 0
 			if m.flag("hidden") {
@@ -121,7 +121,7 @@ func readXML(text string) (*book, error) {
 			inside = !m.empty
 			value.Reset()
 		case m.closes("visible"):
-			inside, out.current().isHidden = false, strings.HasSuffix(value.String(), "Hidden")
+			inside, out.current().IsHidden = false, strings.HasSuffix(value.String(), "Hidden")
 		case m.opens("cell"):
 			column, down = m.number("index", next+1)-1, m.number("mergedown", 0)
 			next = column + 1 + max(0, m.number("mergeacross", 0))
@@ -130,11 +130,11 @@ func readXML(text string) (*book, error) {
 			value.Reset()
 		case m.closes("data"):
 			inside = false
-			if err := out.put(line, column, value.String()); err != nil {
+			if err := out.Put(line, column, value.String()); err != nil {
 				return err
 			}
 			if down > 0 {
-				out.merge(span{column, line, line + down})
+				out.merge(Span{column, line, line + down})
 			}
 		}
 		return nil
@@ -143,20 +143,20 @@ func readXML(text string) (*book, error) {
 		return nil, err
 	}
 	if !whole {
-		return nil, errDamaged
+		return nil, ErrDamaged
 	}
 	return out, out.fillMerged()
 }
 
-// readHTML reads the tables of a web page, which many systems name .xls. Each table,
+// ReadHTML reads the tables of a web page, which many systems name .xls. Each table,
 // even a nested one, becomes a sheet.
-func readHTML(text string) (*book, error) {
-	out := &book{}
+func ReadHTML(text string) (*Book, error) {
+	out := &Book{}
 	var open []*table
 	err := walk(strings.NewReader(text), true, func(m *markup) error {
 		if m.opens("table") {
 			if len(open) == 100 {
-				return errDamaged
+				return ErrDamaged
 			}
 			out.addSheet("")
 			open = append(open, &table{book: out, sheet: out.active})
@@ -200,7 +200,7 @@ func readHTML(text string) (*book, error) {
 		return nil, err
 	}
 	if len(open) > 0 {
-		return nil, errDamaged
+		return nil, ErrDamaged
 	}
 	return out, nil
 }
@@ -208,7 +208,7 @@ func readHTML(text string) (*book, error) {
 // table is an HTML table being read. A cell that spans rows shifts the cells of the
 // following rows to the right.
 type table struct {
-	book             *book
+	book             *Book
 	sheet            int // the index in book.sheets
 	line, column     int // of the current cell, from 0
 	begun            bool
@@ -244,7 +244,7 @@ func (t *table) fillSpanned() error {
 
 func (t *table) put(text string) error {
 	t.book.active = t.sheet
-	return t.book.put(t.line+1, t.column, text)
+	return t.book.Put(t.line+1, t.column, text)
 }
 
 // closeCell ends the open cell, if any.

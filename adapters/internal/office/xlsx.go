@@ -1,4 +1,4 @@
-package dossierlist
+package office
 
 import (
 	"archive/zip"
@@ -26,13 +26,13 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 		}
 		r, err := f.Open()
 		if err != nil {
-			return errDamaged
+			return ErrDamaged
 		}
 		defer r.Close()
 		a.left.R = r
 		err = walk(&a.left, false, visit)
 		if a.left.N <= 0 {
-			return errLarge
+			return ErrLarge
 		}
 		return err
 	}
@@ -58,15 +58,15 @@ func (a *archive) relations(part string) (map[string]string, error) {
 	return targets, err
 }
 
-// readXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
+// ReadXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
 // formulas and ignores macros.
-func readXLSX(b []byte) (*book, error) {
+func ReadXLSX(b []byte) (*Book, error) {
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
-		return nil, errDamaged
+		return nil, ErrDamaged
 	}
 	a := &archive{z, io.LimitedReader{N: maxUnzip}}
-	out := &book{}
+	out := &Book{}
 	root, err := a.relations("")
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func readXLSX(b []byte) (*book, error) {
 	err = a.walkPart(workbook, func(m *markup) error {
 		switch {
 		case m.opens("workbookpr") && m.flag("date1904"):
-			out.epoch = epoch1904
+			out.Epoch = epoch1904
 		case m.opens("sheet"):
 			sheets = append(sheets, sheetRef{m.attr("name"), targets[m.attr("id")], m.attr("state")})
 		}
@@ -99,7 +99,7 @@ func readXLSX(b []byte) (*book, error) {
 	}
 	for _, p := range sheets {
 		out.addSheet(p.name)
-		out.current().isHidden = p.state == "hidden" || p.state == "veryHidden"
+		out.current().IsHidden = p.state == "hidden" || p.state == "veryHidden"
 		if err := a.walkPart(p.part, (&sheetReader{book: out, shared: shared}).visit); err != nil {
 			return nil, err
 		}
@@ -128,7 +128,7 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 		case m.closes("si"), m.opens("si") && m.empty:
 			shared = append(shared, unescapeCR(text.String()))
 			if size += text.Len() + 16; size > maxText {
-				return errLarge
+				return ErrLarge
 			}
 			text.Reset()
 		}
@@ -139,7 +139,7 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 
 // sheetReader reads the cells of one sheet.
 type sheetReader struct {
-	book         *book
+	book         *Book
 	shared       []string
 	line, column int
 	kind         string // the cell's type; "s" is a shared string
@@ -169,13 +169,13 @@ func (c *sheetReader) visit(m *markup) error {
 		if c.kind == "s" {
 			n, err := strconv.Atoi(strings.TrimSpace(text))
 			if err != nil || n < 0 || n >= len(c.shared) {
-				return errDamaged
+				return ErrDamaged
 			}
 			text = c.shared[n]
 		} else if c.kind != "" {
 			text = unescapeCR(text)
 		}
-		return c.book.put(c.line, c.column, text)
+		return c.book.Put(c.line, c.column, text)
 	case m.opens("row"):
 		c.line, c.column = m.number("r", c.line+1), -1
 		if m.flag("hidden") {
@@ -185,7 +185,7 @@ func (c *sheetReader) visit(m *markup) error {
 		from, to, _ := strings.Cut(m.attr("ref"), ":")
 		column, top := parseCellRef(from)
 		if _, bottom := parseCellRef(to); bottom > top {
-			c.book.merge(span{column, top, bottom})
+			c.book.merge(Span{column, top, bottom})
 		}
 	}
 	return nil

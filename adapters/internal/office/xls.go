@@ -1,4 +1,4 @@
-package dossierlist
+package office
 
 import (
 	"bytes"
@@ -13,12 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// readXLS reads an Excel 97-2003 binary workbook (BIFF8, [MS-XLS]): texts, numbers, the
+// ReadXLS reads an Excel 97-2003 binary workbook (BIFF8, [MS-XLS]): texts, numbers, the
 // stored values of formulas and merged cells. Nothing in it is executed.
-func readXLS(b []byte) (*book, error) {
+func ReadXLS(b []byte) (*Book, error) {
 	files, err := mscfb.New(bytes.NewReader(b))
 	if err != nil {
-		return nil, errDamaged
+		return nil, ErrDamaged
 	}
 	for f, err := files.Next(); err == nil; f, err = files.Next() {
 		switch f.Name {
@@ -27,9 +27,9 @@ func readXLS(b []byte) (*book, error) {
 			// time is quadratic in the size of one read, so keep reads small.
 			var stream bytes.Buffer
 			if _, err := io.CopyBuffer(struct{ io.Writer }{&stream}, io.LimitReader(f, int64(len(b))), make([]byte, 32<<10)); err != nil {
-				return nil, errDamaged
+				return nil, ErrDamaged
 			}
-			w := &workbook{book: &book{}, sheets: map[int]sheet{}}
+			w := &workbook{book: &Book{}, sheets: map[int]Sheet{}}
 			if err := w.read(stream.Bytes()); err != nil {
 				return nil, err
 			}
@@ -67,8 +67,8 @@ const (
 
 // workbook is the state of reading a BIFF8 record stream.
 type workbook struct {
-	book   *book
-	sheets map[int]sheet // still empty, by stream offset
+	book   *Book
+	sheets map[int]Sheet // still empty, by stream offset
 	shared []string
 	depth  int // of nested substreams: charts are inside sheets
 	// The position of the last cell, for a formula whose text follows in the next record.
@@ -79,7 +79,7 @@ func (w *workbook) read(stream []byte) error {
 	for at := 0; at < len(stream); {
 		id, data, next := recordAt(stream, at)
 		if next < 0 {
-			return errDamaged
+			return ErrDamaged
 		}
 		parts := [][]byte{data}
 		for next < len(stream) {
@@ -94,8 +94,8 @@ func (w *workbook) read(stream []byte) error {
 		case recBegin:
 			if w.depth++; w.depth == 1 {
 				if s, ok := w.sheets[at]; ok {
-					w.book.addSheet(s.name)
-					w.book.current().isHidden = s.isHidden
+					w.book.addSheet(s.Name)
+					w.book.current().IsHidden = s.IsHidden
 				}
 			}
 		case recEnd:
@@ -111,7 +111,7 @@ func (w *workbook) read(stream []byte) error {
 		at = next
 	}
 	if w.depth != 0 {
-		return errDamaged
+		return ErrDamaged
 	}
 	return nil
 }
@@ -136,10 +136,10 @@ func (w *workbook) readRecord(id int, p *recordReader) error {
 	case recPassword:
 		return errLocked
 	case recDateMode:
-		w.book.epoch = epoch1904 * min(p.u16(), 1)
+		w.book.Epoch = epoch1904 * min(p.u16(), 1)
 	case recSheet:
 		begin, flags := p.u32(), p.u16()
-		w.sheets[begin] = sheet{name: p.chars(p.u8(), p.u8()), isHidden: flags&3 != 0}
+		w.sheets[begin] = Sheet{Name: p.chars(p.u8(), p.u8()), IsHidden: flags&3 != 0}
 	case recRow:
 		line := p.u16() + 1
 		if p.skip(10); p.u16()&0x20 != 0 {
@@ -151,16 +151,16 @@ func (w *workbook) readRecord(id int, p *recordReader) error {
 			text := p.text()
 			w.shared = append(w.shared, text)
 			if size += len(text) + 16; size > maxText {
-				return errLarge
+				return ErrLarge
 			}
 		}
 	case recString:
-		return w.book.put(w.line, w.column, p.text())
+		return w.book.Put(w.line, w.column, p.text())
 	case recMerged:
 		for n := p.u16(); n > 0 && !p.short; n-- {
 			from, to, column := p.u16(), p.u16(), p.u16()
 			if p.skip(2); to > from {
-				w.book.merge(span{column, from + 1, to + 1})
+				w.book.merge(Span{column, from + 1, to + 1})
 			}
 		}
 	case recShared, recLabel, recRich, recNumber, recRK, recRKs, recFormula:
@@ -168,7 +168,7 @@ func (w *workbook) readRecord(id int, p *recordReader) error {
 		return w.readCell(id, p)
 	}
 	if p.short {
-		return errDamaged
+		return ErrDamaged
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func (w *workbook) readCell(id int, p *recordReader) error {
 	if id == recRKs {
 		for column := w.column; p.left() >= 6; column++ {
 			p.skip(2)
-			if err := w.book.put(w.line, column, formatRK(p.u32())); err != nil {
+			if err := w.book.Put(w.line, column, formatRK(p.u32())); err != nil {
 				return err
 			}
 		}
@@ -190,7 +190,7 @@ func (w *workbook) readCell(id int, p *recordReader) error {
 	case recShared:
 		n := p.u32()
 		if n >= len(w.shared) {
-			return errDamaged
+			return ErrDamaged
 		}
 		text = w.shared[n]
 	case recLabel, recRich:
@@ -205,9 +205,9 @@ func (w *workbook) readCell(id int, p *recordReader) error {
 		}
 	}
 	if p.short {
-		return errDamaged
+		return ErrDamaged
 	}
-	return w.book.put(w.line, w.column, text)
+	return w.book.Put(w.line, w.column, text)
 }
 
 func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
