@@ -14,7 +14,7 @@ import (
 
 func procedureCmd(a *app) *cobra.Command {
 	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and create procedure files"),
-		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a), procedureSchemaCmd(a))
+		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a), procedureImportCmd(a), procedureSchemaCmd(a))
 }
 
 // languageTopic is `motcua help language`.

@@ -1,0 +1,202 @@
+package annex
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+const working = " làm việc"
+
+// amount is a length of time in the words of the procedure language.
+type amount struct{ number, unit string }
+
+func (a amount) String() string { return a.number + " " + a.unit }
+
+func (a amount) isZero() bool { return a == amount{} }
+
+func (a amount) isWorking() bool { return strings.HasSuffix(a.unit, working) }
+
+// inWorkingTime returns days, hours or minutes as working ones, and anything else as it is.
+func (a amount) inWorkingTime() amount {
+	if a.unit == "ngày" || a.unit == "giờ" || a.unit == "phút" {
+		a.unit += working
+	}
+	return a
+}
+
+// minutes returns the length as tables add it up, where a day of any kind is 8 hours.
+func (a amount) minutes() int64 {
+	l, _ := calendar.ParseLimit(a.inWorkingTime().String()) // the zero amount has no length
+	switch l.Unit {
+	case calendar.WorkingMinute:
+		return l.N
+	case calendar.Month:
+		return l.N * 30 * 8 * 60
+	}
+	return l.N * 8 * 60
+}
+
+const numberForm = `\d+(?:[.,]\d+|/\d+)?|[½¼¾]`
+
+var (
+	// amountForm matches an amount, and the words before it that make it a date, a time of day or
+	// one end of a range.
+	amountForm = regexp.MustCompile(`((?:ngày|tháng|trước|sau|lúc|\d ?[-–]|\d đến|\d hoặc|\d) ?)??(` + numberForm +
+		`) ?(?:\([\p{L} ]+\) ?)?(ngày|giờ|tiếng|phút|tuần|tháng|năm|h\b)( \(?(?:làm việc|lv\b|hành chính))?`)
+	bareNumber = regexp.MustCompile(`^(?:` + numberForm + `)$`)
+	looseMark  = regexp.MustCompile(`(\d) ?([,/]) ?(\d)`)
+	brackets   = regexp.MustCompile(`\([^()]*\)`)
+	spelling   = strings.NewReplacer("nửa ngày", "1/2 ngày", "một ngày", "1 ngày", "1⁄2", "1/2", "1⁄4", "1/4")
+)
+
+// amountsIn returns the amounts in a text. It reports false if there are also some that cannot be
+// read. A number alone is in the given unit, if there is one.
+func amountsIn(text, unit string) (list []amount, ok bool) {
+	text = spelling.Replace(looseMark.ReplaceAllString(strings.ToLower(strings.TrimRight(text, ".;* ")), "$1$2$3"))
+	if bareNumber.MatchString(text) {
+		text += " " + unit
+	}
+	ok = true
+	for _, m := range amountForm.FindAllStringSubmatch(text, 20) {
+		before, a := strings.TrimSpace(m[1]), amount{m[2], m[3]}
+		if a.unit == "h" || a.unit == "tiếng" {
+			a.unit = "giờ"
+		}
+		if before == "ngày" && a.unit == "tháng" || before == "tháng" || a.unit == "giờ" && hasPrefix(before, "trước", "sau", "lúc") {
+			continue
+		}
+		if m[4] != "" {
+			a = a.inWorkingTime()
+		}
+		if _, err := calendar.ParseLimit(a.String()); err != nil || before != "" && before[0] <= '9' || len(a.number) > 8 {
+			ok = false
+		} else {
+			list = append(list, a)
+		}
+	}
+	return list, ok
+}
+
+// mainAmounts is like amountsIn, but leaves out equivalents: what stands in brackets after an
+// amount, or before an equals sign.
+func mainAmounts(text, unit string) ([]amount, bool) {
+	text = text[strings.LastIndexByte(text, '=')+1:]
+	if list, ok := amountsIn(strings.TrimSpace(brackets.ReplaceAllStringFunc(text, func(s string) string {
+		if strings.ContainsAny(s, "0123456789") {
+			return ""
+		}
+		return s
+	})), unit); len(list) > 0 {
+		return list, ok
+	}
+	return amountsIn(text, unit)
+}
+
+// usualWords matches what may stand around an amount without changing it.
+var usualWords = regexp.MustCompile(`^(?:(?:trong|thoi han|thoi gian|khong qua|toi da|vong) )*[\d ]*(?:ngay|gio|phut|tuan|thang|nam)?(?: lam viec)?$`)
+
+// unitOfHeading returns the unit of the numbers in a column, such as "ngày làm việc", or "".
+func unitOfHeading(heading string) string {
+	w := words(heading)
+	switch {
+	case has(w, "gio") && (has(w, "ngay") || has(w, "lam viec")): // "tính mỗi ngày 08 giờ"
+		return "giờ" + working
+	case has(w, "gio"):
+		return "giờ"
+	case has(w, "ngay lam viec"):
+		return "ngày" + working
+	case has(w, "ngay"):
+		return "ngày"
+	}
+	return ""
+}
+
+// amountOfMinutes returns a sum in days and their quarters if it can, else in hours or minutes.
+func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
+	a := amount{fmt.Sprint(minutes), "phút"}
+	switch {
+	case !inHours && minutes%120 == 0:
+		a = amount{fmt.Sprint(minutes/480) + []string{"", ",25", ",5", ",75"}[minutes%480/120], "ngày"}
+	case minutes%60 == 0:
+		a = amount{fmt.Sprint(minutes / 60), "giờ"}
+	}
+	if isWorking || !inHours && a.unit != "ngày" {
+		return a.inWorkingTime()
+	}
+	return a
+}
+
+// note records a problem of a table.
+func (t *table) note(vi, en string, args ...any) {
+	const most = 100
+	if len(t.problems) < most {
+		t.problems = append(t.problems, i18n.Textf(vi, en, args...))
+	} else if len(t.problems) == most {
+		t.problems = append(t.problems, i18n.Text{VI: "và nhiều điều khác", EN: "and more"})
+	}
+}
+
+// readTotal returns the total that the table or its title states, or zero. closing is the row
+// of the total, if it has one.
+func (t *table) readTotal(closing *row) amount {
+	var above amount
+	for _, r := range t.about {
+		if at := statedTotal.FindStringIndex(r.text()); at != nil && above.isZero() {
+			above = t.firstAmount(r.line, r.text()[at[0]:], "")
+		}
+	}
+	var total amount
+	if closing != nil {
+		text := closing.own(t.columns.time)
+		if list, _ := mainAmounts(text, "ngày"); len(list) == 0 {
+			texts := closing.filled()
+			if text = closing.text(); bareNumber.MatchString(texts[len(texts)-1]) {
+				text = texts[len(texts)-1]
+			}
+		}
+		unit := t.columns.unit
+		if unit == "" {
+			unit = above.unit
+		}
+		if total = t.firstAmount(closing.line, text, unit); total.isZero() {
+			t.note("dòng %d: không đọc được tổng thời gian «%s»", "line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
+		}
+	}
+	switch {
+	case total.isZero():
+		total = above
+	case above.isZero():
+	case above.minutes() != total.minutes():
+		t.note("phía trên bảng ghi %s, dòng tổng ghi %s; đã lấy theo dòng tổng", "the text above the table says %s and its last row %s; the row was taken", above, total)
+	case above == total.inWorkingTime():
+		total = above
+	}
+	switch {
+	case total.unit == "giờ" && strings.HasSuffix(t.columns.unit, working):
+		total = total.inWorkingTime()
+	case total.unit == "giờ":
+		t.note("tổng %s được tính cả ngày lẫn đêm; nếu là giờ làm việc, hãy ghi rõ", "the total of %s is counted round the clock; if office hours are meant, write «giờ làm việc»", total)
+	case total.unit == "ngày" && t.columns.unit == "ngày"+working:
+		t.note("tiêu đề cột ghi ngày làm việc nhưng tổng ghi %s; tổng được tính cả ngày nghỉ", "the heading says working days but the total says %s; the total counts days off too", total)
+	}
+	return total
+}
+
+// statedTotal matches where a title, or a line above a table, begins to state the total.
+var statedTotal = regexp.MustCompile(`(?i)thời (?:hạn|gian)(?: (?:giải quyết|thực hiện|xử lý)[^:\d]{0,60})?(?::| \d| là)|tổng (?:số )?(?:thời|ngày)|[(:–-] ?\d+(?:,\d+)? (?:ngày|giờ)`)
+
+// firstAmount returns the first amount of a text that states a total, or zero.
+func (t *table) firstAmount(line int, text, unit string) amount {
+	list, ok := mainAmounts(text, unit)
+	if len(list) == 0 {
+		return amount{}
+	}
+	if len(list) > 1 || !ok {
+		t.note("dòng %d: «%s» nêu nhiều thời hạn; chỉ lấy %s", "line %d: «%s» names several limits; only %s was taken", line, shorten(text, 200), list[0])
+	}
+	return list[0]
+}

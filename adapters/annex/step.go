@@ -1,0 +1,210 @@
+package annex
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// step is a row of a table that becomes a step of the procedure.
+type step struct {
+	Step
+	line        int
+	label, duty string
+	section     string // the heading of a part that begins here
+	amount      amount
+	isSub       bool // it has no number of its own, or one such as 3.1
+
+	name, owner, within, backTo string
+}
+
+var (
+	columnNumbers = regexp.MustCompile(`^(?:\(?[\dA-F]\)? ?)+$`)
+	subLabel      = regexp.MustCompile(`\d\.\d|\d[a-z]\b|^[a-zđ+-][.)]?$|^$`)
+)
+
+// readSteps returns the steps of a table, and the row of its total if it has one.
+func (t *table) readSteps() (steps []step, closing *row) {
+	c := &t.columns
+	section := ""
+	var subtotals []row
+	for _, r := range t.rows {
+		s := step{line: r.line, label: r.own(c.label), duty: r.cell(c.duty), section: section}
+		s.Role, s.Time = cmp.Or(r.cell(c.role), r.cell(c.agency)), r.own(c.time)
+		s.isSub = subLabel.MatchString(s.label) && c.label >= 0
+		if c.duty < 0 || s.duty == "" && !plainLabel.MatchString(s.label) {
+			s.duty = r.cell(c.label)
+		}
+		switch {
+		case len(steps) == 0 && len(r.filled()) > 2 && columnNumbers.MatchString(r.text()):
+		case len(steps) == 0 && r.text() == s.Time && c.unit == "" && !strings.ContainsAny(s.Time, "0123456789"):
+			c.unit = unitOfHeading(s.Time) // the second row of the headings
+		case isTotal(r), len(steps) > 0 && r.text() == s.Time && r.line == t.rows[len(t.rows)-1].line && r.merged == 0:
+			if closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line && !begins(unnumbered(r.text()), "tong") {
+				t.note("dòng %d, sau bảng, không được dùng: «%s»", "line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
+				continue
+			}
+			if closing != nil {
+				subtotals = append(subtotals, *closing)
+			}
+			closing = &r
+		case s.Role == "" && c.number(r) == "" && (s.Time == "" || !s.isSub && c.label >= 0), len(r.filled()) == 1 && r.merged == 0:
+			section = r.text()
+			t.note("dòng %d không phải một bước, chỉ giữ làm chú thích: «%s»", "line %d is not a step and is kept only as a comment: «%s»", r.line, shorten(section, 200))
+		default:
+			list, ok := mainAmounts(s.Time, cmp.Or(c.unit, "ngày"))
+			if ok && len(list) == 1 && !begins(words(s.Time), "khong tinh") {
+				s.amount = list[0]
+			}
+			steps, section = append(steps, s), ""
+		}
+	}
+	// The last total belongs to a part if steps follow it, or if it counts only those since the one before.
+	if closing != nil && len(steps) > 0 && closing.line > steps[0].line {
+		isPartial := closing.line < steps[len(steps)-1].line
+		if list, _ := mainAmounts(closing.text(), ""); len(list) > 0 && len(subtotals) > 0 {
+			i := slices.IndexFunc(steps, func(s step) bool { return s.line > subtotals[len(subtotals)-1].line })
+			isPartial = isPartial || i > 0 && sum(steps[i:]) == list[0].minutes() && sum(steps[:i]) > 0
+		}
+		if isPartial && sum(steps) > sum(slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.line > closing.line })) || isPartial && len(subtotals) > 0 {
+			subtotals, closing = append(subtotals, *closing), nil
+		}
+	}
+	for _, r := range subtotals {
+		t.noteSubtotal(r.line, r.text())
+	}
+	return steps, closing
+}
+
+func (t *table) noteSubtotal(line int, text string) {
+	t.note("dòng %d là tổng của một phần, không thành thời hạn riêng: «%s»", "line %d is the total of a part, and is not a limit of its own: «%s»", line, shorten(text, 200))
+}
+
+// sum returns the minutes of the steps.
+func sum(steps []step) (minutes int64) {
+	for _, s := range steps {
+		minutes += s.amount.minutes()
+	}
+	return minutes
+}
+
+// dropGroups removes the rows that only head their sub-steps: those without a role and a time, and
+// those whose time is that of their sub-steps and would be counted twice.
+func (t *table) dropGroups(steps []step, total amount) []step {
+	var kept []step
+	exceeds := !total.isZero() && sum(steps) > total.minutes()
+	for i, s := range steps {
+		end := i + 1
+		for !s.isSub && end < len(steps) && steps[end].isSub {
+			end++
+		}
+		switch subs := steps[i+1 : end]; {
+		case len(subs) > 0 && s.Role == "" && s.Time == "":
+			t.note("dòng %d không phải một bước, chỉ giữ làm chú thích: «%s»", "line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
+		case len(subs) > 1 && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds):
+			t.noteSubtotal(s.line, s.label+" "+s.Time)
+		default:
+			kept = append(kept, s)
+			continue
+		}
+		steps[i+1].section = strings.TrimSpace(s.section + " " + s.label + " " + s.duty)
+	}
+	return kept
+}
+
+// notCounted is the limit of a step that pauses the clock.
+const notCounted = "Không tính thời gian"
+
+// setLimits names the steps and gives each its limit.
+func (t *table) setLimits(steps []step) {
+	shared := "" // the step whose limit an empty cell shares
+	for i := range steps {
+		s := &steps[i]
+		s.name = fmt.Sprint("step_", i+1)
+		w := words(s.Time)
+		isFree := begins(w, "gio hanh chinh", "trong gio hanh chinh", "khong quy dinh")
+		isUncounted := has(w, "khong tinh")
+		switch {
+		case !s.amount.isZero():
+			if strings.HasSuffix(t.columns.unit, working) {
+				s.amount = s.amount.inWorkingTime()
+			}
+			s.within, shared = s.amount.String(), s.name
+			if !usualWords.MatchString(w) || t.columns.unit == "" && bareNumber.MatchString(s.Time) {
+				t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.amount)
+			}
+			continue
+		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || roleOf(s.Role) == "one_stop"):
+			s.name = "collect"
+			if !isFree && !isUncounted {
+				t.note("dòng %d: «%s» được hiểu là lúc trả kết quả, không tính thời gian", "line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))
+			}
+		case s.Time == "" && shared != "":
+			s.within = "as " + shared
+			t.note("dòng %d không có thời gian riêng; dùng chung thời hạn với dòng trên", "line %d has no time of its own; it shares the limit of the row above", s.line)
+			continue
+		case isUncounted:
+			s.within = notCounted
+			t.note("dòng %d không tính thời gian: hồ sơ chờ ở đó và thời hạn chung tạm dừng", "line %d is not counted: a case waits there, and the total is paused", s.line)
+		case begins(w, "trong ngay") && strings.Count(w, " ") < 4:
+			s.within = "trong ngày"
+		case !isFree:
+			t.note("dòng %d: «%s» không phải một thời hạn; bước này chỉ chịu thời hạn chung", "line %d: «%s» is not one limit; only the total binds this step", s.line, shorten(s.Time, 200))
+		}
+		shared = ""
+	}
+}
+
+// role is a role that the template lacks.
+type role struct{ name, title string }
+
+// setOwners gives each step a role, and returns the roles that the file must declare. Once a
+// dossier has left an office, through its clerk or into another part of the table, a new text
+// for a role that is taken means a person of another office.
+func (t *table) setOwners(steps []step) (own []role) {
+	byText, count := map[string]string{}, map[string]int{}
+	here := map[string]string{} // the roles of the office that has the dossier
+	officerStep := step{}
+	for i := range steps {
+		s := &steps[i]
+		if s.section != "" {
+			clear(here)
+		}
+		kind, text := roleOf(s.Role), words(s.Role)
+		if kind == "one_stop" || kind == "" && s.Role == "" && s.name == "collect" {
+			s.owner = "one_stop"
+			continue
+		}
+		if s.owner = cmp.Or(byText[text], here[kind]); s.owner == "" {
+			count[kind]++
+			if s.owner = kind; kind == "" || count[kind] > 1 {
+				s.owner = fmt.Sprint(cmp.Or(kind, "role"), "_", count[kind])
+				own = append(own, role{s.owner, cmp.Or(s.Role, "Chưa ghi người thực hiện")})
+			}
+		}
+		byText[text] = s.owner
+		if s.Role == "" {
+			t.note("dòng %d không ghi ai thực hiện; hãy thay vai trò %s", "line %d does not say who acts; replace the role %s", s.line, s.owner)
+		}
+		switch kind {
+		case "":
+			continue
+		case "clerk":
+			clear(here)
+			continue
+		case "officer":
+			if s.within != notCounted {
+				officerStep = *s
+			}
+		case "head", "signer":
+			// The template sends back by itself only among its own roles.
+			if s.name != "collect" && (s.owner != kind && officerStep.owner == here["officer"] || s.owner == kind && officerStep.owner != "officer") {
+				s.backTo = officerStep.name
+			}
+		}
+		here[kind] = s.owner
+	}
+	return own
+}

@@ -1,0 +1,138 @@
+package annex
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// words returns the beginning of a text as lower-case words without diacritics or punctuation.
+func words(s string) string {
+	list := strings.FieldsFunc(s[:min(len(s), 600)], func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.Mn) })
+	for i, w := range list {
+		list[i] = i18n.Fold(w)
+	}
+	return strings.Join(list, " ")
+}
+
+// has reports whether any of the phrases stands in text, which comes from words.
+func has(text string, phrases ...string) bool {
+	text = " " + text + " "
+	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(text, " "+p+" ") })
+}
+
+// begins reports whether text, which comes from words, begins with any of the phrases.
+func begins(text string, phrases ...string) bool {
+	return slices.ContainsFunc(phrases, func(p string) bool { return text == p || strings.HasPrefix(text, p+" ") })
+}
+
+func hasPrefix(s string, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(s, p) })
+}
+
+// shorten cuts a text to at most n letters, between words if it can, and marks the cut.
+func shorten(s string, n int) string {
+	if len(s) <= n {
+		return s
+	}
+	letters := []rune(s[:min(len(s), 4*n+4)])
+	if len(letters) <= n {
+		return s
+	}
+	s = string(letters[:n-1])
+	if i := strings.LastIndexByte(s, ' '); i > 0 {
+		s = s[:i]
+	}
+	return strings.TrimRight(s, ",;:-") + "…"
+}
+
+var (
+	// stepLabel matches the words of "Bước 1", "B1" and "Bước 3.2: Thẩm định".
+	stepLabel = regexp.MustCompile(`^(?:buoc|b) ?0*(\d+)`)
+	// plainLabel matches "1", "3.2", "II." and "a)".
+	plainLabel = regexp.MustCompile(`^(?:\d{1,2}(?:\.\d{1,2})*[a-z]?|[IVX]{1,4}|[A-Za-zđ]|[-+*])[.)]?$`)
+	// numbering matches what numbers a title.
+	numbering = regexp.MustCompile(`^(?:\d{1,3}(?:\.\d{1,2})*(?: ?[.):] ?| )|(?:[IVX]{1,4}|[A-Za-zđ])[.)] ?|[-+*•] ?)`)
+	// nationalCode matches the code of a procedure, without a province's suffix.
+	nationalCode = regexp.MustCompile(`\b\d\.\d{6}\b`)
+	totalWords   = regexp.MustCompile(`^(?:tong|cong|tong cong|tong so)(?:$| \d| (?:thoi|ngay|gio|buoc)\b)`)
+)
+
+func isLabel(s string) bool { return plainLabel.MatchString(s) || stepLabel.MatchString(words(s)) }
+
+// unnumbered returns the words of a line after its number or bullet.
+func unnumbered(s string) string { return words(numbering.ReplaceAllString(s, "")) }
+
+// isTotal reports whether a row gives a total or a subtotal.
+func isTotal(r row) bool {
+	texts := r.filled()
+	if len(texts) > 1 && (isLabel(texts[0]) || texts[0][0] >= '0' && texts[0][0] <= '9' && len(texts) == 2) { // its label, or its amount
+		texts = texts[1:]
+	}
+	if len(texts) == 0 {
+		return false
+	}
+	first := unnumbered(texts[0])
+	return totalWords.MatchString(first) || begins(first, "tong cong") ||
+		len(texts) <= 2 && begins(first, "thoi gian giai quyet", "thoi han giai quyet", "thoi gian thuc hien")
+}
+
+// roleWords sorts the text of a role into the roles of the template. The phrase that comes first
+// in the text decides, because the rest says where the person works. Among phrases that begin at
+// the same word, the first in this list decides.
+var roleWords = []struct {
+	role    string
+	phrases []string
+}{
+	{"clerk", []string{"van thu"}},
+	{"one_stop", deskWords},
+	{"head", []string{"lanh dao phong", "lanh dao cac phong", "truong phong", "pho phong", "lanh dao bo phan", "truong bo phan"}},
+	{"signer", []string{"lanh dao", "chu tich", "giam doc", "thu truong", "nguoi dung dau", "hieu truong", "truong ban", "chi cuc truong", "chanh van phong"}},
+	{"officer", []string{"chuyen vien", "cong chuc", "vien chuc", "can bo", "nhan vien", "phong chuyen mon", "bo phan chuyen mon"}},
+	{"agency", []string{"cac so", "co quan phoi hop", "cac co quan", "don vi phoi hop"}},
+}
+
+var deskWords = []string{
+	"mot cua", "hanh chinh cong", "tn tkq", "tntkq", "tn va tkq", "pvhcc", "ttpvhcc", "tthcc", "hcc", "bo phan tiep nhan",
+	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so",
+}
+
+// roleOf returns the template's role for the text of a role, or "" if its words name none.
+func roleOf(text string) string {
+	w := " " + words(text) + " "
+	role, first := "", len(w)
+	for _, r := range roleWords {
+		for _, p := range r.phrases {
+			if i := strings.Index(w, " "+p+" "); i >= 0 && i < first {
+				role, first = r.role, i
+			}
+		}
+	}
+	switch {
+	case role == "officer" && has(w, deskWords...): // an officer who sits at the desk
+		return "one_stop"
+	case role == "officer" && has(w, "van thu"):
+		return "clerk"
+	}
+	return role
+}
+
+// findDecision returns the number of the decision that an annex says it belongs to, or "".
+func findDecision(sheets [][]row) string {
+	for _, rows := range sheets {
+		for _, r := range rows {
+			if _, ok := readHeadings(r); ok {
+				break
+			}
+			if m := decisionNumber.FindStringSubmatch(r.text()); m != nil {
+				return "Quyết định " + strings.ReplaceAll(m[1], " ", "")
+			}
+		}
+	}
+	return ""
+}
+
+var decisionNumber = regexp.MustCompile(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)`)
