@@ -3,17 +3,15 @@ package calendar
 import (
 	"encoding/json"
 	"strings"
-	"sync"
 )
 
 // maxPooled is the number of different calendars at which a Pool forgets all.
 const maxPooled = 256
 
 // Pool reads calendars so that those which differ only in their names share their memory, of about
-// 100 KB. Most districts of a province have such calendars. The zero value is ready, and safe for
-// concurrent use. A nil Pool shares nothing.
+// 100 KB. Most districts of a province have such calendars. The zero value is ready. It is not
+// safe for concurrent use.
 type Pool struct {
-	mu     sync.Mutex
 	byRest map[string]*Calendar
 }
 
@@ -27,11 +25,9 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 		return nil, err
 	}
 	c, err := New(d)
-	if err != nil || p == nil {
-		return c, err
+	if err != nil {
+		return nil, err
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	if p.byRest == nil || len(p.byRest) == maxPooled {
 		p.byRest = map[string]*Calendar{}
 	}
@@ -41,13 +37,8 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 
 // renamed returns a copy of the pooled calendar whose JSON is text but for the name, or nil.
 func (p *Pool) renamed(text string) *Calendar {
-	if p == nil {
-		return nil
-	}
 	named, rest := cutName(text)
-	p.mu.Lock()
 	pooled := p.byRest[rest]
-	p.mu.Unlock()
 	var only struct {
 		Name string `json:"name"`
 	}

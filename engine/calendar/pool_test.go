@@ -27,7 +27,7 @@ func TestAPoolReadsWhatNewWouldMake(t *testing.T) {
 		var pool Pool
 		first, _ := pool.Read(text)
 		got, err := pool.Read(changed)
-		want, wantErr := (*Pool)(nil).Read(changed)
+		want, wantErr := new(Pool).Read(changed)
 		if !reflect.DeepEqual(got, want) || (err == nil) != (wantErr == nil) {
 			t.Errorf("%s: got %+v, %v; want %+v, %v", c.new, got, err, want, wantErr)
 		} else if err == nil && (&got.rank[0] == &first.rank[0]) != c.isShared {

@@ -24,12 +24,24 @@ type Districts struct {
 	linger time.Duration
 	readAt sync.Map // by district: the time.Time at which the last read by Recent began
 
-	calendars calendar.Pool
+	calendars calendarPool
 
 	mu    sync.RWMutex
 	known map[string]*register.State
 	era   int             // counts the calls of forget
 	last  *register.State // cached last; a new register shares memory with it
+}
+
+// calendarPool is a calendar.Pool that is safe for concurrent use.
+type calendarPool struct {
+	mu   sync.Mutex
+	pool calendar.Pool
+}
+
+func (p *calendarPool) Read(text string) (*calendar.Calendar, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.pool.Read(text)
 }
 
 func newDistricts(s store.Registers) *Districts {

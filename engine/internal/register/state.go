@@ -39,7 +39,9 @@ type State struct {
 	// indicator framework, as is usual, With shares it instead of parsing it again.
 	Peer *State
 	// Calendars, if set, reads the calendars of this state and of those that follow it.
-	Calendars *calendar.Pool
+	Calendars interface {
+		Read(text string) (*calendar.Calendar, error)
+	}
 
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
@@ -170,8 +172,12 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	c := r.calendar
 	if c == nil || c.JSON() != r.Body {
+		read := new(calendar.Pool).Read
+		if s.Calendars != nil {
+			read = s.Calendars.Read
+		}
 		var err error
-		if c, err = s.Calendars.Read(r.Body); err != nil {
+		if c, err = read(r.Body); err != nil {
 			return journal.Unreadable(err)
 		}
 	}
