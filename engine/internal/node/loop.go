@@ -44,13 +44,19 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 	}
 	var pollAt time.Time
 	for isFollowUp := false; ctx.Err() == nil; {
-		n.wakeAt.Store(math.MaxInt64) // any timer committed during the round wakes the loop again
+		if !isFollowUp {
+			pollAt = time.Now().Add(roundPause + poll)
+		}
+		// The round may miss a timer that is committed meanwhile. It wakes the loop again, unless the
+		// next poll comes first.
+		if now, err := n.Now(ctx); err == nil && !n.Virtual {
+			n.wakeAt.Store(now.Add(time.Until(pollAt)).UnixMicro())
+		} else {
+			n.wakeAt.Store(math.MaxInt64)
+		}
 		next := l.round(ctx, isFollowUp)
 		if !sleep(ctx, roundPause) {
 			return
-		}
-		if !isFollowUp {
-			pollAt = time.Now().Add(poll)
 		}
 		isFollowUp = l.wait(ctx, next, time.Until(pollAt))
 	}
