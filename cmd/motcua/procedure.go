@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/bpmn"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -75,15 +76,19 @@ func procedureGraphCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			draw := r.machine.Mermaid
-			if format == "dot" {
-				draw = r.machine.DOT
+			var picture string
+			switch format {
+			case "dot":
+				picture = r.machine.DOT(a.Lang)
+			case "bpmn":
+				picture = bpmn.Draw(r.machine, r.definition, a.Lang)
+			default:
+				picture = r.machine.Mermaid(a.Lang)
 			}
-			picture := draw(a.Lang)
 			return a.PrintEither(map[string]string{"procedure": r.machine.Name, "format": format, "graph": picture}, picture)
 		},
 	}
-	a.Flags(c).Choice(&format, "--format mermaid|dot", "dạng sơ đồ", "Write the diagram in this format")
+	a.Flags(c).Choice(&format, "--format mermaid|dot|bpmn", "dạng sơ đồ", "Write the diagram in this format")
 	return c
 }
 

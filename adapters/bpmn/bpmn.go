@@ -1,0 +1,243 @@
+// Package bpmn draws a procedure as a BPMN 2.0 diagram, for people who work in BPMN tools.
+//
+// A role is a lane, an open state a user task, a choice of moves an exclusive gateway, and a move
+// after some time a boundary timer. BPMN has no working time and no clocks that span tasks, so the
+// process is not executable. Limits, clocks, child cases, moves that stay in a state and
+// those that can end a case everywhere are in the documentation of their elements.
+package bpmn
+
+import (
+	"cmp"
+	"encoding/xml"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// exit is a branch of a move that leads to a state.
+type exit struct {
+	label string
+	to    *procedure.State
+	back  bool
+}
+
+// timer is a move that time makes, with its branches.
+type timer struct {
+	label string
+	exits []exit
+}
+
+// column is the opening or an open state, with the ways out of it.
+type column struct {
+	state  *procedure.State // nil for the opening
+	lane   *lane
+	exits  []exit
+	timers []timer
+	notes  []string
+}
+
+// drawing is a diagram being made.
+type drawing struct {
+	m          *procedure.Machine
+	lang       i18n.Lang
+	everywhere []procedure.MoveDef
+	columns    []*column
+	lanes      []*lane
+	nodes      []*node
+	flows      []*flow
+	width      int
+}
+
+// Draw returns the XML of a compiled procedure and its definition. The same arguments always give
+// the same text.
+func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string {
+	g := &drawing{m: m, lang: lang, everywhere: d.Everywhere}
+	g.addColumns()
+	g.place()
+	return g.xml()
+}
+
+// addColumns orders the states so that a move leads to the right unless it closes a circle.
+func (g *drawing) addColumns() {
+	seen := map[*procedure.State]bool{}
+	var visit func(c *column) []*column
+	visit = func(c *column) []*column {
+		var ways [][]*column
+		for _, back := range []bool{false, true} {
+			for _, e := range c.allExits() {
+				if e.back == back && !e.to.Final() && !seen[e.to] {
+					seen[e.to] = true
+					ways = append(ways, visit(g.columnOf(e.to)))
+				}
+			}
+		}
+		slices.Reverse(ways) // a later way may join an earlier one, but not the other way round
+		return append([]*column{c}, slices.Concat(ways...)...)
+	}
+	g.columns = visit(&column{exits: g.exitsOf(g.m.Open)})
+	for _, s := range g.m.States { // those that only a move of everywhere leads to
+		if !s.Final() && !seen[s] {
+			seen[s] = true
+			g.columns = append(g.columns, visit(g.columnOf(s))...)
+		}
+	}
+	for _, c := range g.columns {
+		role := g.m.Roles[0].Name
+		if c.state != nil {
+			role = c.state.Owner
+		} else if i := slices.IndexFunc(g.m.Open.By, func(by string) bool { return g.m.Role(by) != nil }); i >= 0 {
+			role = g.m.Open.By[i]
+		} else if len(g.columns) > 1 {
+			role = g.columns[1].state.Owner
+		}
+		i := slices.IndexFunc(g.lanes, func(l *lane) bool { return l.role == role })
+		if i < 0 {
+			i, g.lanes = len(g.lanes), append(g.lanes, &lane{role: role})
+		}
+		c.lane = g.lanes[i]
+	}
+}
+
+func (c *column) allExits() []exit {
+	all := slices.Clone(c.exits)
+	for _, t := range c.timers {
+		all = append(all, t.exits...)
+	}
+	return all
+}
+
+func (g *drawing) say(vi, en string, args ...any) string {
+	return i18n.Textf(vi, en, args...).In(g.lang)
+}
+
+func (g *drawing) columnOf(s *procedure.State) *column {
+	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Thời hạn: %s", "Limit: %s", s.Within.Text())}}
+	for _, child := range s.Opens {
+		c.notes = append(c.notes, g.say("Mở hồ sơ thành phần: %s", "Opens a child case: %s", child.Procedure))
+	}
+	for _, move := range s.Moves {
+		exits := g.exitsOf(move)
+		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.MoveDef) bool { return d.Event == move.Event })
+		switch {
+		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
+			c.notes = append(c.notes, g.say("Cũng có thể: %s", "Also possible: %s", move.Title))
+		case move.Automatic() && slices.Contains(timeTriggers, move.After.Kind):
+			c.timers = append(c.timers, timer{move.After.Text().In(g.lang), exits})
+		default:
+			c.exits = append(c.exits, exits...)
+		}
+	}
+	return c
+}
+
+var timeTriggers = []procedure.TriggerKind{procedure.TriggerLimit, procedure.TriggerExpiry, procedure.TriggerExpiryOf}
+
+func (g *drawing) exitsOf(move *procedure.Move) (exits []exit) {
+	for _, b := range move.Branches {
+		if b.To == "" {
+			continue
+		}
+		label := move.Title.In(g.lang)
+		for _, guard := range []*procedure.Guard{move.When, b.When} {
+			if guard != nil {
+				label += " [" + guard.Text().In(g.lang) + "]"
+			}
+		}
+		exits = append(exits, exit{label, g.m.State(b.To), b.SendsBack})
+	}
+	return exits
+}
+
+func escape(s string) string {
+	var b strings.Builder
+	_ = xml.EscapeText(&b, []byte(s)) // a Builder does not fail
+	return b.String()
+}
+
+// xml writes the process, and then where each of its elements stands.
+func (g *drawing) xml() string {
+	var b strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	title := escape(g.m.Title.In(g.lang))
+	line(xml.Header+`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI"`+
+		` xmlns:dc="http://www.omg.org/spec/DD/20100524/DC" xmlns:di="http://www.omg.org/spec/DD/20100524/DI"`+
+		` id="definitions" targetNamespace="urn:motcua:%s:%d" exporter="motcua">`, g.m.Name, g.m.Version)
+	line(`  <collaboration id="collaboration"><participant id="pool" name="%s" processRef="process"/></collaboration>`, title)
+	line(`  <process id="process" name="%s" isExecutable="false">`, title)
+	for _, k := range g.m.Clocks {
+		line(`    <documentation>%s: %s</documentation>`, escape(k.Title.In(g.lang)), escape(k.Within.Text().In(g.lang)))
+	}
+	line(`    <laneSet id="lanes">`)
+	for _, l := range g.lanes {
+		line(`      <lane id="lane_%s" name="%s">`, l.role, escape(cmp.Or(g.m.Role(l.role).Title.In(g.lang), l.role)))
+		for _, n := range g.nodes {
+			if n.lane == l {
+				line(`        <flowNodeRef>%s</flowNodeRef>`, n.id)
+			}
+		}
+		line(`      </lane>`)
+	}
+	line(`    </laneSet>`)
+	for _, n := range g.nodes {
+		attached := ""
+		if n.on != nil {
+			attached = ` attachedToRef="` + n.on.id + `"`
+		}
+		line(`    <%s id="%s" name="%s"%s>`, n.kind, n.id, escape(n.name), attached)
+		if len(n.notes) > 0 {
+			line(`      <documentation>%s</documentation>`, escape(strings.Join(n.notes, "\n")))
+		}
+		for _, id := range n.incoming {
+			line(`      <incoming>%s</incoming>`, id)
+		}
+		for _, id := range n.outgoing {
+			line(`      <outgoing>%s</outgoing>`, id)
+		}
+		if n.on != nil {
+			line(`      <timerEventDefinition/>`)
+		}
+		line(`    </%s>`, n.kind)
+	}
+	for _, f := range g.flows {
+		line(`    <sequenceFlow id="%s" name="%s" sourceRef="%s" targetRef="%s"/>`, f.id, escape(f.name), f.from.id, f.to.id)
+	}
+	line("  </process>\n" + `  <bpmndi:BPMNDiagram id="diagram"><bpmndi:BPMNPlane id="plane" bpmnElement="collaboration">`)
+	shape := func(id, attrs string, at, label box) {
+		line(`    <bpmndi:BPMNShape id="at_%s" bpmnElement="%[1]s"%s>%s%s</bpmndi:BPMNShape>`, id, attrs, at.xml(), label.labelXML())
+	}
+	last := g.lanes[len(g.lanes)-1]
+	shape("pool", ` isHorizontal="true"`, box{0, 0, g.width, last.y + last.height}, box{})
+	for _, l := range g.lanes {
+		shape("lane_"+l.role, ` isHorizontal="true"`, box{header, l.y, g.width - header, l.height}, box{})
+	}
+	for _, n := range g.nodes {
+		attrs := ""
+		if n.kind == "exclusiveGateway" {
+			attrs = ` isMarkerVisible="true"`
+		}
+		shape(n.id, attrs, n.box, n.label)
+	}
+	for _, f := range g.flows {
+		points := ""
+		for _, p := range slices.Compact(f.points) {
+			points += fmt.Sprintf(`<di:waypoint x="%d" y="%d"/>`, p.x, p.y)
+		}
+		line(`    <bpmndi:BPMNEdge id="at_%s" bpmnElement="%[1]s">%s%s</bpmndi:BPMNEdge>`, f.id, points, f.label.labelXML())
+	}
+	line("  </bpmndi:BPMNPlane></bpmndi:BPMNDiagram>\n</definitions>")
+	return b.String()
+}
+
+func (b box) xml() string {
+	return fmt.Sprintf(`<dc:Bounds x="%d" y="%d" width="%d" height="%d"/>`, b.x, b.y, b.w, b.h)
+}
+
+func (b box) labelXML() string {
+	if b == (box{}) {
+		return ""
+	}
+	return "<bpmndi:BPMNLabel>" + b.xml() + "</bpmndi:BPMNLabel>"
+}
