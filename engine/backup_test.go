@@ -8,12 +8,15 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/seal"
@@ -282,4 +285,42 @@ func TestLeavingAndWorkAcrossWards(t *testing.T) {
 		t.Error("the child is not opened after the return")
 	}
 	c.checkAudit()
+}
+
+// A restore works on several districts at a time, although its transaction has only one connection.
+func TestATransactionIsSafeForConcurrentUse(t *testing.T) {
+	for name, open := range map[string]func(*testing.T) store.Store{
+		"SQLite": func(t *testing.T) store.Store { return fileCity(t).store },
+		"PostgreSQL": func(t *testing.T) store.Store {
+			s, err := postgres.Open(t.Context(), postgres.Config{URL: pgtest.Start(t), Mode: postgres.Create, Virtual: true})
+			must(t, err)
+			t.Cleanup(func() { _ = s.Close() })
+			return s
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, s := t.Context(), open(t)
+			_, _, err := reopen(t, s, nil).Restore(ctx, virtualCity(t).store, engine.BackupOptions{})
+			must(t, err)
+			must(t, s.(store.Atomic).Atomically(ctx, func(view store.Store) error {
+				var callers sync.WaitGroup
+				for caller := range 8 {
+					callers.Go(func() {
+						for i := range 50 {
+							note := store.Note{Kind: "test", Name: fmt.Sprint(caller), Value: fmt.Append(nil, caller, i)}
+							err := view.PutNotes(ctx, "ward", []store.Note{note})
+							got, getErr := view.Note(ctx, note.Kind, "ward", note.Name)
+							all, allErr := view.Districts(ctx)
+							if err := errors.Join(err, getErr, allErr); err != nil || !slices.Equal(got, note.Value) || len(all) != 2 {
+								t.Errorf("wrote %q, read %q and %d districts: %v", note.Value, got, len(all), err)
+								return
+							}
+						}
+					})
+				}
+				callers.Wait()
+				return nil
+			}))
+		})
+	}
 }

@@ -166,20 +166,31 @@ func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 
 // get reads one row outside a transaction. It returns ErrNotFound if there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
-	st, err := s.statement(ctx, s.source(), statement)
-	if err != nil {
-		return translate(err)
-	}
-	return translate(st.GetContext(ctx, dest, args...))
+	return s.read(ctx, statement, func(st *sqlx.Stmt) error { return st.GetContext(ctx, dest, args...) })
 }
 
 // all reads rows outside a transaction into the slice at dest.
 func (s *Store) all(ctx context.Context, dest any, statement string, args ...any) error {
-	st, err := s.statement(ctx, s.source(), statement)
+	return s.read(ctx, statement, func(st *sqlx.Stmt) error { return st.SelectContext(ctx, dest, args...) })
+}
+
+// read runs a query. In a view it takes turns with all other calls, because they share one
+// connection, and a statement that is started again loses the rows that it was returning.
+func (s *Store) read(ctx context.Context, statement string, run func(*sqlx.Stmt) error) error {
+	var source sqlx.PreparerContext = s.readers
+	if s.isView {
+		release, err := s.lockWriter(ctx)
+		if err != nil {
+			return err
+		}
+		defer release()
+		source = s.conn
+	}
+	st, err := s.statement(ctx, source, statement)
 	if err != nil {
 		return translate(err)
 	}
-	return translate(st.SelectContext(ctx, dest, args...))
+	return translate(run(st))
 }
 
 // statementKey identifies a statement prepared on the readers' pool or on the writer's connection.
@@ -324,14 +335,6 @@ func (s *Store) closeStatements() (err error) {
 		err = errors.Join(err, st.Close())
 	}
 	return err
-}
-
-// source returns where reads go.
-func (s *Store) source() sqlx.PreparerContext {
-	if s.isView {
-		return s.conn
-	}
-	return s.readers
 }
 
 // checkUsable fails if the store is closed or ctx has ended.

@@ -41,6 +41,6 @@ type Atomic interface {
 	// Atomically calls do with a view of the store that is valid until do returns. What do writes
 	// there is hidden from others, and becomes durable all at once if do returns nil. Otherwise none
 	// of it does, and that error is returned. do must give up after any failed call, and must not write
-	// to the store itself.
+	// to the store itself. Like any store, the view is safe for concurrent use.
 	Atomically(ctx context.Context, do func(Store) error) error
 }
