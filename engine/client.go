@@ -345,4 +345,7 @@ func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, err
 
 // WithRegisterCache returns a context for a request that calls clients many times. These
 // calls read each district's register at most once a second, instead of once each.
+//
+// If the caller was signed in under that context, by [Engine.Officers], and an epoch has begun since,
+// a command is an ErrUnavailable.
 func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }

@@ -320,6 +320,7 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 		if err != nil {
 			return nil, err
 		}
+		e.node.Districts.PinEpoch(ctx, state)
 		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID}
 	}
 	return all, nil

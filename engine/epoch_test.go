@@ -17,6 +17,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -302,18 +304,12 @@ func TestADumpThatIsRestoredIsNoticed(t *testing.T) {
 	c := nodeOn(t, server.Address("postgres"))
 	c.load(ward)
 	dump := t.TempDir() + "/dump"
-	run := func(tool string, args ...string) {
-		t.Helper()
-		if out, err := exec.Command(server.Tool(tool), args...).CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v: %s", tool, err, out)
-		}
-	}
-	run("pg_dump", "--format=custom", "--file", dump, server.Address("postgres"))
+	runTool(t, server, "pg_dump", "--format=custom", "--file", dump, server.Address("postgres"))
 	lost, err := c.openNow("")
 	must(t, err)
 	must(t, pgtest.Exec(server.Address("postgres"), "create database restored"))
 	for _, how := range []string{"--exit-on-error", "--clean"} { // into a new database, and then over itself
-		run("pg_restore", how, "--single-transaction", "--dbname", server.Address("restored"), dump)
+		runTool(t, server, "pg_restore", how, "--single-transaction", "--dbname", server.Address("restored"), dump)
 		s, err := postgres.Open(t.Context(), postgres.Config{URL: server.Address("restored")})
 		must(t, err)
 		is := reopen(t, s, nil)
@@ -325,4 +321,67 @@ func TestADumpThatIsRestoredIsNoticed(t *testing.T) {
 		lost = a
 	}
 	c.wantEpochs("")
+}
+
+// The nodes do not poll, and keep their connections, so the first request must notice by itself.
+func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
+	ctx, server := t.Context(), pgtest.OwnCluster(t)
+	address, dump := server.Address("postgres"), t.TempDir()+"/dump"
+	start := func() (*city, *access.Access) {
+		s, err := postgres.Open(ctx, postgres.Config{URL: address, Mode: postgres.Create, Conns: 1})
+		must(t, err)
+		t.Cleanup(func() { _ = s.Close() })
+		c := reopen(t, s, nil)
+		door, err := access.New(c.Engine, access.Config{})
+		must(t, err)
+		return c, door
+	}
+	c, door := start()
+	c.load(ward)
+	token, err := door.Operator(i18n.EN).NewToken(ctx, "ward", "an", time.Hour)
+	must(t, err)
+	runTool(t, server, "pg_dump", "--format=custom", "--file", dump, address)
+	must(t, door.Operator(i18n.EN).RevokeToken(ctx, "ward", token.ID))
+	lost, err := c.openNow("")
+	must(t, err)
+
+	runTool(t, server, "pg_restore", "--clean", "--single-transaction", "--dbname", address, dump)
+	for _, want := range []error{engine.ErrUnavailable, engine.ErrUnauthenticated} {
+		if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, want) {
+			t.Errorf("a revoked token gets %v, want %v", err, want)
+		}
+	}
+
+	other, _ := start() // it has not seen how far the log went
+	runTool(t, server, "pg_restore", "--clean", "--schema", "motcua", "--dbname", address, dump)
+	for _, c := range []*city{other, c} {
+		if a, err := c.openNow(""); err != nil || !markedNumber.MatchString(a.Number) {
+			t.Errorf("number %s after %s: %v", a.Number, lost.Number, err)
+		}
+	}
+	c.wantEpochs("restore")
+}
+
+// A request that was let in before an epoch does not write after it.
+func TestARequestEndsWithItsEpoch(t *testing.T) {
+	c := virtualCity(t)
+	request := engine.WithRegisterCache(t.Context())
+	_, err := c.Engine.Officers(request, "ward")
+	must(t, err)
+	_, err = reopen(t, c.store, nil).BeginEpoch(t.Context(), "ward")
+	must(t, err)
+	for range 2 { // the first finds the epoch at its commit, and the second knows it
+		if _, err := c.OpenCase(request, opening("")); !errors.Is(err, engine.ErrUnavailable) || len(c.rows("ward")) > 0 {
+			t.Fatalf("the request goes on: %v", err)
+		}
+	}
+	c.open("")
+}
+
+// runTool runs a program of PostgreSQL.
+func runTool(t *testing.T, server *pgtest.Cluster, tool string, args ...string) {
+	t.Helper()
+	if out, err := exec.Command(server.Tool(tool), args...).CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v: %s", tool, err, out)
+	}
 }

@@ -3,6 +3,8 @@ package postgres
 import (
 	"cmp"
 	"context"
+	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -51,6 +53,9 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	case len(batch) > 0:
 		err = s.commit(ctx, batch)
 	}
+	if errors.Is(err, sql.ErrNoRows) { // see ifSameTables
+		err = s.replaced(ctx)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +90,7 @@ func (s *Store) commit(ctx context.Context, batch []pending) error {
 	}
 	var result intArray
 	err := s.write(ctx, district, func(ctx context.Context) error {
-		err := s.db.GetContext(ctx, &result, statement, args...)
+		err := s.db.GetContext(ctx, &result, s.ifSameTables(statement), args...)
 		if mixed && isTransient(err) { // not tried again: the engine sends each district alone
 			return fmt.Errorf("%w: one of several districts is busy: %s", store.ErrUnavailable, err.Error())
 		}
@@ -195,7 +200,7 @@ func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
 		}
 		defer func() { _ = t.Rollback() }() // a no-op after Commit
 		for i := range args {
-			if results[i], refused[i], err = commitInSavepoint(ctx, t, args[i]); err != nil {
+			if results[i], refused[i], err = s.commitInSavepoint(ctx, t, args[i]); err != nil {
 				return err
 			}
 		}
@@ -213,11 +218,11 @@ func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
 
 // commitInSavepoint applies one change inside t. If the server rejects the change, it rolls back to
 // the savepoint and returns the reason as refused.
-func commitInSavepoint(ctx context.Context, t *sqlx.Tx, args []any) (result intArray, refused, err error) {
+func (s *Store) commitInSavepoint(ctx context.Context, t *sqlx.Tx, args []any) (result intArray, refused, err error) {
 	if _, err := t.ExecContext(ctx, sqlSavepoint); err != nil {
 		return nil, nil, err
 	}
-	switch err = t.GetContext(ctx, &result, sqlCommit, args...); {
+	switch err = t.GetContext(ctx, &result, s.ifSameTables(sqlCommit), args...); {
 	case isPoison(err):
 		_, rollbackErr := t.ExecContext(ctx, sqlRollbackSavepoint)
 		return nil, err, rollbackErr

@@ -18,8 +18,10 @@ var _ store.Server = (*Store)(nil)
 
 // server is what tells one life of a database from another.
 type server struct {
-	// system names the cluster, the database and the schema. A dump that is restored gets another.
+	// system names the cluster, the database, the schema and its tables. A dump that is restored gets another.
 	system string
+	// tables is the OID of one table, which stands for all. It can change under an open connection.
+	tables int64
 	// timeline changes when a standby is promoted, and after recovery to an instant.
 	timeline string
 	// started is when the server's process began, and now is its clock.
@@ -39,7 +41,10 @@ func serverOf(f facts) server {
 		t, _ := time.Parse(time.RFC3339Nano, f[name]) // likewise
 		return t
 	}
-	v := server{system: f["system"], timeline: f["timeline"], started: instant("started"), now: instant("now"), standbys: number("standbys")}
+	v := server{
+		system: f["system"] + "/" + f["tables"], tables: number("tables"), timeline: f["timeline"],
+		started: instant("started"), now: instant("now"), standbys: number("standbys"),
+	}
 	if f["synchronous_standby_names"] != "" {
 		// Without pg_read_all_stats the states are hidden, but commits do wait for one standby.
 		v.synchronous = max(number("synchronous"), min(v.standbys, 1))
@@ -78,6 +83,7 @@ const recordInterval = time.Minute
 // for it. Calls fail instead of waiting, because what they would write was decided in the old one.
 type gate struct {
 	isClosed atomic.Bool
+	tables   atomic.Int64 // those of life, or 0 if no node uses the store
 
 	mu       sync.Mutex
 	life     string // the one that the nodes are ready for
@@ -107,6 +113,7 @@ func (s *Store) OnReconnect(ctx context.Context, f store.Reconnect) error {
 	s.gate.mu.Lock()
 	defer s.gate.mu.Unlock()
 	s.gate.life, s.gate.handlers = v.life(), append(slices.Clip(s.gate.handlers), f)
+	s.gate.tables.Store(v.tables)
 	return nil
 }
 
@@ -125,6 +132,41 @@ func (s *Store) CheckServer(ctx context.Context) error {
 		}
 		return s.reconnect(ctx, v) // the rows of an earlier time were put under the running server
 	})
+}
+
+// Note implements [store.Notes]. Tokens and sessions are notes, so it returns none from tables that
+// were restored under a node, until that has begun its epochs.
+func (s *Store) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+	known := s.gate.tables.Load()
+	value, err := s.Reader.Note(ctx, kind, district, name)
+	if err != nil || known == 0 {
+		return value, err
+	}
+	var tables int64
+	if err := s.get(ctx, &tables, sqlTables); err != nil {
+		return nil, err
+	}
+	if tables != known {
+		return nil, s.replaced(ctx)
+	}
+	return value, nil
+}
+
+// ifSameTables makes a commit statement do nothing, and return no row, in tables that the nodes are
+// not ready for. Citus sends only a bare call to a worker, so there it changes nothing.
+func (s *Store) ifSameTables(statement string) string {
+	if known := s.gate.tables.Load(); known != 0 && !s.distributed {
+		return statement + fmt.Sprintf(sqlIfSameTables, known)
+	}
+	return statement
+}
+
+// replaced makes the nodes ready for new tables, and returns the error of the call that found them.
+func (s *Store) replaced(ctx context.Context) error {
+	if err := s.CheckServer(ctx); err != nil && !errors.Is(err, errReconnecting) {
+		return fmt.Errorf("%w: %s", errReconnecting, err.Error())
+	}
+	return errReconnecting
 }
 
 func (s *Store) readServer(ctx context.Context) (server, error) {
@@ -184,6 +226,7 @@ func (s *Store) reconnect(ctx context.Context, v server) error {
 	s.gate.mu.Lock()
 	defer s.gate.mu.Unlock()
 	s.gate.life = v.life()
+	s.gate.tables.Store(v.tables)
 	return nil
 }
 

@@ -33,7 +33,8 @@ const (
 			where oid = to_regclass('motcua.journal')
 		union all select 'clock', (extract(epoch from clock_timestamp()) * 1000000)::bigint::text`
 
-	sqlServer         = `select o_name as name, o_value as value from motcua.server_v1()`
+	sqlServer         = `select o_name as name, o_value as value from motcua.server_v1() union all select 'tables', (` + sqlTables + `)::text`
+	sqlTables         = `select coalesce(to_regclass('motcua.server')::oid::bigint, 0)`
 	sqlRecordedServer = `select system, timeline, lossless, at from motcua.server where one = 1`
 	sqlRecordServer   = `select motcua.remember_v1($1, $2, $3)`
 
@@ -89,7 +90,10 @@ const (
 		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27, $28, $29)`
 	sqlBatch = `select motcua.batch_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
 		$17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27, $28)`
-	sqlReplays = `select ` + sqlstore.JournalColumns + `
+	// A suffix by which neither is called, and no row returned, if the tables were made anew. Its lock
+	// lasts until the commit, so they cannot be meanwhile. The format argument is from sqlTables.
+	sqlIfSameTables = ` from motcua.server where one = 1 and tableoid = %d`
+	sqlReplays      = `select ` + sqlstore.JournalColumns + `
 		from motcua.journal where district_id = $1 and command_id = any ($2::uuid[])`
 	sqlSavepoint         = `savepoint one`
 	sqlRollbackSavepoint = `rollback to savepoint one`

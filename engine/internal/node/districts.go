@@ -128,7 +128,10 @@ func (d *Districts) forget() {
 const registerTTL = time.Second
 
 // registerCache remembers when one query read each register.
-type registerCache struct{ readAt sync.Map }
+type registerCache struct {
+	readAt sync.Map
+	epochs sync.Map // by registerKey: the id of the epoch; see PinEpoch
+}
 
 // registerCacheKey is the context key of a *registerCache.
 type registerCacheKey struct{}
@@ -147,6 +150,39 @@ func WithRegisterCache(ctx context.Context) context.Context {
 		return ctx
 	}
 	return context.WithValue(ctx, registerCacheKey{}, new(registerCache))
+}
+
+// PinEpoch notes that the caller of a request was let in under a register. In a context from
+// [WithRegisterCache], a later command then fails with store.ErrUnavailable if another epoch has begun,
+// because that ends sessions and suspends tokens.
+func (d *Districts) PinEpoch(ctx context.Context, state *register.State) {
+	if cache, ok := ctx.Value(registerCacheKey{}).(*registerCache); ok {
+		cache.epochs.LoadOrStore(registerKey{d, state.District}, state.Epoch().ID)
+	}
+}
+
+// checkPins fails if a district has left the epoch that was pinned. known is the register on which
+// a decision rests.
+func (d *Districts) checkPins(ctx context.Context, known *register.State) (err error) {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
+		return nil
+	}
+	for key, epoch := range cache.epochs.Range {
+		if key.(registerKey).districts != d { // such as those of a trial run
+			continue
+		}
+		name, state := key.(registerKey).name, known
+		if name != known.District {
+			if state, err = d.Get(ctx, name); err != nil {
+				return err
+			}
+		}
+		if state.Epoch().ID != epoch {
+			return fmt.Errorf("%w: an epoch began in %q during the request", store.ErrUnavailable, name)
+		}
+	}
+	return nil
 }
 
 // Recent is Refresh for queries: see [WithRegisterCache]. Commands must use Refresh.

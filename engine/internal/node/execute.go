@@ -157,6 +157,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		}
 		return false, fmt.Errorf("%q: %w", key.District, register.ErrLeft)
 	}
+	if err := n.Districts.checkPins(ctx, known); err != nil {
+		return false, err
+	}
 	seen := n.lineage.lastSeen(key.District)
 	out, err := n.committer.commit(ctx, change)
 	if err != nil || out.Kind != store.Won {
