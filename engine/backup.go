@@ -26,8 +26,11 @@ type (
 // [Engine.Restore]. An interrupted copy is useless; see sqlite.WriteAtomically for a file that is
 // complete or absent. A copy of an audit copy is an audit copy, too.
 //
-// With Leave, the ward can only be read here from then on, even if the copy fails; try again, or
-// reopen it with [Engine.BeginEpoch]. It is an ErrConflict while an open case of the ward has a parent,
+// With Leave, the ward can only be read in the copy, until that is restored. Here it can only be read
+// from then on, even if the copy fails; try again, or reopen it with [Engine.BeginEpoch]. Restoring the
+// copy here does the same.
+//
+// Leaving is an ErrConflict while an open case of the ward has a parent,
 // or waits for a child, in another.
 func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
 	source, err := copyInfo(ctx, e.store)

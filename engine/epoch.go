@@ -11,7 +11,8 @@ import (
 
 // BeginEpoch declares that a ward, or every ward for "", may have lost its latest work. That is for
 // the cases that the engine cannot notice, such as a disk that was rolled back to a snapshot; call it
-// before anything else is written. It also opens a ward again that has left, if it is named.
+// before anything else is written. It also opens a ward again that has left, if it is named; that
+// calls the move off, and loses whatever was done elsewhere.
 //
 // The engine begins an epoch by itself before it first writes to a backup, to a copy of a PostgreSQL
 // database, or after a failover to a standby that may have lagged, and when it finds a log or
@@ -69,7 +70,8 @@ func (c *caches) clear() {
 func errLeft(err error) *Error {
 	return newError(ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
 		"the district has moved to another database, and can only be read here").
-		withHint("làm việc ở máy chủ mới của địa phương", "work on its new server").withCause(err)
+		withHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
+			"work on its new server; the file that moves it must be restored first").withCause(err)
 }
 
 // LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.

@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func epochCmd(a *app) *cobra.Command {
@@ -31,10 +33,20 @@ and tokens are suspended until token approve.`),
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			return a.PrintResult(s.engine.BeginEpoch(ctx, district))
+			doc, err := s.engine.BeginEpoch(ctx, district)
+			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
+				defer s.adviseOfReopening()
+			}
+			return a.PrintResult(doc, err)
 		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này; cũng mở lại địa phương đã chuyển đi",
 		"Do so in this district only; this also reopens one that has left")
 	return c
+}
+
+// adviseOfReopening says what is left to do after a move was called off.
+func (s *session) adviseOfReopening() {
+	s.advise("Nếu địa phương đã làm việc ở nơi khác, đóng nơi ấy bằng motcua backup --leave. Hồ sơ và số đã cấp ở đó không có ở đây; đừng duyệt lại khóa truy cập đã thu hồi ở đó.",
+		"If the ward has worked elsewhere, close it there with motcua backup --leave. The cases and numbers issued there are not here; do not approve a token that was revoked there.")
 }

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func restoreCmd(a *app) *cobra.Command {
@@ -86,7 +88,10 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	}
 	doc := cli.DescribeBackup(a.DB, result)
 	doc.Epochs = epochs
-	if district != "" && len(epochs) > 0 && epochs[0].IsLoss() {
+	switch {
+	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
+		defer to.adviseOfReopening()
+	case district != "" && len(epochs) > 0 && epochs[0].IsLoss():
 		defer to.advise("Nếu địa phương này còn làm việc ở cơ sở dữ liệu cũ thì hai nơi sẽ cấp trùng số hồ sơ; đóng nơi cũ bằng motcua backup --leave.",
 			"If this ward still works in its old database, both will issue the same case numbers; close it there with motcua backup --leave.")
 	}

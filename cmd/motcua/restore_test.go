@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -88,7 +89,7 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 	if after := fingerprint(t, "home/ward.db"); after != before {
 		t.Errorf("the ward joined with fingerprint %s, and has %s", before, after)
 	}
-	if other := printed[view.District](t, "district", "show", "other", "--db", province); len(other.Epochs) > 0 {
+	if other := printed[view.Districts](t, "district", "show", "other", "--db", province).Districts[0]; len(other.Epochs) > 0 {
 		t.Errorf("another ward was disturbed: %+v", other.Epochs)
 	}
 	wantOutput(t, 0, "(suspended)", "token", "list", "--db", province)
@@ -123,6 +124,28 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 	wantOutput(t, 0, "3 cases", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	receive(t, province)
 	fingerprint(t, province)
+}
+
+// A move is called off in either way. Until then the ward is closed both in its database and in the file.
+func TestAMoveIsCalledOff(t *testing.T) {
+	const own = "ward/motcua.db"
+	newWard(t)
+	for i, callOff := range [][]string{
+		{"epoch", "begin", "--district", movingWard},
+		{"restore", "out/1.db", "--district", movingWard},
+		{"restore", "out/2.db"},
+	} {
+		file := fmt.Sprintf("out/%d.db", i)
+		wantOutput(t, 0, "", "backup", file, "--district", movingWard, "--leave", "--db", own)
+		wantOutput(t, cli.StatusRejected, "must be restored first", receiving(t, file)...)
+		wantOutput(t, 0, "the move was called off, and the district is open here again", append(callOff, "--db", own)...)
+		epochs := printed[view.Districts](t, "district", "show", movingWard, "--db", own).Districts[0].Epochs
+		if left, last := epochs[len(epochs)-2], epochs[len(epochs)-1]; !last.IsLoss() || !last.Since.Equal(left.At) {
+			t.Errorf("%v: after %+v comes %+v", callOff, left, last)
+		}
+		receive(t, own)
+	}
+	fingerprint(t, own)
 }
 
 // The restore is killed when the journals are written and the summaries are not.

@@ -26,7 +26,12 @@ type Epoch struct {
 func (e Epoch) IsLoss() bool { return register.Cause(e.Cause).IsLoss() }
 
 // IsDeclared reports whether the operator began the epoch.
-func (e Epoch) IsDeclared() bool { return register.Cause(e.Cause) == register.Declared }
+func (e Epoch) IsDeclared() bool {
+	return register.Cause(e.Cause) == register.Declared || e.IsReopened()
+}
+
+// IsReopened reports whether a move was called off, so that the district is open again where it had left.
+func (e Epoch) IsReopened() bool { return register.Cause(e.Cause) == register.Reopened }
 
 // HasLeft reports whether the district was closed here, because it moved to another database.
 func (e Epoch) HasLeft() bool { return register.Cause(e.Cause) == register.Left }
@@ -46,6 +51,9 @@ func (e Epoch) Message() i18n.Text {
 	case e.HasLeft():
 		return i18n.Textf("địa phương đã chuyển sang cơ sở dữ liệu khác lúc %s, ở đây chỉ xem được",
 			"the district moved to another database at %s, and can only be read here", at)
+	case e.IsReopened():
+		return i18n.Textf("việc chuyển đi đã bị hủy và địa phương mở lại ở đây; việc đã làm ở cơ sở dữ liệu khác từ %s đến %s, nếu có, không còn",
+			"the move was called off, and the district is open here again; whatever was done in another database from %s to %s is lost", since, at)
 	case !e.IsLoss():
 		return i18n.Textf("địa phương đã chuyển đến từ cơ sở dữ liệu khác lúc %s", "the district arrived from another database at %s", at)
 	}

@@ -41,7 +41,7 @@ func (n *Node) Backup(ctx context.Context, to store.Store, districts []string, o
 		err = &OccupiedError{District: existing[0].Name}
 	}
 	if err == nil && opts.Leave {
-		first.Cause, err = register.Joined, n.leave(ctx, districts)
+		first.Cause, err = register.Left, n.leave(ctx, districts)
 	}
 	if err == nil {
 		err = c.run(ctx)
@@ -92,6 +92,8 @@ type copier struct {
 	// notes are read before the logs, because readers write notes before their cursors.
 	notes   []store.Note
 	missing map[casefile.Commitment]bool // papers without a file
+	// isCalledOff is true if a ward returns as it left, without what was done elsewhere.
+	isCalledOff bool
 }
 
 // copiedLog is how far the log of a district has been copied.

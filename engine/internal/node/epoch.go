@@ -20,7 +20,8 @@ import (
 
 const (
 	// restoreKind is the kind of the note by which a backup knows that it is one. It concerns the
-	// whole store, and holds the register.Epoch that every district must begin.
+	// whole store, and holds the register.Epoch that every district must begin. If its cause is Left,
+	// the backup is a ward on its way, which stays closed until it is restored.
 	restoreKind = "restore"
 	// restoreNoteWait is how long a start waits for that note from a server. Its host may be down.
 	restoreNoteWait = 2 * time.Second
@@ -120,7 +121,7 @@ func (n *Node) finishRestore(ctx context.Context) error {
 	n.lineage.restoring.Lock()
 	defer n.lineage.restoring.Unlock()
 	e, err := n.readRestoreNote(ctx, time.Minute)
-	if err == nil {
+	if err == nil && e.Cause != register.Left {
 		n.lineage.isOwed.Store(true)
 		err = n.beginEpochs(ctx, n.Store, e)
 		n.forget()
@@ -133,7 +134,7 @@ func (n *Node) finishRestore(ctx context.Context) error {
 }
 
 // beginEpochs begins an epoch in the named districts, or in all. One that has left stays closed, unless
-// the cause is Joined; for the others that cause means Restored.
+// the cause is Joined or Reopened; for the others those mean Restored.
 //
 // While the clock is in doubt, nobody knows which day's numbers to mark. The epochs are then dated at
 // the trusted instant, which ends sessions and tokens, and others follow when the hold ends.
@@ -155,7 +156,7 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 	var errs errorList
 	n.parallel(len(districts), maxParallelEpochs, func(i int) {
 		_, err := n.beginEpoch(ctx, s, districts[i].Name, e, now, func(state *register.State) bool {
-			return (!state.HasLeft() || e.Cause == register.Joined) && state.Epoch().Occasion != e.Occasion
+			return (!state.HasLeft() || opensWard(e.Cause)) && state.Epoch().Occasion != e.Occasion
 		})
 		if err != nil {
 			errs.add(err)
@@ -169,6 +170,9 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 	}
 	return err
 }
+
+// opensWard reports whether a cause is one for a district that has left.
+func opensWard(c register.Cause) bool { return c == register.Joined || c == register.Reopened }
 
 // holdOccasion is the Occasion of an epoch that begins while the clock is in doubt.
 const holdOccasion = "hold"
@@ -215,8 +219,11 @@ func (n *Node) beginEpoch(
 			return nil, fmt.Errorf("%q: %w", district, ErrNoDistrict)
 		}
 		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
-		if e.Cause == register.Joined && !state.HasLeft() && state.Epoch().Occasion != holdOccasion {
+		switch {
+		case opensWard(e.Cause) && !state.HasLeft() && state.Epoch().Occasion != holdOccasion:
 			e.Cause = register.Restored
+		case state.HasLeft() && (e.Cause == register.Declared || e.Cause == register.Reopened):
+			e.Cause, e.Since = register.Reopened, state.Epoch().At
 		}
 		records, err := state.RecordsForEpoch(e, register.CommandLine, calendar.Later(now, ends[0].Last))
 		if err == nil {

@@ -89,9 +89,12 @@ func (c *copier) restore(ctx context.Context, owner *Node, now time.Time) (begun
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
 	}
-	if c.districts != nil || e.Cause == register.Joined {
+	switch isMove := c.districts != nil || e.Cause == register.Left; {
+	case isMove && c.isCalledOff:
+		e.Cause = register.Reopened
+	case isMove:
 		e.Cause = register.Joined
-	} else {
+	default:
 		e.Cause = register.Restored
 	}
 	e.Since, e.Occasion = c.result.At, randomID()
@@ -147,6 +150,7 @@ func (c *copier) meet(ctx context.Context) (hasOthers bool, err error) {
 		case theirs.HasLeft() && isDescendant && c.districts == nil && ours.Head == theirs.Head && len(wanted) > 1:
 			done = append(done, has.Name) // the backup has it closed, too
 		case theirs.HasLeft() && isDescendant:
+			c.isCalledOff = c.isCalledOff || ours.Epoch().ID == theirs.Epoch().ID
 			err = c.resume(ctx, has, theirs)
 		case has.Log == wanted[i].Log && theirs.Position > ours.Position && theirs.HeadBeforeEpochs() == ours.HeadBeforeEpochs():
 			done = append(done, has.Name)

@@ -46,6 +46,7 @@ const (
 	Declared   Cause = "declared" // the operator has declared it
 	Left       Cause = "left"     // the district was handed to another database, and is closed here
 	Joined     Cause = "joined"   // the district has arrived from the database that it left
+	Reopened   Cause = "reopened" // the move was called off, and the district is open again where it had left
 )
 
 // IsLoss reports whether what was done between an epoch's Since and its At may be lost.
