@@ -26,6 +26,9 @@ type (
 // [Engine.Restore]. An interrupted copy is useless; see sqlite.WriteAtomically for a file that is
 // complete or absent. A copy of an audit copy is an audit copy, too.
 //
+// If papers are to be copied, and the engine's lack the mark of [Engine.MarkPapers], it returns
+// ErrUnavailable and does nothing.
+//
 // With Leave, the ward can only be read in the copy, until that is restored. Here it can only be read
 // from then on, even if the copy fails; try again, or reopen it with [Engine.BeginEpoch]. Restoring the
 // copy here does the same.
@@ -44,6 +47,11 @@ func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions)
 	logs, err := e.logsToCopy(ctx, opts.District)
 	if err != nil {
 		return BackupResult{}, err
+	}
+	if p, ok := e.config.Papers.(*markedPapers); ok && opts.Papers != nil && !opts.ForAudit {
+		if err := p.checkForCopy(ctx); err != nil {
+			return BackupResult{}, err
+		}
 	}
 	result, err := e.node.Backup(ctx, to, logs, opts)
 	return result, copyError(err)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"sync/atomic"
+	"time"
 
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
@@ -15,8 +16,9 @@ import (
 
 // MarkPapers makes sure that all engines on a store use the same papers. The first to call it
 // leaves a mark among its papers, and notes that in the store. From then on, an engine whose papers
-// lack the mark can neither store nor erase a paper, and gets ErrInvalid from this method. With
-// replace, this engine's papers become the right ones, as they must after the others were lost.
+// lack the mark can neither store, erase nor back up a paper, and gets ErrInvalid from this method.
+// With replace, this engine's papers become the right ones, as they must after the others were lost.
+// That also holds for engines that are already open.
 //
 // An error about the papers has the noun [NounDocument]; any other is the store's. A backup has no
 // mark. Without Config.Papers, MarkPapers does nothing.
@@ -74,7 +76,7 @@ const wholeStore = "*"
 type markedPapers struct {
 	store.Papers
 	notes store.Notes
-	found atomic.Pointer[[]string] // the marks, once they have been found
+	known atomic.Pointer[[]string] // the marks that were last read, if there were any
 }
 
 func (p *markedPapers) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
@@ -99,21 +101,41 @@ func unusable(err error) error {
 	return err
 }
 
+// marksTimeout is how long a check waits for the store if it can fall back on marks that it has read before.
+const marksTimeout = time.Second
+
+// check reads the marks each time, because another engine may have replaced them. They may lie on a
+// machine that is down, which must not stop every district, so then the last known ones count.
 func (p *markedPapers) check(ctx context.Context) error {
-	if marks := p.found.Load(); marks != nil {
-		return p.find(ctx, *marks)
+	reading, known := ctx, p.known.Load()
+	if known != nil {
+		var cancel context.CancelFunc
+		reading, cancel = context.WithTimeout(ctx, marksTimeout)
+		defer cancel()
 	}
-	marks, err := p.readMarks(ctx)
-	if err != nil {
-		return nil // the notes may lie on a machine that is down, which must not stop every district
+	marks, err := p.readMarks(reading)
+	if err != nil && known != nil {
+		marks = *known
 	}
 	return p.find(ctx, marks)
+}
+
+// checkForCopy returns an error unless the papers are surely those of the store.
+func (p *markedPapers) checkForCopy(ctx context.Context) error {
+	marks, err := p.readMarks(ctx)
+	if err != nil {
+		return wrap(err)
+	}
+	return unusable(p.find(ctx, marks))
 }
 
 func (p *markedPapers) readMarks(ctx context.Context) (marks []string, err error) {
 	notes, err := p.notes.Notes(ctx, node.PaperMarkKind, wholeStore)
 	for _, note := range notes {
 		marks = append(marks, note.Name)
+	}
+	if err == nil && len(marks) > 0 {
+		p.known.Store(&marks)
 	}
 	return marks, err
 }
@@ -130,9 +152,6 @@ func (p *markedPapers) find(ctx context.Context, marks []string) error {
 				withHint("mọi máy của một cơ sở dữ liệu phải dùng chung một nơi giữ giấy tờ", "all machines of one database must share one place for papers").
 				about(NounDocument)
 		}
-	}
-	if len(marks) > 0 {
-		p.found.Store(&marks)
 	}
 	return nil
 }

@@ -40,6 +40,8 @@ func TestEnginesFindOutThatTheirPapersDiffer(t *testing.T) {
 	want("replacing", stranger.MarkPapers(ctx, true), nil)
 	want("its upload", upload(stranger), nil)
 	want("the old place", open(st, shared).MarkPapers(ctx, false), engine.ErrInvalid)
+	want("an upload there", upload(first), engine.ErrUnavailable)
+	want("a check there", first.CheckPapers(ctx), engine.ErrInvalid)
 
 	backup := memory.New(memory.Config{})
 	_, err := first.Backup(ctx, backup, engine.BackupOptions{})

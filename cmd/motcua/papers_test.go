@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,18 +19,24 @@ import (
 )
 
 // startServer runs `motcua serve` in a folder of its own until the test ends, and returns the line that it prints.
+// It adds "log", the file that has its standard error.
 func startServer(t *testing.T, args ...string) (started map[string]string) {
 	t.Helper()
-	var log strings.Builder
+	log, err := os.Create(filepath.Join(t.TempDir(), "serve.log"))
+	must(t, err)
+	defer log.Close()
 	c := exec.CommandContext(t.Context(), "motcua", append([]string{"serve", "--json", "--listen", "127.0.0.1:0"}, args...)...)
-	c.Dir, c.Stderr = t.TempDir(), &log
+	c.Dir, c.Stderr = t.TempDir(), log
 	out, err := c.StdoutPipe()
 	must(t, err)
 	must(t, c.Start())
 	t.Cleanup(func() { _ = c.Wait() }) // it is killed
 	if err := json.NewDecoder(bufio.NewReader(out)).Decode(&started); err != nil {
-		t.Fatalf("the server does not start: %v: %s", c.Wait(), &log)
+		status := c.Wait()
+		logged, _ := os.ReadFile(log.Name())
+		t.Fatalf("the server does not start: %v: %s", status, logged)
 	}
+	started["log"] = log.Name()
 	return started
 }
 
@@ -105,6 +112,12 @@ func serversSharePapers(t *testing.T, place string) {
 	const elsewhere = "the papers of this database are not in"
 	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--papers", "own")
 	wantOutput(t, cli.StatusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--papers", "own", "--doc", "copy=safe/today.db")
+	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--papers", "own")
+	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--papers", "own", "--district", "phuong-hoan-kiem", "--leave")
+	if left, _ := filepath.Glob("safe/*ward.db*"); len(left) > 0 {
+		t.Errorf("a refused backup wrote %v", left)
+	}
+	wantOutput(t, 0, "", "backup", "safe/audit.db", "--papers", "own", "--for-audit")
 	wantOutput(t, 0, "", "district", "new", "joining")
 	wantOutput(t, 0, "", "district", "load", "joining.yaml", "--db", "joining.db", "--papers", "")
 	wantOutput(t, 0, "", "case", "open", "certified-copy", "--db", "joining.db", "--papers", "", "--as", "diep",
@@ -115,7 +128,11 @@ func serversSharePapers(t *testing.T, place string) {
 	ask(second, http.MethodGet, "/cases/0001/documents/original", "", http.StatusNotFound)
 	wantOutput(t, 0, `"documents": 1`, "audit", "replay", "--json")
 
-	startServer(t, "--papers", t.TempDir(), "--adopt-papers")
+	logged, err := os.ReadFile(startServer(t, "--papers", t.TempDir(), "--adopt-papers")["log"])
+	if must(t, err); !strings.Contains(string(logged), "may lack earlier ones") {
+		t.Errorf("the server that adopts a place does not warn: %s", logged)
+	}
+	ask(first, http.MethodPost, "/documents", "for the old place", http.StatusServiceUnavailable)
 	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0")
 }
 

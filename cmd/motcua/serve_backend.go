@@ -81,9 +81,13 @@ func (s *serve) checkPapers(ctx context.Context, eng *engine.Engine, log *slog.L
 	if !cli.IsPostgres(s.DB) {
 		return eng.CheckPapers(ctx)
 	}
+	isNewPlace := s.adoptPapers && errors.Is(eng.CheckPapers(ctx), engine.ErrInvalid)
 	err := eng.MarkPapers(ctx, s.adoptPapers)
 	e, failed := errors.AsType[*engine.Error](err)
 	switch {
+	case err == nil && isNewPlace:
+		log.Warn("adopted a new place for papers, which may lack earlier ones; copy them there, check with motcua audit replay, "+
+			"and restart the other servers with this --papers, because they now refuse papers", "papers", s.PaperPlace(s.DB))
 	case failed && e.Noun != engine.NounDocument: // a part of the database is down, and the rest can be served
 		log.Warn("cannot tell whether the servers share their papers", "error", err)
 		return nil
