@@ -12,11 +12,14 @@ import (
 
 var _ store.Atomic = (*Store)(nil)
 
+// ErrNotOwner is the ErrInvalid of [Store.Atomically] on Citus, if the URL is not the owner's.
+var ErrNotOwner = fmt.Errorf("%w: on Citus this needs the URL of the owner", store.ErrInvalid)
+
 // Atomically implements [store.Atomic]. The view is a store with a single connection, on which a
 // transaction stays open. The server rolls that back if this process dies. While it lasts, it locks
 // the districts that it has written to, and keeps dead rows from being removed.
 //
-// On Citus it needs the owner's URL, or returns ErrInvalid. The functions write as the owner, and
+// On Citus it needs the owner's URL, or returns [ErrNotOwner]. The functions write as the owner, and
 // Citus lets no other role read what the transaction has written.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
 	if s.readOnly {
@@ -43,7 +46,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	}
 	if view.distributed {
 		if err := exec(sqlActAsOwner); pq.As(err, "42501") != nil {
-			return fmt.Errorf("%w: on Citus this needs the URL of the owner", store.ErrInvalid)
+			return ErrNotOwner
 		} else if err != nil {
 			return err
 		}

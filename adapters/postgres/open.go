@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jmoiron/sqlx"
+	"github.com/lib/pq"
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 
@@ -78,7 +79,7 @@ const (
 //   - ErrForeign if the schema belongs to another program, and ErrNewer if to a newer motcua that
 //     does not allow this one;
 //   - ErrOlder if migrations are pending that the role or Mode does not allow;
-//   - ErrUnavailable if the server cannot be reached;
+//   - ErrUnavailable if the server cannot be reached, or the role lacks privileges; see [ErrNotGranted];
 //   - a *SettingsError if the server's settings are unsafe.
 //
 // It returns when ctx ends, even if a connection attempt is still hanging in the background.
@@ -118,7 +119,7 @@ func prepareSchema(ctx context.Context, c Config, db *sqlx.DB) (owner, created b
 	case errors.Is(err, sql.ErrNoRows):
 		return true, true, createSchema(ctx, c, db)
 	case err != nil:
-		return false, false, err
+		return false, false, explainDenial(ctx, db, err)
 	case !schema.Begun && schema.Used:
 		return false, false, store.ErrForeign
 	case !schema.Begun && (!schema.Owner || c.Mode == ReadOnly):
@@ -184,9 +185,30 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
 	})
 	if err := s.start(ctx, c, conn); err != nil {
-		return nil, err
+		return nil, explainDenial(ctx, db, err)
 	}
 	return s, nil
+}
+
+// ErrNotGranted means that the application role itself may not use the schema: its first migration
+// has not finished, or it was restored from a dump without privileges.
+var ErrNotGranted = errors.New("the schema grants nothing to motcua_app")
+
+// explainDenial adds ErrNotGranted to a lack of privileges that membership of the application role
+// would not cure, because the role is a member. It returns any other error as it is.
+func explainDenial(ctx context.Context, db *sqlx.DB, denial error) error {
+	if pq.As(denial, "42501") == nil {
+		return denial
+	}
+	t, err := db.BeginTx(ctx, nil)
+	if err != nil {
+		return denial
+	}
+	defer func() { _ = t.Rollback() }() // undoes the switch of role
+	if _, err := t.ExecContext(ctx, sqlRole); err != nil {
+		return denial
+	}
+	return fmt.Errorf("%w: %w", ErrNotGranted, denial)
 }
 
 // checkServer rejects a server with unsafe settings. It runs on every new connection, because the

@@ -8,6 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A database role without the necessary rights is told who can grant them, and how.
@@ -51,4 +53,27 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	must(t, pgtest.Exec(own, "grant motcua_app to clerk"))
 	told(0, "is ready, real time", "migrate", "--db", u.String())
 	told(cli.StatusRejected, "there are no cases", "audit", "replay", "--db", u.String())
+
+	// A dump that is restored without privileges leaves none to the application role.
+	node := *u
+	node.User = url.User("member")
+	must(t, pgtest.Exec(own, "revoke all on schema motcua from motcua_app"))
+	told(cli.StatusFailed, "restore it again with its privileges", "migrate", "--db", u.String())
+	told(cli.StatusFailed, "restore it again with its privileges", "migrate", "--db", node.String())
+
+	// A server starts before the owner has migrated, with or without an empty schema.
+	for status, statement := range map[int]string{cli.StatusBadInput: "", cli.StatusFailed: "create schema motcua authorization clerk"} {
+		must(t, pgtest.Exec(own, "drop schema if exists motcua cascade; "+statement))
+		told(status, "run motcua migrate with the owner's URL", "migrate", "--db", node.String())
+		told(status, "run motcua migrate with the owner's URL", "serve", "--listen", "127.0.0.1:0", "--db", node.String())
+	}
+}
+
+func TestAnAlarmStandsApartFromAdvice(t *testing.T) {
+	got := view.Database{DB: "db", Warnings: []view.ServerSetting{
+		{Message: i18n.Text{EN: "a small log"}}, {Message: i18n.Text{EN: "a dead worker"}, IsAlarm: true},
+	}}.Text(i18n.EN)
+	if want := "db has its tables, real time, but NEEDS ATTENTION NOW:\n  a dead worker\nRecommended server settings:\n  a small log\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
 }

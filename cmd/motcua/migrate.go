@@ -60,7 +60,9 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		}
 		doc.Warnings = []view.ServerSetting{}
 		for _, s := range warnings {
-			doc.Warnings = append(doc.Warnings, view.ServerSetting{Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang), Message: s.Text()})
+			doc.Warnings = append(doc.Warnings, view.ServerSetting{
+				Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang), Message: s.Text(), IsAlarm: s.Alarm,
+			})
 		}
 	}
 	return a.Print(doc)

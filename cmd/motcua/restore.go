@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -42,10 +43,21 @@ sign in again, and tokens are suspended until token approve.`),
 	return c
 }
 
+// backupPage is the size of a backup's pages, in bytes. SQLite notices a missing page, but fills up a partial one with
+// zeros.
+const backupPage = 4096
+
 // restore checks the backup before it opens --db, so that a mistyped name leaves no database behind.
 func (a *app) restore(ctx context.Context, file, district string) error {
-	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+	switch info, err := os.Stat(file); {
+	case errors.Is(err, fs.ErrNotExist):
 		return cli.BadInput("không có bản sao lưu %q", "there is no backup %q", cli.Redact(file))
+	case err == nil && info.Mode().IsRegular() && info.Size() == 0:
+		return cli.BadInput("bản sao lưu %q là tệp rỗng; chép lại nó, hoặc dùng bản cũ hơn",
+			"the backup %q is an empty file; copy it again, or use an earlier one", file)
+	case err == nil && info.Mode().IsRegular() && info.Size()%backupPage != 0:
+		return cli.Failed(nil, "%q bị cụt, hoặc không phải bản sao lưu; chép lại nó, hoặc dùng bản cũ hơn",
+			"%q is cut short, or is not a backup; copy it again, or use an earlier one", file)
 	}
 	from, err := a.open(ctx, file, cli.ReadOnly)
 	if err != nil {
@@ -83,7 +95,12 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	bar := a.Progress(-1, a.Say("Khôi phục", "Restoring"))
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	result, epochs, err := to.engine.Restore(ctx, from.store, options)
-	if bar.Done(); err != nil {
+	bar.Done()
+	if errors.Is(err, postgres.ErrNotOwner) {
+		return cli.BadInput("trên Citus chỉ chủ sở hữu được khôi phục; dùng địa chỉ của chủ sở hữu thay cho %q",
+			"on Citus only the owner can restore; use the owner's URL in place of %q", cli.Redact(a.DB))
+	}
+	if err != nil {
 		return err
 	}
 	doc := cli.DescribeBackup(a.DB, result)

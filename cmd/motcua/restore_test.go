@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"regexp"
@@ -70,6 +71,15 @@ func TestAWardJoinsAndLeaves(t *testing.T) {
 
 func TestCitusTakesInAWard(t *testing.T) { wardJoinsAndLeaves(t, pgtest.CitusDatabase(t)) }
 
+func TestCitusAsksForTheOwnerToRestore(t *testing.T) {
+	u, err := url.Parse(pgtest.CitusDatabase(t))
+	must(t, err)
+	newWard(t)
+	wantOutput(t, 0, "", "migrate", "--db", u.String())
+	u.User = url.User("motcua_node")
+	wantOutput(t, cli.StatusBadInput, "use the owner's URL", "restore", "ward/motcua.db", "--db", u.String())
+}
+
 func wardJoinsAndLeaves(t *testing.T, province string) {
 	const own, closed = "ward/motcua.db", "has moved to another database"
 	newWard(t)
@@ -102,7 +112,7 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 		t.Errorf("number %s", number)
 	}
 	wantOutput(t, cli.StatusBadInput, "already contains data", "restore", "out/ward.db", "--district", movingWard, "--db", province)
-	wantOutput(t, 0, "", "token", "revoke", token.ID, "--db", province)
+	wantOutput(t, 0, token.ID+" is revoked", "token", "revoke", token.ID, "--db", province)
 	first := strings.TrimSuffix(number, number[len(number)-len("R123456-0001"):]) + "0001"
 	wantOutput(t, 0, "", "case", "erase", first, "requester", "--as", "diep", "--reason", "asked to", "--db", province)
 	wantOutput(t, 0, "", "backup", "back/ward.db", "--district", movingWard, "--leave", "--db", province)
@@ -146,6 +156,28 @@ func TestAMoveIsCalledOff(t *testing.T) {
 		receive(t, own)
 	}
 	fingerprint(t, own)
+}
+
+func TestABackupThatIsCutShortIsRefused(t *testing.T) {
+	newWard(t)
+	wantOutput(t, 0, "", "backup", "out/night.db", "--db", "ward/motcua.db")
+	info, err := os.Stat("out/night.db")
+	must(t, err)
+	for _, cut := range []struct {
+		size   int64
+		status int
+		says   string
+	}{
+		{info.Size() - 100, cli.StatusFailed, "is cut short"},
+		{info.Size() - backupPage, cli.StatusFailed, "it is corrupt"},
+		{0, cli.StatusBadInput, "is an empty file"},
+	} {
+		must(t, os.Truncate("out/night.db", cut.size))
+		wantOutput(t, cut.status, cut.says, "restore", "out/night.db", "--db", "new.db")
+	}
+	if _, err := os.Stat("new.db"); err == nil {
+		t.Error("a database was left behind")
+	}
 }
 
 // The restore is killed when the journals are written and the summaries are not.

@@ -92,7 +92,15 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(auth.Tokens(ctx, ""))
+			left, err := auth.Tokens(ctx, "")
+			if err != nil {
+				return err
+			}
+			text := a.Say("Đã thu hồi khóa "+ids[0]+".\n", "Token "+ids[0]+" is revoked.\n")
+			if len(left.Tokens) > 0 {
+				text += left.Text(a.Lang)
+			}
+			return a.PrintEither(left, text)
 		}),
 	}
 }

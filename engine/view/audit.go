@@ -294,21 +294,38 @@ type ServerSetting struct {
 	Wanted  string    `json:"wanted"`
 	Reason  string    `json:"reason"`
 	Message i18n.Text `json:"-"` // all of the above in one line
+	// IsAlarm marks a fault that cannot wait, such as a worker that does not answer.
+	IsAlarm bool `json:"alarm,omitempty"`
 }
 
-// Text returns one line, and one more for each warning.
+// Text returns one line, and one more for each warning. Alarms come first.
 func (d Database) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	clock := p.Say("giờ thật", "real time")
 	if d.VirtualClock {
 		clock = p.Say("đồng hồ ảo", "a virtual clock")
 	}
-	p.Line(p.Say("%s sẵn sàng, %s", "%s is ready, %s"), d.DB, clock)
-	if len(d.Warnings) > 0 {
+	var alarms, advice []string
+	for _, s := range d.Warnings {
+		if s.IsAlarm {
+			alarms = append(alarms, s.Message.In(lang))
+		} else {
+			advice = append(advice, s.Message.In(lang))
+		}
+	}
+	if len(alarms) > 0 {
+		p.Line(p.Say("%s đã có đủ bảng, %s, nhưng CẦN XỬ LÝ NGAY:", "%s has its tables, %s, but NEEDS ATTENTION NOW:"), d.DB, clock)
+	} else {
+		p.Line(p.Say("%s sẵn sàng, %s", "%s is ready, %s"), d.DB, clock)
+	}
+	for _, line := range alarms {
+		p.Line("  %s", line)
+	}
+	if len(advice) > 0 {
 		p.Line("%s", p.Say("Nên chỉnh ở máy chủ:", "Recommended server settings:"))
 	}
-	for _, s := range d.Warnings {
-		p.Line("  %s", s.Message.In(lang))
+	for _, line := range advice {
+		p.Line("  %s", line)
 	}
 	return p.String()
 }

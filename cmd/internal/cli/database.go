@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/postgres"
@@ -142,6 +143,12 @@ func openError(db string, mode OpenMode, err error) error {
 	case errors.Is(err, store.ErrForeign):
 		return Failed(RedactError(db, err), "%q không phải cơ sở dữ liệu của bản motcua này",
 			"%q is not a motcua database", name)
+	case errors.Is(err, postgres.ErrNotGranted):
+		return Failed(RedactError(db, err),
+			"vai motcua_app không có quyền trên các bảng của %q; nếu cơ sở dữ liệu còn mới, chạy motcua migrate với địa chỉ của chủ sở hữu; "+
+				"nếu nó lấy từ pg_dump, hãy khôi phục lại kèm quyền, tức là không dùng -x hay --no-privileges",
+			"the role motcua_app has no privileges on the tables of %q; if the database is new, run motcua migrate with the owner's URL; "+
+				"if it comes from a dump, restore it again with its privileges, that is, without -x or --no-privileges", name)
 	case sqlState(err) == "42501":
 		return Failed(RedactError(db, err),
 			"vai của %q thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
@@ -170,5 +177,11 @@ func IsPostgres(db string) bool {
 func isMalformedAddress(db string) bool {
 	lower := strings.ToLower(db)
 	return !IsPostgres(db) && (strings.Contains(lower, "://") || strings.Contains(lower, "password=") ||
-		strings.HasPrefix(lower, "postgres:") || strings.HasPrefix(lower, "postgresql:"))
+		strings.HasPrefix(lower, "postgres:") || strings.HasPrefix(lower, "postgresql:") || otherAddress.MatchString(lower))
 }
+
+// otherAddress matches the ways in which other programs name a database. A host or a user has at least two letters,
+// unlike a drive of Windows, and a port at least three digits, unlike the minutes in the name of a backup.
+var otherAddress = regexp.MustCompile(`^\s*(host|hostaddr|port|user|dbname|service|sslmode|server)\s*=` + // host=db port=5432
+	`|^([\w.-]+@)?([\w.-]{2,}|\[[0-9a-f:]+\]):\d{3,5}($|[/,?])` + // db:5432/motcua
+	`|^[\w.-]{2,}:[^/\\]*@`) // motcua:password@db

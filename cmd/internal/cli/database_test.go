@@ -32,3 +32,23 @@ func TestRedactRemovesPasswords(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// An address in another program's form must not become a SQLite file.
+func TestAnAddressIsNoFile(t *testing.T) {
+	for _, address := range []string{
+		"host=127.0.0.1 port=5432 user=motcua dbname=motcua", "dbname = motcua", "127.0.0.1:5432", "localhost:5432/motcua", "[::1]:5432",
+		"motcua@db.example:5432/motcua", "db1:5432,db2:5432", "motcua:secret@db/motcua",
+	} {
+		if !isMalformedAddress(address) {
+			t.Errorf("%s is taken for a file", address)
+		}
+	}
+	for _, file := range []string{
+		"motcua.db", `C:\motcua\motcua.db`, "C:/motcua/motcua.db", "C:2026/motcua.db", `C:\Users\an@ward\motcua.db`, `\\nas\motcua\motcua.db`,
+		"2026-12-24T06:30", "2026-12-24T06:30:00.db", "year=2026/motcua.db", "./host=a", "./db:5432",
+	} {
+		if isMalformedAddress(file) {
+			t.Errorf("%s is taken for an address", file)
+		}
+	}
+}
