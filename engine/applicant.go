@@ -92,9 +92,15 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 // may not find: voided ones of any procedure, and those in which the applicant was corrected.
 func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, err error) {
 	who := c.applicantOfOpening(ctx, r)
-	var keys []store.Key
-	for _, text := range slices.Concat(who.ids, who.names) {
-		ids, err := c.store.Search(ctx, r.key.District, text, maxNamesakes)
+	if who.isUnknown() {
+		return nil, nil
+	}
+	keys, err := c.recentlyVoided(ctx, r.key.District)
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range who.ids {
+		ids, err := c.store.Search(ctx, r.key.District, text, maxApplicantCases)
 		if err != nil {
 			return nil, err
 		}
@@ -125,18 +131,49 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 		if err != nil {
 			return nil, err
 		}
+		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
+		wouldName := earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure // to everybody
+		if wouldName || !isRenamed && !(earlier.Voided && who.is(theirs)) {
+			continue
+		}
 		k := store.Key{District: row.District, Case: row.Case}
 		isFollowed, err := c.isFollowed(ctx, k)
 		if err != nil {
 			return nil, err
 		}
-		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
-		wouldName := earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure // to everybody
-		if !isFollowed && !wouldName && (isRenamed || earlier.Voided && who.is(theirs)) {
+		if !isFollowed {
 			found = append(found, k)
 		}
 	}
 	return found, nil
+}
+
+// voidedKind is the kind of the notes that name a district's recently voided cases, so that an opening
+// need not read every case of a common name. The value of a note is the instant of the void.
+const voidedKind = "voided"
+
+// rememberVoided adds the note of a voided case, and removes those that are too old to matter.
+func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
+	notes, err := c.store.Notes(ctx, voidedKind, k.District)
+	if err != nil {
+		return wrap(err)
+	}
+	changes := []store.Note{{Kind: voidedKind, Name: k.Case.String(), Value: []byte(at.Format(time.RFC3339))}}
+	for _, note := range notes {
+		if then, _ := time.Parse(time.RFC3339, string(note.Value)); at.Sub(then) > resubmissionWindow {
+			changes = append(changes, store.Note{Kind: voidedKind, Name: note.Name})
+		}
+	}
+	return wrap(c.store.PutNotes(ctx, k.District, changes))
+}
+
+// recentlyVoided returns the cases that rememberVoided has noted.
+func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
+	notes, err := c.store.Notes(ctx, voidedKind, district)
+	for _, note := range notes {
+		keys = append(keys, keyOf(district, note.Name))
+	}
+	return keys, err
 }
 
 // applicant is what a case says about who its applicant is. Each list holds what was entered and

@@ -65,7 +65,11 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err
 	if err != nil {
 		return Result{}, err
 	}
-	return q.execute(ctx, r)
+	result, err := q.execute(ctx, r)
+	if err == nil && result.Entry.Kind == casefile.Voided { // if this is interrupted, a retry completes it
+		err = q.rememberVoided(ctx, r.key, result.Entry.At)
+	}
+	return result, err
 }
 
 // findCaseToChange is findOwnCase for a command. An id in the client's own ward is not looked

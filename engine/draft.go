@@ -114,7 +114,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.findOwnCase(ctx, ref, OpCaseShow)
+	k, err := q.findCaseToChange(ctx, ref) // most forms have no draft, and then their case is not read
 	if err == nil {
 		q.now, err = q.Now(ctx)
 	}
@@ -126,6 +126,9 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 	}
 	d, err := q.readDraft(ctx, k, event)
 	if d == nil || q.now.Sub(d.At) > draftLife {
+		return nil, err
+	}
+	if isHidden, err := q.hides(ctx, k); err != nil || isHidden {
 		return nil, err
 	}
 	return d.Form, nil

@@ -196,7 +196,7 @@ var shortSections = []section{
 	{(&shortForm{def: &procedure.Definition{}}).keys(), "đầu tệp", "the top of the file"},
 	{new(shortForm).stepKeys(&step{}, ""), "một bước của steps", "a step"},
 	{slices.Concat(procedureKeys(&procedure.Definition{})[len(headerKeys(&procedure.Definition{})):], mapping{key("moves", nil), key("opens", nil)}),
-		"dạng đầy đủ, in ra bằng motcua procedure show --expanded", "the long form, which motcua procedure show --expanded prints"},
+		"dạng đầy đủ, mà dạng ngắn được khai triển thành", "the long form, into which the short one expands"},
 	sections[1], sections[2], sections[3], sections[10],
 }
 
