@@ -221,16 +221,19 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	}
 }
 
-// unreadableNotes is a store whose notes, which hold people's names, cannot be read.
-type unreadableNotes struct{ store.Store }
+// unreadableNames is a store whose notes, which hold people's names, cannot be read.
+type unreadableNames struct{ store.Store }
 
-func (unreadableNotes) Notes(context.Context, string, string) ([]store.Note, error) {
+func (s unreadableNames) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
+	if kind != "name" {
+		return s.Store.Notes(ctx, kind, district)
+	}
 	return nil, errors.New("connection lost")
 }
 
 // An accepted command is answered, with ids, even if names cannot be read. A query says so.
 func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
-	c := reopen(t, unreadableNotes{virtualCity(t).store}, nil)
+	c := reopen(t, unreadableNames{virtualCity(t).store}, nil)
 	opened := c.open("")
 	if doc, err := c.Answer(t.Context(), opened); err != nil || doc.Entry.By != "an" {
 		t.Errorf("by %q, want the officer's id: %v", doc.Entry.By, err)

@@ -95,7 +95,7 @@ func TestEveryMethodFails(t *testing.T) {
 	port := reflect.TypeFor[store.Store]()
 	for i := range port.NumMethod() {
 		m := port.Method(i)
-		if m.Name == "Close" {
+		if m.Name == "Close" || m.Name == "MixesDistricts" { // which only describes the store
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
