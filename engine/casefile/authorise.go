@@ -158,6 +158,9 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	case EventResume:
 		return d.authorise(d.m.State(d.c.State).Move(d.c.Suspension.Event).By, now)
 	case EventErase:
+		if d.m.Confidential && !d.c.Ended() { // the head may be whom it is about
+			return "", d.refuse(CodeNotYours, textErasesEvidence)
+		}
 		return require(d.leadsHoldingUnit, textMayNotErase)
 	case EventTakeBack:
 		return d.authoriseTakeBack()

@@ -59,9 +59,8 @@ func (d *decider) exclude(e *Entry) error {
 	if !slices.Contains(d.excludable(), e.Officer) {
 		return d.refuse(CodeNeeds, textBadExcluded, officerName)
 	}
-	// An accused colleague at the desk must not be able to take the case from whoever received it.
-	if e.Officer != e.Actor && slices.Contains(d.c.fold.actions, action{EventOpen, e.Officer}) && d.received(cmp.Or(e.For, e.Actor)) {
-		return d.refuse(CodeNotYours, textExcludesOpener)
+	if who := cmp.Or(e.For, e.Actor); e.Officer != who && d.isColleagueOfOpener(who) {
+		return d.refuse(CodeNotYours, textOnlyOpenerExcludes)
 	}
 	if err := d.checkSomebodyIsLeft(e.Holder, e.Officer); err != nil {
 		return err
@@ -70,6 +69,15 @@ func (d *decider) exclude(e *Entry) error {
 		e.Holder.Officer = ""
 	}
 	return d.emit(e)
+}
+
+// isColleagueOfOpener reports whether an officer could have received the case, but another did who
+// still works on it. Any such colleague may be the accused, and must not shut the others out.
+func (d *decider) isColleagueOfOpener(officer string) bool {
+	return d.received(officer) && !slices.Contains(d.c.fold.actions, action{EventOpen, officer}) &&
+		slices.ContainsFunc(d.c.fold.actions, func(a action) bool {
+			return a.event == EventOpen && isOfficer(a.person) && d.isOpenTo(a.person)
+		})
 }
 
 // checkSomebodyIsLeft refuses to leave the case with a holder whose officers are all excluded,
@@ -108,8 +116,10 @@ var (
 		"the procedure is not confidential, so nobody can be excluded")
 	textMayNotExclude = text("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
 		"only the receiving unit or the holder may exclude an officer")
-	textExcludesOpener = text("người đã tiếp nhận hồ sơ chỉ tự loại trừ mình, hoặc do người xử lý ở bước sau loại trừ",
-		"whoever opened the case can only exclude themselves, or be excluded by an officer of a later step")
+	textOnlyOpenerExcludes = text("ở bộ phận tiếp nhận, chỉ người đã tiếp nhận hồ sơ này được loại trừ người khác",
+		"at the desk, only the officer who opened the case may exclude others")
+	textErasesEvidence = text("dữ liệu của hồ sơ bảo mật chỉ xóa được sau khi hồ sơ kết thúc",
+		"the values of a confidential case can be erased only after it has ended")
 	textBadExcluded    = text("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
 	textNoSecondReader = text("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; giao vai trò cho thêm một người",
 		"a second reader must confirm the correction of a confidential case, but nobody else may read it; give one of its roles to another officer")

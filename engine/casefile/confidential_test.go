@@ -15,13 +15,21 @@ title: Tố cáo | Denunciation
 legal: {basis: [Văn bản thử]}
 confidential: true
 roles: {desk: Một cửa | Desk}
-open: {title: Nhận | Receive, by: desk, to: check}
+data: {accused: {type: string, title: Người bị tố cáo | Accused}}
+open: {title: Nhận | Receive, by: desk, needs: [accused], to: check}
 states:
   check: {owner: desk, duty: Xét | Check, within: 5 working days, moves: {close: {title: Xong | Close, to: done}}}
   done: {title: Xong | Done, outcome: done}
 `)
-	w.do(t, "2026-03-02 09:00", "duc open")
+	w.do(t, "2026-03-02 09:00", "duc open accused=A")
 	w.refused(t, "2026-03-02 09:01", "dao "+EventExclude+" officer=duc reason=first", CodeNotYours)
+	w.refused(t, "2026-03-02 09:02", "dao "+EventExclude+" officer=han reason=first", CodeNotYours)
+	w.refused(t, "2026-03-02 09:03", "dao erase reason=first", CodeNotYours)
+	w.do(t, "2026-03-02 09:04", "dao "+EventCorrect+" accused=B reason=first")
+	if w.c.Value("accused").Text != "A" {
+		t.Error("one reader alone changed whom it is about")
+	}
+	w.do(t, "2026-03-02 09:04", "duc "+EventDecline+" reason=no")
 	w.do(t, "2026-03-02 09:05", "duc "+EventExclude+" officer=dao reason=accused")
 	for line, want := range map[string]string{
 		"dao close":                         textConfidential.EN,
@@ -41,6 +49,6 @@ states:
 		}
 	}
 	again := &world{m: w.m, cal: w.cal, org: w.org, c: &Case{ID: "case-2", District: "d1", Follows: w.c.ID, Predecessor: earlier.Predecessor(w.m.Name)}}
-	again.do(t, "2026-03-02 11:00", "duc open")
+	again.do(t, "2026-03-02 11:00", "duc open accused=A")
 	again.refused(t, "2026-03-02 11:05", "dao close", CodeNotYours)
 }

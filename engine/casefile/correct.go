@@ -35,10 +35,10 @@ func correctNeeds(m *procedure.Machine, c *Case) (needs []procedure.Need) {
 	return needs
 }
 
-// decidesNothing reports whether the case is open and has no result, and no guard or limit reads
-// the values of the draft.
+// decidesNothing reports whether the case is open, not confidential and has no result, and no guard
+// or limit reads the values of the draft.
 func (d *decider) decidesNothing(e *Entry) bool {
-	return !d.c.Ended() && !d.c.fold.hasResult && !slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) })
+	return !d.c.Ended() && !d.m.Confidential && !d.c.fold.hasResult && !slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) })
 }
 
 // correct completes and emits the draft that replaces values and papers.
