@@ -87,6 +87,13 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 	if !v.OK || v.Lists != 2 || !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckLists && f.By == "binh" }) {
 		t.Errorf("the audit says %+v", v)
 	}
+
+	_, err = c.as("ward", "binh").Watch(ctx, "A", listDue(time.March, 27))
+	must(t, err)
+	v, err = engine.AuditStore(ctx, c.store, nil)
+	if must(t, err); !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, `the system "A"`) }) {
+		t.Errorf("under another system's name, the audit says %+v", v.Findings)
+	}
 }
 
 func TestTheAuditCatchesAnAlteredList(t *testing.T) {

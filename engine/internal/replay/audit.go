@@ -91,7 +91,7 @@ type Source interface {
 // also checks that each log and register begins with what each seal covers, and that no later
 // command or record is dated before the seal was received.
 //
-// Its memory grows with the registers, the seals and the erasures, but not with the logs.
+// Its memory grows with the registers, the seals, the erasures and the watched dossiers, but not with the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
 func Audit(s Source, seals seal.Archive) (view.Audit, error) {

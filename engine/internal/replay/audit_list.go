@@ -9,9 +9,10 @@ import (
 )
 
 // auditLists checks that every list which the register records is stored and has its digest. It reports
-// each that is not the first of its system and day, because only one of those counts.
+// each that is not the first of its system and day, because only one of those counts, and each that
+// gives a dossier to another system.
 func (a *audit) auditLists() error {
-	earlier := map[string]register.List{}
+	earlier, systems := map[string]register.List{}, map[string]string{} // by system and day; by dossier
 	for i := range a.records {
 		r, l := &a.records[i], register.List{}
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it
@@ -21,7 +22,9 @@ func (a *audit) auditLists() error {
 		if err != nil {
 			return a.attribute(err, "", 0)
 		}
-		if stored, err := register.UnpackList(value); err != nil || stored.Digest() != l.Digest {
+		stored, err := register.UnpackList(value)
+		var list struct{ Dossiers []struct{ Code string } }
+		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil {
 			return failed(view.CheckLists, a.discrepancy("", 0, i18n.Textf(
 				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
 				"the list %q of %s (record %d of the register) is missing or was altered", l.File, view.FormatDate(l.Day), r.Position)))
@@ -35,6 +38,17 @@ func (a *audit) auditLists() error {
 				"replaced the list %q of %s: %.12s by %.12s", l.File, view.FormatDate(l.Day), old.Digest, l.Digest))
 		}
 		earlier[day] = l
+		var taken tally
+		for _, d := range list.Dossiers {
+			if system, ok := systems[d.Code]; ok && system != l.System {
+				taken.count++
+			}
+			systems[d.Code] = l.System
+		}
+		if taken.count > 0 {
+			a.reportRecord(view.CheckLists, r, &taken, i18n.Textf("nạp %q (%.12s) dưới tên hệ thống %q; số hồ sơ trong đó vốn thuộc hệ thống khác là %d",
+				"loaded %q (%.12s) as a list of the system %q; its dossiers that another system had listed: %d", l.File, l.Digest, l.System, taken.count))
+		}
 		a.verdict.Lists++
 	}
 	return nil
