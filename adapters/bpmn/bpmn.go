@@ -116,7 +116,7 @@ func (g *drawing) say(vi, en string, args ...any) string {
 func (g *drawing) columnOf(s *procedure.State) *column {
 	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Thời hạn: %s", "Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
-		c.notes = append(c.notes, g.say("Mở hồ sơ thành phần: %s", "Opens a child case: %s", child.Procedure))
+		c.notes = append(c.notes, g.say("Lập hồ sơ thành phần: %s", "Opens a child case: %s", child.Procedure))
 	}
 	for _, move := range s.Moves {
 		exits := g.exitsOf(move)

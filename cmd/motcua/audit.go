@@ -124,7 +124,7 @@ func auditListCmd(a *app) *cobra.Command {
 		Use: "list DIGEST",
 		Short: a.Say("Một danh sách của hệ thống chính thức như lúc nạp, kể cả đã bị thay",
 			"Show a list of an official system as it was loaded, even if it was replaced"),
-		Example: "  motcua district history\n  motcua audit list 3f1a9c0be27d",
+		Example: "  motcua district history phuong-hoan-kiem\n  motcua audit list 3f1a9c0be27d",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(new(""), func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &district); err != nil {

@@ -189,9 +189,9 @@ func testExportKeysAreDefined(t *testing.T, db string) {
 	for _, k := range append(extension.Trace.Keys, extension.Event.Keys...) {
 		want["<"+k.XMLName.Local+` key="motcua:`+k.Key] = true
 	}
-	// The city's commands come through no door, so one must come from the command line.
+	// The city's commands come through no door, and it need not state an earlier receipt.
 	wantOutput(t, 0, "", "case", "open", "certified-copy", "--district", "phuong-hoan-kiem", "--as", "diep", "--db", db,
-		"--set", "requester=A", "--set", "copies=1", "--on-paper", "original", "--on-paper", "copy")
+		"--set", "requester=A", "--set", "copies=1", "--on-paper", "original", "--on-paper", "copy", "--received", "2026-01-05T09:00", "--reason", "on paper")
 	log := string(export(t, db, "city.xes"))
 	if declared := fmt.Sprintf("<extension name=%q prefix=%q uri=%q/>", extension.Name, extension.Prefix, extension.URI); !strings.Contains(log, declared) {
 		t.Errorf("the log does not declare %s", declared)

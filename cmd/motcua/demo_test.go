@@ -84,7 +84,6 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 func TestDemoCity(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc view.Demo
-	// In the city of this seed a receipt is stated earlier, so that its export has every key.
 	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "2", "--weeks", "3", "--db", db)), &doc))
 	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
 	t.Run("report", func(t *testing.T) { testReport(t, db) })

@@ -40,6 +40,6 @@ func procedureImportCmd(a *app) *cobra.Command {
 			return cli.ErrBadInput
 		},
 	}
-	a.Flags(c).Require(&folder, "--out DIR", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files into this folder; none is overwritten")
+	a.Flags(c).Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files into this folder; none is overwritten")
 	return c
 }
