@@ -59,8 +59,8 @@ func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions)
 
 // Restore copies a backup into the engine's store in one transaction, reads it back, and begins an
 // epoch in each district; see [Engine.BeginEpoch]. It returns those epochs. If it fails, only some
-// papers may have been added. If it has been done before and no entry was written since, it does
-// nothing.
+// papers may have been added. If it has been done before and no entry was written since, it only
+// copies the papers that are still missing and not erased; the result is a repeat if it has copied none.
 //
 // It overwrites nothing. Without opts.District the store must be empty. With it, the store may have
 // other wards at work, but this one only as it was when it left. Anything else is an ErrInvalid, as is
@@ -83,10 +83,79 @@ func (e *Engine) Restore(ctx context.Context, backup store.Store, opts BackupOpt
 		return result, nil, err
 	}
 	result, begun, err := e.node.Restore(ctx, from.node, logs, opts)
+	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok && !occupied.IsOther {
+		return result, nil, e.explainOccupied(ctx, backup, occupied)
+	}
 	for _, state := range begun {
 		epochs = append(epochs, lastEpoch(state))
 	}
 	return result, epochs, copyError(err)
+}
+
+// explainOccupied says how a backup differs from the district that the store has, and what can be done.
+func (e *Engine) explainOccupied(ctx context.Context, backup store.Store, occupied *node.OccupiedError) error {
+	name := occupied.District
+	isStale, staleErr := continues(ctx, e.store, backup, name)
+	isNewer, newerErr := continues(ctx, backup, e.store, name)
+	state, err := e.node.Districts.Refresh(ctx, name)
+	if err := errors.Join(staleErr, newerErr, err); err != nil {
+		return wrap(err)
+	}
+	if isNewer {
+		return copyError(occupied)
+	}
+	vi, en := "cơ sở dữ liệu đã có địa phương «"+name+"» nên không ghi gì: ", "the database already contains data of «"+name+"», and was not changed: "
+	refusal := newError(ErrInvalid, vi+"hai bản đã rẽ nhánh, mỗi bản có phần mà bản kia không có, và không gộp lại được",
+		en+"the two copies have diverged; each has a history that the other lacks, and they cannot be joined")
+	if isStale {
+		refusal = newError(ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
+	}
+	reopenVI := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi, hoặc chạy motcua epoch begin --district " + name +
+		"; việc đã làm ở nơi kia phải nhập lại"
+	reopenEN := "restore the file that this database wrote when the ward left, or run motcua epoch begin --district " + name +
+		"; what was done in the other database must be entered again"
+	switch {
+	case isStale && state.HasLeft():
+		return refusal.withHint("dùng tệp do backup --leave ghi ở nơi địa phương đang làm việc; nếu không có thì "+reopenVI,
+			"use the file that backup --leave writes where the ward works now; failing that, "+reopenEN)
+	case state.HasLeft():
+		return refusal.withHint("để mở lại địa phương ở đây, "+reopenVI, "to open the ward here again, "+reopenEN)
+	case isStale:
+		return refusal.withHint("cứ làm việc tiếp ở đây; muốn quay về như trong tệp thì dùng cơ sở dữ liệu trống",
+			"go on working here; to go back to the state of the file, use an empty database")
+	}
+	return refusal.withHint("làm việc tiếp ở đây, đóng nơi kia bằng motcua backup --leave, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
+		"go on working here, close the other copy with motcua backup --leave, and enter its work again; to keep the file's copy instead, use an empty database")
+}
+
+// continues reports whether a district's register and log in one store have the records with which they
+// end in an earlier one.
+func continues(ctx context.Context, later, earlier store.Store, district string) (bool, error) {
+	found, err := earlier.Districts(ctx, district)
+	if err != nil || len(found) == 0 {
+		return false, err
+	}
+	var ends [2][]byte
+	for i, s := range []store.Store{later, earlier} {
+		for rec, err := range s.Register(ctx, district, max(found[0].Register-1, 0)) {
+			if err != nil {
+				return false, err
+			}
+			ends[i] = append(ends[i], rec.Bytes...)
+			break
+		}
+		if found[0].Log == 0 {
+			continue
+		}
+		for rec, err := range s.Log(ctx, district, found[0].Log-1) {
+			if err != nil {
+				return false, err
+			}
+			ends[i] = append(ends[i], rec.Bytes...)
+			break
+		}
+	}
+	return slices.Equal(ends[0], ends[1]), nil
 }
 
 // logsToCopy returns the sorted districts of the ward that a district is part of, or nil for "".

@@ -106,6 +106,13 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	doc := cli.DescribeBackup(a.DB, result)
 	doc.Epochs = epochs
 	switch {
+	case result.Missing > 0:
+		defer to.advise("Đặt thư mục motcua-papers của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
+			"Put the backup's folder motcua-papers next to the file, and run this again before work goes on: it copies the missing papers.")
+	case result.Papers > 0 && len(epochs) == 0:
+		defer to.advise("Đã chép các giấy tờ còn thiếu.", "The papers that were missing have been copied.")
+	}
+	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
 		defer to.adviseOfReopening()
 	case district != "" && len(epochs) > 0 && epochs[0].IsLoss():

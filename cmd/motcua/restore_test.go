@@ -111,7 +111,7 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 	if !regexp.MustCompile(`-R\d{6}-0001$`).MatchString(number) {
 		t.Errorf("number %s", number)
 	}
-	wantOutput(t, cli.StatusBadInput, "already contains data", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, cli.StatusBadInput, "the file is older than what is here", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, token.ID+" is revoked", "token", "revoke", token.ID, "--db", province)
 	first := strings.TrimSuffix(number, number[len(number)-len("R123456-0001"):]) + "0001"
 	wantOutput(t, 0, "", "case", "erase", first, "requester", "--as", "diep", "--reason", "asked to", "--db", province)
@@ -156,6 +156,51 @@ func TestAMoveIsCalledOff(t *testing.T) {
 		receive(t, own)
 	}
 	fingerprint(t, own)
+}
+
+// The move is called off after the ward has arrived, so both databases go on with it.
+func TestDivergedCopiesAreRefused(t *testing.T) {
+	const own, province = "ward/motcua.db", "home/province.db"
+	newWard(t)
+	wantOutput(t, 0, "", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
+	wantOutput(t, 0, "", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, 0, "", "epoch", "begin", "--district", movingWard, "--db", own)
+	receive(t, province)
+	wantOutput(t, 0, "", "backup", "back/ward.db", "--district", movingWard, "--leave", "--db", province)
+	wantOutput(t, cli.StatusBadInput, "enter its work again", "restore", "back/ward.db", "--district", movingWard, "--db", own)
+	wantOutput(t, cli.StatusBadInput, "where the ward works now", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, 0, "", "backup", "out/again.db", "--district", movingWard, "--leave", "--db", own)
+	for _, says := range []string{"have diverged", "epoch begin --district " + movingWard} {
+		wantOutput(t, cli.StatusBadInput, says, "restore", "out/again.db", "--district", movingWard, "--db", province)
+	}
+	wantOutput(t, 0, "open here again", "restore", "back/ward.db", "--district", movingWard, "--db", province)
+}
+
+// The file is carried without its papers. Those that follow it are from before an erasure.
+func TestARepeatedRestoreCopiesTheMissingPapers(t *testing.T) {
+	const own = "ward/motcua.db"
+	newWard(t)
+	number := receive(t, own)
+	wantOutput(t, 0, "", "backup", "out/early.db", "--db", own)
+	wantOutput(t, 0, "", "case", "erase", number, "copy", "--as", "diep", "--reason", "asked to", "--db", own)
+	wantOutput(t, 0, "", "backup", "back/ward.db", "--db", own)
+	must(t, os.RemoveAll("back/motcua-papers"))
+	restores := [][]string{
+		{"restore", "back/ward.db", "--db", "whole.db"},
+		{"restore", "back/ward.db", "--district", movingWard, "--db", "home/province.db"},
+	}
+	for _, restore := range restores {
+		wantOutput(t, 0, "run this again", restore...)
+		wantOutput(t, 0, "missing 3 documents", restore...)
+	}
+	must(t, os.Rename("out/motcua-papers", "back/motcua-papers"))
+	for _, restore := range restores {
+		if got := printed[view.Backup](t, restore...); got.Documents != 3 || got.Missing != 0 || got.IsRepeat || len(got.Epochs) > 0 {
+			t.Errorf("%v: want three papers and nothing else, got %+v", restore, got)
+		}
+		fingerprint(t, restore[len(restore)-1])
+		wantOutput(t, 0, "nothing was changed", restore...)
+	}
 }
 
 func TestABackupThatIsCutShortIsRefused(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -42,7 +43,7 @@ var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrC
 
 // Restore copies the store of another node into this one's in one transaction, verifies it, and begins
 // an epoch in each district. It copies the named districts, or all into an empty store. A district that
-// has left this store goes on from where it was closed.
+// has left this store goes on from where it was closed. A repeat copies only the papers that are missing.
 //
 // It returns the registers in which an epoch began.
 func (n *Node) Restore(ctx context.Context, from *Node, districts []string, opts store.BackupOptions) (result store.BackupResult, begun []*register.State, err error) {
@@ -60,7 +61,13 @@ func (n *Node) Restore(ctx context.Context, from *Node, districts []string, opts
 		result = c.result
 		return err
 	})
-	if err != nil || result.IsRepeat {
+	if err == nil && result.IsRepeat {
+		c := from.newCopier(n.Store, districts, store.BackupOptions{Papers: n.Papers})
+		err = c.copyMissingPapers(ctx)
+		result.Papers, result.Missing, result.IsRepeat = c.result.Papers, int64(len(c.missing)), c.result.Papers == 0
+		return result, nil, err
+	}
+	if err != nil {
 		return result, nil, err
 	}
 	n.forget()
@@ -193,6 +200,66 @@ func (c *copier) describeRepeat(ctx context.Context, districts []store.District)
 	}
 	c.result.At, err = c.Trusted(ctx)
 	return err
+}
+
+// copyMissingPapers copies the papers that an earlier restore did not find, unless the receiving store
+// has erased them.
+func (c *copier) copyMissingPapers(ctx context.Context) error {
+	if c.Papers == nil || c.options.Papers == nil {
+		return nil
+	}
+	districts, err := c.Store.Districts(ctx, c.districts...)
+	if err != nil {
+		return err
+	}
+	papers := map[casefile.Commitment]bool{} // false once erased
+	for _, d := range districts {
+		err := c.to.eachEntry(ctx, d.Name, 0, func(rec store.Record, e *casefile.Entry) error {
+			for _, file := range record.FilesOf(e.Documents) {
+				if _, isSeen := papers[file]; e.Kind == casefile.Erased || !isSeen && rec.Position <= d.Log {
+					papers[file] = e.Kind != casefile.Erased
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	for file, isKept := range papers {
+		if isKept && err == nil {
+			err = c.copyPaper(ctx, file)
+		}
+	}
+	// People may be at work, and an erasure may have come just before its paper. So this is done even
+	// if the copying has failed or was interrupted.
+	ctx = context.WithoutCancel(ctx)
+	for _, d := range districts {
+		err = errors.Join(err, c.to.eachEntry(ctx, d.Name, d.Log, func(rec store.Record, e *casefile.Entry) error {
+			if e.Kind != casefile.Erased {
+				return nil
+			}
+			return c.to.removePapers(ctx, c.options.Papers, rec.Case, e)
+		}))
+	}
+	return err
+}
+
+// eachEntry calls visit for the entries of a district's log after a position, until one fails.
+func (n *Node) eachEntry(ctx context.Context, district string, after int64, visit func(store.Record, *casefile.Entry) error) error {
+	for rec, err := range n.Store.Log(ctx, district, after) {
+		if err != nil {
+			return err
+		}
+		e, err := record.DecodeEntry(rec)
+		if err == nil {
+			err = visit(rec, &e)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // resume makes the copy of a district begin where the receiving store's ends.
