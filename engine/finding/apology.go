@@ -88,7 +88,7 @@ func hasApologised(last *history.Entry, t *casefile.Timer) bool {
 }
 
 // missingApology finds a clock that ran out without an apology although the procedure
-// let the holder issue one.
+// let the holder issue one. Nobody could issue one for a case that was not entered yet when it was owed.
 type missingApology struct{}
 
 func (missingApology) find(s *search) {
@@ -99,7 +99,7 @@ func (missingApology) find(s *search) {
 		}
 		t := e.Before.Clock(e.Deadline.Timer)
 		by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
-		if !by.IsZero() && !hasApologised(s.lastApology(e), t) && offers(s.Machine.State(e.Before.State), procedure.Apology) {
+		if by.After(s.Case.Opened) && !hasApologised(s.lastApology(e), t) && offers(s.Machine.State(e.Before.State), procedure.Apology) {
 			s.report(e, Finding{From: by, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: s.holderUntil(by, e)})
 		}
 	}
