@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -96,7 +97,9 @@ var crashStores = map[string]struct {
 	},
 }
 
-// openFastEngine returns an engine whose clock runs 3,600 times as fast as ours since start.
+const fastClock = 3600
+
+// openFastEngine returns an engine whose clock runs fastClock times as fast as ours since start.
 // Its leases are short, so that the next process need not wait for those of the killed
 // one.
 func openFastEngine(ctx context.Context, kind, db string, create bool, start time.Time) (*engine.Engine, store.Store, error) {
@@ -107,7 +110,7 @@ func openFastEngine(ctx context.Context, kind, db string, create bool, start tim
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Calendars: procedures.Calendar, Poll: 20 * time.Millisecond, Skew: -1, Lease: 100 * time.Millisecond,
 		Procedures: func(name string) ([]byte, error) { return []byte(quick[name]), nil },
-		Now:        func() time.Time { return monday.Add(3600 * time.Since(start)) },
+		Now:        func() time.Time { return monday.Add(fastClock * time.Since(start)) },
 	})
 	return e, s, err
 }
@@ -224,6 +227,11 @@ type harness struct {
 }
 
 func newHarness(t *testing.T, kind string) *harness {
+	// A commit takes real time, so the audit must allow it five real minutes. No such test is parallel.
+	usual := replay.ClockTolerance
+	replay.ClockTolerance = 5 * time.Minute * fastClock
+	t.Cleanup(func() { replay.ClockTolerance = usual })
+
 	h := &harness{t: t, kind: kind, db: crashStores[kind].fresh(t), start: time.Now(), acked: map[uuid.UUID]string{}}
 	e, s, err := openFastEngine(t.Context(), kind, h.db, true, h.start)
 	if err != nil {

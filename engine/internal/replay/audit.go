@@ -203,9 +203,9 @@ func (a *audit) run() error {
 // auditStore runs the store's own check, which finds rows that belong nowhere.
 func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 
-// clockTolerance is how far the clocks of an auditor, a witness and a store's writers may differ. It
-// includes the time from dating a command to committing it.
-const clockTolerance = 5 * time.Minute
+// ClockTolerance is how far the clocks of an auditor, a witness and a store's writers may differ. It
+// includes the time from dating a command to committing it. Only a test whose clock runs fast changes it.
+var ClockTolerance = 5 * time.Minute
 
 // readClock reads what the store says of its clock and of itself.
 func (a *audit) readClock() (err error) {
@@ -228,7 +228,7 @@ func (a *audit) auditClock() error {
 	case virtual && now.Before(a.latest):
 		return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
 			"the virtual clock shows %s, which is before the latest recorded time, %s", now, a.latest))
-	case !virtual && a.latest.Sub(now) > clockTolerance:
+	case !virtual && a.latest.Sub(now) > ClockTolerance:
 		return a.discrepancy("", 0, i18n.Textf(
 			"có mục ghi lúc %s, sau giờ hiện tại (%s); nếu đồng hồ máy này đúng thì mục ấy do đồng hồ sai ghi ra, và phải khôi phục bản sao lưu trước đó",
 			"an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored",

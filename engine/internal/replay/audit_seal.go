@@ -39,7 +39,7 @@ func (a *audit) readSeals() error {
 		s := heldSeal{Kept: k, survived: k.Log.N}
 		known := slices.IndexFunc(epochs, func(e register.Epoch) bool { return e.ID == k.Epoch })
 		for _, e := range slices.Backward(epochs[known+1:]) {
-			if !e.Cause.IsLoss() || !a.state.Virtual && k.Received.Sub(e.At) > clockTolerance {
+			if !e.Cause.IsLoss() || !a.state.Virtual && k.Received.Sub(e.At) > ClockTolerance {
 				continue
 			}
 			if k.Log.N > e.Position {

@@ -72,14 +72,14 @@ func (a *audit) noteTime(l *record.Leaf) error {
 	t := &a.times
 	t.passFences(l.Position)
 	t.latest = calendar.Later(t.latest, e.At)
-	isBefore := func(at time.Time) bool { return at.Sub(e.At) > clockTolerance }
+	isBefore := func(at time.Time) bool { return at.Sub(e.At) > ClockTolerance }
 	if t.first != nil || e.Command == "" && !e.ByOfficer() && e.Actor != casefile.Applicant {
 		return nil
 	}
 	if t.seal != nil && isBefore(t.seal.Received) {
 		t.first = a.backdated(a.entryDiscrepancy(l, i18n.Text{}), e.At, t.seal, func(s *heldSeal) bool { return s.lostLog == 0 && s.Log.N >= l.Position })
 	}
-	if s := a.brokenSealOver(l.Position); t.first == nil && s != nil && e.At.Sub(s.Received) > clockTolerance {
+	if s := a.brokenSealOver(l.Position); t.first == nil && s != nil && e.At.Sub(s.Received) > ClockTolerance {
 		t.first = failed(view.CheckSealLog, a.sealDiscrepancy(a.entryDiscrepancy(l, i18n.Textf(
 			"đề lúc %s và được khai là còn lại sau khi khôi phục, nhưng vị trí ấy đã có mục khác từ trước",
 			"it is dated %s and said to have survived a restore, but another entry had its position before", minute(e.At))), s, s, nil))
@@ -133,7 +133,7 @@ func (a *audit) auditTimes() error {
 		if s.lostRegister > 0 || s.Register.N >= int64(len(a.records)) {
 			continue
 		}
-		if r := &a.records[s.Register.N]; s.Received.Sub(r.At) > clockTolerance { // later records are no older
+		if r := &a.records[s.Register.N]; s.Received.Sub(r.At) > ClockTolerance { // later records are no older
 			return a.backdated(a.discrepancy("", r.Position, i18n.Text{}), r.At, s, func(s *heldSeal) bool { return s.Register.N >= r.Position })
 		}
 	}
