@@ -110,22 +110,20 @@ func (e *Engine) explainOccupied(ctx context.Context, backup store.Store, occupi
 	if isStale {
 		refusal = newError(ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
 	}
-	reopenVI := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi, hoặc chạy motcua epoch begin --district " + name +
-		"; việc đã làm ở nơi kia phải nhập lại"
-	reopenEN := "restore the file that this database wrote when the ward left, or run motcua epoch begin --district " + name +
-		"; what was done in the other database must be entered again"
+	reopenVI, reopenEN := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi; việc đã làm ở nơi kia phải nhập lại",
+		"restore the file that this database wrote when the ward left; what was done in the other database must be entered again"
 	switch {
 	case isStale && state.HasLeft():
-		return refusal.withHint("dùng tệp do backup --leave ghi ở nơi địa phương đang làm việc; nếu không có thì "+reopenVI,
-			"use the file that backup --leave writes where the ward works now; failing that, "+reopenEN)
+		return refusal.withHint("dùng tệp được ghi khi địa phương rời nơi nó đang làm việc; nếu không có thì "+reopenVI,
+			"use the file that is written on leaving the database where the ward works now; failing that, "+reopenEN)
 	case state.HasLeft():
 		return refusal.withHint("để mở lại địa phương ở đây, "+reopenVI, "to open the ward here again, "+reopenEN)
 	case isStale:
 		return refusal.withHint("cứ làm việc tiếp ở đây; muốn quay về như trong tệp thì dùng cơ sở dữ liệu trống",
 			"go on working here; to go back to the state of the file, use an empty database")
 	}
-	return refusal.withHint("làm việc tiếp ở đây, đóng nơi kia bằng motcua backup --leave, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
-		"go on working here, close the other copy with motcua backup --leave, and enter its work again; to keep the file's copy instead, use an empty database")
+	return refusal.withHint("làm việc tiếp ở đây, cho địa phương rời nơi kia, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
+		"go on working here, have the ward leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
 }
 
 // continues reports whether a district's register and log in one store have the records with which they

@@ -170,7 +170,7 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 	wantOutput(t, cli.StatusBadInput, "enter its work again", "restore", "back/ward.db", "--district", movingWard, "--db", own)
 	wantOutput(t, cli.StatusBadInput, "where the ward works now", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, "", "backup", "out/again.db", "--district", movingWard, "--leave", "--db", own)
-	for _, says := range []string{"have diverged", "epoch begin --district " + movingWard} {
+	for _, says := range []string{"have diverged", "to open the ward here again"} {
 		wantOutput(t, cli.StatusBadInput, says, "restore", "out/again.db", "--district", movingWard, "--db", province)
 	}
 	wantOutput(t, 0, "open here again", "restore", "back/ward.db", "--district", movingWard, "--db", province)
