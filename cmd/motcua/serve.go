@@ -110,6 +110,7 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 		return err
 	}
 	srv.Manage = manage
+	go server.PaceCollector(ctx)
 	// A script can wait for this line. The server runs even if nobody reads it.
 	_ = s.PrintEither(started, s.Say("Đang chạy ở ", "Running at ")+started["url"]+"\n")
 	if err := srv.Run(ctx, l); err != nil {

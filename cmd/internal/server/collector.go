@@ -1,0 +1,38 @@
+package server
+
+import (
+	"context"
+	"os"
+	"runtime/debug"
+	"runtime/metrics"
+	"time"
+)
+
+// minHeapGrowth is how many bytes the heap may grow between two garbage collections, however small
+// it is. A server keeps little and allocates much, so by default it collects many times a second.
+const minHeapGrowth = 48 << 20
+
+// PaceCollector adjusts the garbage collector of the process to a server until ctx ends. It does
+// nothing if GOGC is set.
+func PaceCollector(ctx context.Context) {
+	if os.Getenv("GOGC") != "" {
+		return
+	}
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			metrics.Read(live)
+			debug.SetGCPercent(gcPercent(live[0].Value.Uint64()))
+		}
+	}
+}
+
+// gcPercent returns the GOGC for a live heap of so many bytes: from Go's default of 100 up to 400.
+func gcPercent(live uint64) int {
+	return int(min(max(100*minHeapGrowth/max(live, 1), 100), 400))
+}

@@ -1,0 +1,12 @@
+package server
+
+import "testing"
+
+// A large heap gets Go's default, so that pacing costs no more than minHeapGrowth.
+func TestOnlyASmallHeapMayGrowMore(t *testing.T) {
+	for live, want := range map[uint64]int{0: 400, 8 << 20: 400, 24 << 20: 200, 48 << 20: 100, 1 << 30: 100} {
+		if got := gcPercent(live); got != want {
+			t.Errorf("%d bytes: GOGC %d, want %d", live, got, want)
+		}
+	}
+}
