@@ -34,9 +34,9 @@ type Identity struct {
 // the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
 // confidential procedure exists only for those who work on it and for auditors; totals count it.
 //
-// A parameter named ref is a case: its id, its number, the code of a watched dossier, or the
-// end of its number, tried in that order. If several cases fit, the error is ErrInvalid and
-// lists them.
+// A parameter named ref is a case: its id, its number, its key ([Opening]), the code of a watched
+// dossier, or the end of its number, tried in that order. If several cases fit, the error is
+// ErrInvalid and lists them.
 //
 // Whatever fell due but is not written yet is projected in memory, so no answer depends on
 // whether [Engine.Run] has come by. Only a child case that is requested and not opened yet has

@@ -159,6 +159,14 @@ type Opening struct {
 	Command
 	// Procedure is the procedure's name. The case gets the version in force in the district.
 	Procedure string
+	// Key is the caller's own name for the case, such as "26/00123/FUL", or "". It is accepted
+	// wherever a number is, and compared exactly. It has up to 128 bytes of printable text, and must
+	// not be one of the district's own case numbers. It can be neither changed nor erased, so it
+	// must not be personal.
+	//
+	// A ward has one case for each key. The same opening by the same actor returns the first result,
+	// and any other is an ErrConflict. So the key replaces ID, which must be empty.
+	Key string
 	// Follows is the ref of an earlier case of the same ward that this one corrects, repeats or
 	// appeals against. It may be empty.
 	Follows string

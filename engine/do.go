@@ -23,7 +23,17 @@ import (
 // Do executes a command on a case. Whatever fell due before the command is settled first,
 // and stays committed even if the command is refused. When Do returns without an error,
 // the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
-func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err error) {
+func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
+	result, err := c.do(ctx, ref, cmd, (*call).findCaseToChange)
+	if errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil { // it was taken for an id, but may be a key
+		return c.do(ctx, ref, cmd, func(q *call, ctx context.Context, ref string) (store.Key, error) {
+			return q.findOwnCase(ctx, ref, OpCaseDo)
+		})
+	}
+	return result, err
+}
+
+func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*call, context.Context, string) (store.Key, error)) (_ Result, err error) {
 	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
 		return Result{}, err
@@ -32,7 +42,7 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (_ Result, err
 	if err != nil {
 		return Result{}, err
 	}
-	if r.key, err = q.findCaseToChange(ctx, ref); err != nil {
+	if r.key, err = find(q, ctx, ref); err != nil {
 		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeWatched && cmd.Event == Erase {
 			return q.eraseWatched(ctx, ref, r)
 		}
@@ -147,7 +157,7 @@ func checkInForce(m *procedure.Machine, today calendar.Date) error {
 }
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
-// of the command. If o.Follows is set, that case must exist. Otherwise the new case follows the
+// of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case follows the
 // applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
 // their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
 func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
@@ -167,7 +177,12 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if r.open(district, &o); o.Follows != "" {
+	if r.open(district, &o); o.Key != "" {
+		if err := q.openByKey(ctx, r); err != nil {
+			return Result{}, err
+		}
+	}
+	if o.Follows != "" {
 		if err := q.follow(ctx, r); err != nil {
 			return Result{}, err
 		}
@@ -336,6 +351,9 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once a value is erased, the two commands can no longer be compared.
 	if digest, salted := r.digest(private); digest != entry.Digest && salted == len(record.Commitments(&entry)) {
+		if r.newCase != nil && r.newCase.Key != "" {
+			return Result{}, errKeyInUse(r.newCase.Key)
+		}
 		c.config.Log.WarnContext(ctx, "a command id was reused with different content",
 			"district", r.key.District, "case", first.Case.String(), "command", r.id.String())
 		return Result{}, newError(ErrConflict,

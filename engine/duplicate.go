@@ -21,7 +21,7 @@ const maxNamesakes = 200
 // Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open cases
 // of the same procedure that have the same applicant's name or o.Applicant, whatever their case and
 // diacritics, or that were opened with a paper whose first file is the same. It leaves out those
-// whose applicant the caller may not read, and the case that o.ID has opened already. It changes
+// whose applicant the caller may not read, and the case that o.ID or o.Key has opened already. It changes
 // nothing, and only people can tell whether it is the same matter. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	ctx, q, err := c.beginCaseQuery(ctx)
@@ -37,6 +37,9 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	d, err := q.caseToOpen(ctx, r, &o)
 	if err != nil {
 		return nil, err
+	}
+	if o.Key != "" {
+		self = keyedID(d.File.District, o.Key).String()
 	}
 	return q.duplicates(ctx, d, self, r)
 }

@@ -33,7 +33,7 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 	if !c.client.isConfined {
 		scopes = slices.Compact(append(scopes, ""))
 	}
-	finders := []caseFinder{c.casesByID, c.casesByNumber, c.childrenByNumber, c.dossiersByCode}
+	finders := []caseFinder{firstOf(c.casesByID, c.casesByNumber, c.casesByKey), c.childrenByNumber, c.dossiersByCode}
 	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing ward
 	finders = append(finders, c.casesByNumberEnd)
 	if c.client.isOperator {
@@ -76,6 +76,18 @@ func (c *call) findOwnCase(ctx context.Context, ref string, op Operation) (store
 // caseFinder returns the cases that a ref names in some logs, if it is read in one way.
 type caseFinder func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error)
 
+// firstOf returns a finder that tries several, until one finds something.
+func firstOf(finders ...caseFinder) caseFinder {
+	return func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
+		for _, find := range finders {
+			if found, err := find(ctx, ref, logs); err != nil || len(found) > 0 {
+				return found, err
+			}
+		}
+		return nil, nil
+	}
+}
+
 // visibleMatches returns what a finder finds in a ward, or in all for "", and the caller may see.
 func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward string) (visible []foundCase, err error) {
 	matches, err := find(ctx, ref, func() ([]string, error) { return c.logsInScope(ctx, c.today(), ward) })
@@ -113,17 +125,22 @@ func (c *call) casesByID(ctx context.Context, ref string, logs func() ([]string,
 	if err != nil {
 		return nil, err
 	}
+	return c.existingCases(ctx, names, func(string) uuid.UUID { return id })
+}
+
+// existingCases returns the case with the id that idIn gives, of each log that has one.
+func (c *call) existingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) (found []foundCase, err error) {
 	today := c.today()
-	parts, err := node.Gather(ctx, today.node.Directory, names, func(ctx context.Context, names []string) ([]store.Row, error) {
+	parts, err := node.Gather(ctx, today.node.Directory, logs, func(ctx context.Context, names []string) ([]store.Row, error) {
 		keys := make([]store.Key, len(names))
 		for i, name := range names {
-			keys[i] = store.Key{District: name, Case: id}
+			keys[i] = store.Key{District: name, Case: idIn(name)}
 		}
 		return today.node.Rows(ctx, keys)
 	})
 	for _, row := range slices.Concat(parts...) {
 		if row.Seq > 0 {
-			found = append(found, foundCase{Key: store.Key{District: row.District, Case: id}})
+			found = append(found, foundCase{Key: store.Key{District: row.District, Case: row.Case}})
 		}
 	}
 	return found, wrap(err)

@@ -268,7 +268,11 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 	if err != nil {
 		return wrap(err)
 	}
-	s := l.addStream(district, setOf(changed))
+	keyed, err := l.withKeyed(ctx, district, nil) // summaries have no key
+	if err != nil {
+		return err
+	}
+	s := l.addStream(district, setOf(slices.Concat(changed, keyed)))
 	if l.order == store.ByDue && s.Status == store.AnyStatus { // ended cases come last, from a stream of their own
 		ended := *s
 		s.Status, ended.Status = store.Open, store.Ended
@@ -284,7 +288,7 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 		changed, needsCheck = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] }), false
 	}
 	before := len(l.loaded)
-	err = l.collectByID(ctx, district, changed)
+	err = l.collectByID(ctx, district, store.Distinct(append(changed, keyed...), len(changed)+len(keyed)))
 	for i := before; i < len(l.loaded); i++ {
 		l.loaded[i].needsTextCheck = needsCheck
 	}

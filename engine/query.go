@@ -14,9 +14,9 @@ import (
 
 // Query selects and orders cases. An empty field selects all.
 type Query struct {
-	// Text finds cases by a number or its end, by the beginning or end of the applicant's
+	// Text finds cases by a key, by a number or its end, by the beginning or end of the applicant's
 	// name without diacritics, or by an identity or telephone number. A case whose personal
-	// values the caller may not read is found only by its number. Mine selects the work of an
+	// values the caller may not read is found only by its key or number. Mine selects the work of an
 	// officer, and overrides Text, IDs and Between.
 	Text string
 	Mine string

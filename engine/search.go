@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -35,6 +36,9 @@ func (l *lister) collectByText(ctx context.Context, district string) error {
 	if len(ids) > l.directBudget { // a common name
 		l.directBudget = 0
 		return l.collectFromSummaries(ctx, district)
+	}
+	if ids, err = l.withKeyed(ctx, district, ids); err != nil {
+		return err
 	}
 	before := len(l.loaded)
 	err = l.collectProjected(ctx, district, ids)
@@ -85,12 +89,15 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 	return ids, nil
 }
 
-// matchesNumber reports whether the text finds a case by its number, code or id, which are public.
+// matchesNumber reports whether the text finds a case by its number, key, code or id, which are public.
 func (l *lister) matchesNumber(c *view.ListedCase) bool {
 	if c.Watched != nil {
 		return l.matchesCode(c.ID)
 	}
 	text := strings.TrimSpace(l.q.Text)
+	if c.Key != "" && c.Key == norm.NFC.String(text) {
+		return true
+	}
 	if id, err := uuid.Parse(text); err == nil {
 		return c.ID == id.String()
 	}

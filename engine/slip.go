@@ -97,7 +97,8 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 // that is open to the public must limit the attempts for each [ReceiptKey], as package access does.
 //
 // The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
-// any spaces and dashes, and without the office's code if only one office has such a number.
+// any spaces and dashes, and without the office's code if only one office has such a number. The
+// case's key will do as well, if only one office has it.
 func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
 	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
 	if err != nil {
@@ -156,10 +157,15 @@ func ReceiptKey(number string) string {
 // numberLabels are what people copy from before a number, folded.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 
-// casesOnReceipt returns the cases that a typed number names. Without the office's code it must
+// casesOnReceipt returns the cases that a typed number or key names. Without the office's code it must
 // name only one, or a single guess would try the letters of many cases.
 func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, error) {
 	found, err := c.visibleMatches(ctx, c.casesByNumber, strings.TrimSpace(typed), "")
+	if err == nil && len(found) == 0 {
+		if found, err = c.visibleMatches(ctx, c.casesByKey, strings.TrimSpace(typed), ""); len(found) > 1 {
+			found = nil
+		}
+	}
 	office, end := splitReceiptNumber(typed)
 	if err != nil || len(found) > 0 || len(end) < len("2612010001") {
 		return found, err

@@ -23,7 +23,7 @@ type casePage struct {
 	Notice                   *banner
 	Name, Number             string
 	Applicant, Phone         string // Phone is that of a watched dossier, which has no Values
-	Received                 string
+	Key, Received            string
 	Holder, Officer, Duty    string
 	WaitsFor                 string // applicant, office, date or suspended; "" if the holder has to act
 	Due, Left, Wait          string
@@ -113,7 +113,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	cal, now, holder := c.Calendar, c.AsOf.At, deref(c.Holder)
 	p := casePage{
-		Name: c.Heading(), Number: watch.Number(c.Number), Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
+		Name: c.Heading(), Number: watch.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
 		Duty: view.Uncapitalise(deref(c.Duty)), Wait: view.Uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
 		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),

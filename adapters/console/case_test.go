@@ -321,3 +321,17 @@ func (act *fixture) benchmark(b *testing.B, officer, address string) {
 		act.ServeHTTP(&httptest.ResponseRecorder{}, r)
 	}
 }
+
+func TestACaseIsFoundByItsKey(t *testing.T) {
+	p := newFixture(t)
+	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{
+		Procedure: "permit", Key: "26/001/FUL", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê An"}},
+	})
+	p.check(err)
+	p.expect(p.get("an", "/cases/26%2F001%2FFUL"), http.StatusOK, "26/001/FUL", "Lê An")
+	for from, want := range map[string]string{"/find?q=26/001/FUL": "/cases/" + opened.Number, "/cases/26%2F001%2FFUL?lang=en": "/cases/26%2F001%2FFUL"} {
+		if to := p.get("an", from).Header().Get("Location"); to != want {
+			t.Errorf("%s leads to %q", from, to)
+		}
+	}
+}

@@ -115,6 +115,11 @@ func buildURL(path string, q url.Values) string {
 	return (&url.URL{Path: path, RawQuery: q.Encode()}).String()
 }
 
+// withQuery returns the address of a request with another query. An escaped slash stays escaped.
+func withQuery(r *http.Request, q url.Values) string {
+	return (&url.URL{Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: q.Encode()}).String()
+}
+
 // Cookie lifetimes in seconds.
 const (
 	aboutAYear      = 1 << 25
@@ -151,7 +156,7 @@ func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	}
 	setCookie(w, "lang", string(parseLang(q.Get("lang"))), "/", aboutAYear)
 	q.Del("lang")
-	http.Redirect(w, r, buildURL(r.URL.Path, q), http.StatusSeeOther)
+	http.Redirect(w, r, withQuery(r, q), http.StatusSeeOther)
 	return true
 }
 
@@ -162,5 +167,5 @@ func (req *request) otherLanguageURL(q url.Values) string {
 		other = i18n.VI
 	}
 	q.Set("lang", string(other))
-	return buildURL(req.r.URL.Path, q)
+	return withQuery(req.r, q)
 }

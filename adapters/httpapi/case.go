@@ -112,7 +112,7 @@ func (c *call) listCases(in *struct {
 
 func (c *call) searchCases(in *struct {
 	ListParams
-	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"The end of a case number; or a name (without diacritics), ID number or phone number, for cases whose personal values the caller may see" example:"nguyen van a"`
+	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"A key, or the end of a case number; or a name (without diacritics), ID number or phone number, for cases whose personal values the caller may see" example:"nguyen van a"`
 }) (doc view.Cases, err error) {
 	return c.queryCases(&in.ListParams, engine.Query{Text: in.Text})
 }

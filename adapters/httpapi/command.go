@@ -28,7 +28,8 @@ type Form struct {
 type Opening struct {
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
-	Follows   string `json:"follows,omitempty" maxLength:"64" doc:"The case that this one corrects, repeats or appeals against"`
+	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own name for the case, accepted wherever its number is. It must not be personal. The same opening with the same key returns its first response, so Idempotency-Key is not used"`
+	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The case that this one corrects, repeats or appeals against"`
 	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
 	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the dossier was taken on paper, if that was earlier. It needs the value reason, and a head confirms it"`
 	Form
@@ -69,8 +70,11 @@ func (f *Form) command(event, key string) engine.Command {
 }
 
 // opening returns the engine's command that opens the case.
-func (o *Opening) opening(key string) engine.Opening {
-	return engine.Opening{Command: o.command("", key), Procedure: o.Procedure, Follows: o.Follows, Applicant: o.Applicant, Received: o.Received}
+func (o *Opening) opening(id string) engine.Opening {
+	if o.Key != "" { // many clients send an Idempotency-Key with every request
+		id = ""
+	}
+	return engine.Opening{Command: o.command("", id), Procedure: o.Procedure, Key: o.Key, Follows: o.Follows, Applicant: o.Applicant, Received: o.Received}
 }
 
 func (c *call) openCase(in *struct {

@@ -130,7 +130,7 @@ type DistrictParam struct {
 
 // CaseParam is embedded in the input of operations with {case} in their path.
 type CaseParam struct {
-	Case string `path:"case" maxLength:"64" doc:"The number of a case or its end, its id, or its code in an official system" example:"000.00.16.H29-261116-0001"`
+	Case string `path:"case" maxLength:"128" doc:"The number of a case or its end, its id, its key (a slash as %2F), or its code in an official system" example:"000.00.16.H29-261116-0001"`
 }
 
 // rewind makes the client read a case as it was after a journal entry. Entry 0 changes nothing.

@@ -117,7 +117,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 // route dispatches a request. It handles misses itself, because the mux would report
 // them in plain text and would redirect a path that is not clean.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
-	if path.Clean(r.URL.Path) != r.URL.Path {
+	if escaped := r.URL.EscapedPath(); path.Clean(escaped) != escaped { // a key may have slashes of its own
 		s.reject(w, r, web.CodeNoRoute)
 		return
 	}

@@ -24,7 +24,7 @@ func caseCmd(a *app) *cobra.Command {
 
 func caseOpenCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
-	var follows, applicant, received string
+	var key, follows, applicant, received string
 	c := &cobra.Command{
 		Use:     "open PROCEDURE",
 		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
@@ -38,7 +38,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			o := engine.Opening{Command: f.Command, Procedure: name, Follows: follows, Applicant: applicant, Received: received}
+			o := engine.Opening{Command: f.Command, Procedure: name, Key: key, Follows: follows, Applicant: applicant, Received: received}
 			if received != "" {
 				s.printReceiptPreview(ctx, o)
 			}
@@ -48,6 +48,8 @@ func caseOpenCmd(a *app) *cobra.Command {
 	}
 	f.add(a, c)
 	addReceivedFlag(a, c, &received)
+	a.Flags(c).Add(&key, "--key KEY", "mã tham chiếu của hệ thống khác, dùng thay được mã hồ sơ; mỗi mã chỉ có một hồ sơ",
+		"Give the case your own key, which works like its number; one key opens one case")
 	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier one that it follows")
 	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
 		"Identify the applicant, ideally with an identity number (stored as personal data)")

@@ -168,7 +168,7 @@ func (c *Case) applyOpening(e *Entry) {
 	o := e.Opening
 	c.ID, c.District = o.Case, o.District
 	c.Procedure, c.Version, c.Identity, c.Wording = o.Procedure, o.Version, o.Identity, o.Wording
-	c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
+	c.Key, c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
 	c.fold.excluded = slices.AppendSeq(c.fold.excluded[:0], strings.FieldsSeq(o.Predecessor.Excluded))
 	c.Opened, c.Arrived, c.Calendar = e.At, e.At, e.Calendar

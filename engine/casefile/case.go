@@ -10,9 +10,10 @@ import (
 
 // Case is one run of a procedure: the fold of its journal by Apply. Callers may read it, but
 // only Apply changes it. Lists are sorted by name unless noted. Before the opening only ID,
-// District, Applicant, Parent, Follows and Predecessor are set.
+// District, Key, Applicant, Parent, Follows and Predecessor are set.
 type Case struct {
 	ID, District string
+	Key          string // the caller's own name for the case, or ""
 	Procedure    string
 	Version      int
 	Identity     string

@@ -178,6 +178,7 @@ func (c *codec) opening(at **Opening) {
 	str(c, 10, &o.Follows)
 	c.tightened(11, &o.Tightened)
 	c.predecessor(12, &o.Predecessor)
+	str(c, 13, &o.Key)
 }
 
 func (c *codec) question(q *Question) {
@@ -438,6 +439,7 @@ func (c *codec) caseFields(x *Case) {
 		c.end()
 	}
 	num(c, 39, &x.Items)
+	str(c, 45, &x.Key)
 }
 
 func (c *codec) timer(t *Timer) {

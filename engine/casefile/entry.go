@@ -118,6 +118,7 @@ type Opening struct {
 	Follows     string  // the case that this one corrects, repeats or appeals
 	Tightened   []TightenedLimit
 	Predecessor Predecessor
+	Key         string // the caller's own name for the case, or ""
 }
 
 // CaseRef refers to a case in a district. The zero value refers to none.

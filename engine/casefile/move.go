@@ -215,7 +215,7 @@ func (d *decider) makeOpening(e *Entry) {
 		d.c.Predecessor.Receipt = time.Time{}
 	}
 	e.Opening = &Opening{
-		Case: d.c.ID, District: d.c.District,
+		Case: d.c.ID, District: d.c.District, Key: d.c.Key,
 		Procedure: d.m.Name, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording,
 		Applicant: d.c.Applicant, Parent: d.c.Parent, Follows: d.c.Follows, Predecessor: d.c.Predecessor,
 		Tightened: d.tightenedLimits(),

@@ -46,6 +46,8 @@ type Case struct {
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`
+	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
+	Key string `json:"key,omitempty"`
 	// Subject is what the case is about: its field named subject, unless that is personal. It is
 	// omitted if there is none.
 	Subject string `json:"subject,omitempty"`

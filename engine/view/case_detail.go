@@ -174,6 +174,9 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 	}
 	p.Line("%s — %s (%s)", v.Number, v.Title, v.DistrictTitle)
 	rows := v.summaryRows(&p)
+	if v.Key != "" {
+		rows = append(rows, []string{p.Say("Mã tham chiếu:", "Key:"), v.Key})
+	}
 	if v.Applicant != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}

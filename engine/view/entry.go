@@ -133,6 +133,8 @@ type Event struct {
 	Procedure string `json:"procedure"` // the name of the case's procedure
 	Title     string `json:"title"`     // the title of that procedure
 	Entry     Entry  `json:"entry"`     // the entry, as the case's journal has it
+	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
+	Key string `json:"key,omitempty"`
 
 	// IsConfidential reports that the event must not be passed on to another caller.
 	IsConfidential bool `json:"-"`

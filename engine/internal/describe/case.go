@@ -55,7 +55,7 @@ var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no
 func (c *Case) Summary() view.Case {
 	f, cal, status := c.File, c.Calendar(), casefile.StatusOf(c.Machine, c.File)
 	doc := view.Case{
-		Number: c.Number, ID: f.ID, Procedure: f.Procedure, Version: f.Version, Title: c.Machine.Title.In(c.Lang),
+		Number: c.Number, ID: f.ID, Key: f.Key, Procedure: f.Procedure, Version: f.Version, Title: c.Machine.Title.In(c.Lang),
 		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
 		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, At: f.At, Opened: f.Opened,
 		Received: timeOrNull(f.Received()), Offset: cal.Offset(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),

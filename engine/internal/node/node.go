@@ -159,6 +159,9 @@ func ParseID(text string) uuid.UUID {
 	return deriveID("id", text)
 }
 
+// KeyID returns the id of the case that a caller's key names in a district.
+func KeyID(district, key string) uuid.UUID { return deriveID("key", district, key) }
+
 // maxParallelCases is how many cases of a district are delivered or corrected at a time,
 // so that one commit serves many.
 const maxParallelCases = 256

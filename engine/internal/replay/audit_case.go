@@ -171,7 +171,7 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	if ca.m = ca.machines[o.Identity]; ca.m == nil {
 		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
-	ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
+	ca.c.Key, ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
 	return ca.auditPredecessor(o)
 }
 

@@ -1,0 +1,131 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// maxKeyLength is the most bytes of Opening.Key.
+const maxKeyLength = 128
+
+// isKey reports whether a text has the form of Opening.Key.
+func isKey(text string) bool {
+	return len(text) <= maxKeyLength && utf8.ValidString(text) && text == strings.TrimSpace(text) &&
+		!strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) &&
+		strings.ContainsFunc(text, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+}
+
+// keyedID returns the id of the case that has a key in a district's log. So no index is needed, and
+// the store refuses a second case as it refuses any repeated command.
+func keyedID(district, key string) uuid.UUID { return node.KeyID(district, norm.NFC.String(key)) }
+
+// casesByKey finds the cases that were opened with ref as their key.
+func (c *call) casesByKey(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
+	if !isKey(ref) {
+		return nil, nil
+	}
+	names, err := c.visibleLogs(ctx, logs)
+	if err != nil {
+		return nil, err
+	}
+	found, err := c.existingCases(ctx, names, func(log string) uuid.UUID { return keyedID(log, ref) })
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	return found, c.unlessMissing() // a ward that does not answer may have the same key
+}
+
+// openByKey gives the opening of a request the id that its key stands for. If a district that the
+// ward continues has a case with that key, the opening goes there and becomes a replay.
+func (c *call) openByKey(ctx context.Context, r *request) error {
+	district, key := r.key.District, norm.NFC.String(r.opening.Key)
+	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
+		return err
+	}
+	logs, err := c.logs(ctx, district)
+	if err != nil {
+		return err
+	}
+	if len(logs) > 1 {
+		found, err := c.existingCases(ctx, logs, func(log string) uuid.UUID { return keyedID(log, key) })
+		switch {
+		case err != nil:
+			return err
+		case len(found) > 1:
+			return errKeyInUse(key)
+		case len(found) == 1:
+			district = found[0].District
+		}
+	}
+	r.id = keyedID(district, key)
+	r.open(district, r.opening)
+	r.newCase.Key = key
+	return nil
+}
+
+// checkKey returns an ErrInvalid for a malformed key, and for one that would lead to another case:
+// ids and numbers are tried first, and the ward may give out a number later.
+func (c *call) checkKey(ctx context.Context, district, key, commandID string) error {
+	switch {
+	case !isKey(key):
+		return newError(ErrInvalid, "mã tham chiếu không hợp lệ", "the key of the case is not valid").
+			withHint("dùng tối đa 128 byte ký tự in được, có chữ hoặc số, không có dấu cách ở đầu và cuối",
+				"use at most 128 bytes of printable text with a letter or digit, and no space at either end")
+	case commandID != "":
+		return newError(ErrInvalid, "lệnh tiếp nhận có cả mã tham chiếu và mã lệnh", "the opening has both a key and a command id").
+			withHint("bỏ mã lệnh; có mã tham chiếu là gửi lại được an toàn", "leave out the id; the key alone makes a retry safe")
+	}
+	state, err := c.node.Districts.Get(ctx, district)
+	if err != nil {
+		return notFound(err, noDistrict(district))
+	}
+	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
+	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
+	for _, find := range []caseFinder{c.casesByID, c.casesByNumber} {
+		found, err := c.visibleMatches(ctx, find, key, district)
+		if err != nil {
+			return err
+		}
+		isTaken = isTaken || len(found) > 0
+	}
+	if isTaken {
+		t := i18n.Textf("mã tham chiếu «%s» có thể lẫn với mã của hồ sơ khác ở đây", "the key «%s» could be the number or id of another case here", key)
+		return newError(ErrInvalid, t.VI, t.EN).withHint("thêm tiền tố riêng", "give it a prefix of your own")
+	}
+	return nil
+}
+
+// numberTail matches what follows the office's code in a case number.
+var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.\d+)*$`)
+
+func errKeyInUse(key string) error {
+	t := i18n.Textf("đã có hồ sơ mang mã tham chiếu «%s», do người khác tiếp nhận hoặc có nội dung khác",
+		"a case with the key «%s» exists, and was opened by someone else or with other content", key)
+	return newError(ErrConflict, t.VI, t.EN).withHint("xem hồ sơ ấy, hoặc dùng mã khác", "read that case, or use another key")
+}
+
+// withKeyed adds to the ids that a search found the case whose key is the text, if the district has one.
+func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID) ([]uuid.UUID, error) {
+	text := strings.TrimSpace(l.q.Text)
+	if !isKey(text) {
+		return ids, nil
+	}
+	id := keyedID(district, text)
+	rows, err := l.node.Rows(ctx, []store.Key{{District: district, Case: id}})
+	if err != nil || rows[0].Seq == 0 || slices.Contains(ids, id) {
+		return ids, wrap(err)
+	}
+	return append(ids, id), nil
+}

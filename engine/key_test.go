@@ -1,0 +1,111 @@
+package engine_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func keyed(key string) engine.Opening {
+	o := opening("")
+	o.Key, o.At = key, o.At.Add(1000)
+	return o
+}
+
+func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
+	c := virtualCity(t)
+	c.open("") // its number ends with 0001
+	an := c.As(engine.Identity{District: "ward", Officer: "an"})
+	for _, key := range []string{
+		"PP-1234567", "26/00123/FUL", "0001", "7", "ORD-260302-0001", "hồ sơ 12", "a//b/..", strings.Repeat("k", 128),
+		"0199a0f0-0000-7000-8000-000000000001",
+	} {
+		first, err := an.OpenCase(t.Context(), keyed(key))
+		must(t, err)
+		if again, err := an.OpenCase(t.Context(), keyed(key)); err != nil || !again.Replayed || again.Number != first.Number {
+			t.Errorf("%s again: %+v, %v", key, again, err)
+		}
+		other := keyed(key)
+		other.Values["size"] = "4"
+		if _, err := an.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) || !strings.Contains(err.Error(), key) {
+			t.Errorf("%s with other content: %v", key, err)
+		}
+		for _, client := range []*engine.Client{an, c.Operator()} {
+			if v, err := client.Case(t.Context(), key); err != nil || v.ID != first.Case || v.Key != key {
+				t.Errorf("%s leads to %s with key %q: %v", key, v.Number, v.Key, err)
+			}
+		}
+		if r, err := an.Do(t.Context(), key, engine.Command{Event: engine.Claim}); err != nil || r.Case != first.Case {
+			t.Errorf("%s moves %s: %v", key, r.Number, err)
+		}
+		found, err := an.Cases(t.Context(), engine.Query{Text: key})
+		if must(t, err); !slices.ContainsFunc(found.Cases, func(v view.ListedCase) bool { return v.ID == first.Case }) {
+			t.Errorf("a search for %s finds %d others", key, len(found.Cases))
+		}
+		slip, err := an.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: key})
+		must(t, err)
+		if p, err := c.Receipt(t.Context(), key, slip.Code, i18n.EN); err != nil || p.ID != first.Case {
+			t.Errorf("the public looks up %s: %v", key, err)
+		}
+		if _, err := c.As(engine.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, engine.ErrNotFound) {
+			t.Errorf("another district asks for %s: %v", key, err)
+		}
+	}
+	events, err := c.Feed(t.Context(), view.FeedID{Position: 1}, 1)
+	if must(t, err); events[0].Key != "PP-1234567" {
+		t.Errorf("event: %+v", events[0])
+	}
+	c.checkAudit()
+}
+
+func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
+	c := virtualCity(t)
+	other := c.open("")
+	for _, key := range []string{
+		other.Case, other.Number, "WARD-270101-0007", "ward-270101-0007.1", " x", "..", "a\nb", "a\u202eb", "\xff1", strings.Repeat("k", 129),
+	} {
+		if _, err := c.OpenCase(t.Context(), keyed(key)); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%q: %v", key, err)
+		}
+	}
+	both := keyed("PP-1")
+	both.ID = "1"
+	if _, err := c.OpenCase(t.Context(), both); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("with an id: %v", err)
+	}
+}
+
+func TestKeysSurviveAMerger(t *testing.T) {
+	c := virtualCity(t)
+	c.load(strings.NewReplacer("district: ward", "district: hamlet", "head: an", "head: ba", "{an:", "{ba:", "binh", "bon", "chi", "nam").Replace(ward))
+	first, err := c.OpenCase(t.Context(), keyed("PP-1"))
+	must(t, err)
+	for district, actor := range map[string]string{"ward": "an", "hamlet": "ba"} {
+		o := keyed("PP-2")
+		o.Actor = actor
+		_, err := c.Within(district).OpenCase(t.Context(), o)
+		must(t, err)
+	}
+	c.load(strings.Replace(merged, "continues: ward", "continues: [ward, hamlet]", 1))
+	city, later := c.Within("city-ward"), keyed("PP-1")
+	later.At = monday.AddDate(0, 0, 1)
+	if again, err := city.OpenCase(t.Context(), later); err != nil || !again.Replayed || again.Case != first.Case {
+		t.Errorf("opened again: %+v, %v", again, err)
+	}
+	if r, err := city.Do(t.Context(), "PP-1", engine.Command{Event: "pass", Actor: "an", At: later.At}); err != nil || r.Case != first.Case {
+		t.Errorf("moved: %+v, %v", r, err)
+	}
+	if _, err := city.Case(t.Context(), "PP-2"); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "hamlet-260302-0001") {
+		t.Errorf("a key that both had: %v", err)
+	}
+	later.Key = "PP-2"
+	if _, err := city.OpenCase(t.Context(), later); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("a third case with that key: %v", err)
+	}
+	c.checkAudit()
+}
