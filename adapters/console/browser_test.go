@@ -15,29 +15,22 @@ import (
 
 	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/internal/browsertest"
 )
 
 // browse runs Chromium on a page and returns what it printed, the messages of
 // its console among them. Without a browser the test is skipped.
 func browse(t testing.TB, page string, flags ...string) string {
 	t.Helper()
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		path, err := exec.LookPath(name)
-		if err != nil {
-			continue
-		}
-		args := append([]string{
-			"--headless", "--no-sandbox", "--disable-gpu", "--allow-file-access-from-files", "--enable-logging=stderr",
-			"--virtual-time-budget=5000", "--user-data-dir=" + t.TempDir(),
-		}, flags...)
-		out, err := exec.CommandContext(t.Context(), path, append(args, page)...).CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", path, err, out)
-		}
-		return string(out)
+	args := append([]string{
+		"--headless", "--no-sandbox", "--disable-gpu", "--allow-file-access-from-files", "--enable-logging=stderr",
+		"--virtual-time-budget=5000", "--user-data-dir=" + t.TempDir(),
+	}, flags...)
+	out, err := exec.CommandContext(t.Context(), browsertest.Chromium(t), append(args, page)...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("Chromium: %v\n%s", err, out)
 	}
-	t.Skip("SKIPPED: no Chromium here, so nobody looks at the page as a browser does")
-	return ""
+	return string(out)
 }
 
 // writePage saves a page in a temporary folder and returns its path.
@@ -180,11 +173,7 @@ func (f framed) WriteHeader(status int) {
 
 // axe-core finds no violation of WCAG 2.2 AA on any page.
 func TestConsoleIsAccessible(t *testing.T) {
-	root, err := exec.CommandContext(t.Context(), "npm", "root", "--global").Output()
-	axe := filepath.Join(strings.TrimSpace(string(root)), "axe-core", "axe.min.js")
-	if _, there := os.Stat(axe); err != nil || there != nil {
-		t.Skip("SKIPPED: nobody looks whether pages are accessible: npm install --global axe-core")
-	}
+	axe := browsertest.FromNPM(t, "axe-core", "axe.min.js")
 	p := newFixture(t)
 	number := p.fileCase("Lê Văn Tám")
 	p.fileCase("Trần Thị Nở")

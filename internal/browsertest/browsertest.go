@@ -1,0 +1,216 @@
+// Package browsertest lets a test use pages in a real Chromium as a person does: it finds buttons
+// and inputs by the words on the screen. Every method fails the test if it cannot do its work.
+//
+//	b := browsertest.Start(t)
+//	b.Open(server.URL + "/editor")
+//	b.Type("Tổng thời hạn", "3 ngày làm việc")
+//	b.Submit("Kiểm tra")
+//	b.Expect("khớp với tổng")
+//	b.Inspect("editor")
+package browsertest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+)
+
+// Browser is one tab, 1366 pixels wide, that asks for Vietnamese. It is not safe for concurrent use.
+type Browser struct {
+	t         testing.TB
+	ctx       context.Context
+	noScripts bool
+}
+
+// Chromium returns the path of the browser. It skips the test if there is none.
+func Chromium(t testing.TB) string {
+	t.Helper()
+	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
+		if path, err := exec.LookPath(name); err == nil {
+			return path
+		}
+	}
+	t.Skip("SKIPPED: no Chromium here, so nobody looks at the page as a browser does")
+	return ""
+}
+
+var npmRoot = sync.OnceValue(func() string {
+	root, _ := exec.Command("npm", "root", "--global").Output() // without npm, no file is found
+	return strings.TrimSpace(string(root))
+})
+
+// FromNPM returns the path of a file in a globally installed npm package. It skips the test if
+// there is none.
+func FromNPM(t testing.TB, name, file string) string {
+	t.Helper()
+	path := filepath.Join(npmRoot(), name, file)
+	if _, err := os.Stat(path); err != nil {
+		t.Skipf("SKIPPED: this test needs npm install --global %s", name)
+	}
+	return path
+}
+
+// patience is the longest that one action may take on a busy machine.
+const patience = time.Minute
+
+// Start starts a browser, which ends with the test. It skips the test if there is no Chromium.
+func Start(t testing.TB) *Browser {
+	t.Helper()
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(Chromium(t)), chromedp.NoSandbox, chromedp.DisableGPU,
+		chromedp.Flag("accept-lang", "vi"), chromedp.WSURLReadTimeout(patience))
+	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
+	t.Cleanup(stop)
+	ctx, closeTab := chromedp.NewContext(ctx)
+	t.Cleanup(closeTab)
+	b := &Browser{t: t, ctx: ctx}
+	b.check(chromedp.Do(ctx, chromedp.EmulateViewport(1366, 900))) // the browser lives as long as the context of its first action
+	return b
+}
+
+func (b *Browser) check(err error) {
+	b.t.Helper()
+	if err != nil {
+		b.t.Fatal(err)
+	}
+}
+
+func run[T any](b *Browser, action chromedp.Action[T]) T {
+	b.t.Helper()
+	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	defer cancel()
+	result, err := chromedp.Run(ctx, action)
+	b.check(err)
+	return result
+}
+
+// Scripts says whether the pages opened from now on run their scripts. At first they do.
+func (b *Browser) Scripts(on bool) {
+	b.t.Helper()
+	b.noScripts = !on
+	_, err := chromedp.Call(b.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: !on})
+	b.check(err)
+}
+
+// Open loads a page.
+func (b *Browser) Open(address string) {
+	b.t.Helper()
+	run(b, chromedp.Navigate(address))
+}
+
+// Eval returns the value of a JavaScript expression, or of the promise that it gives, as text.
+func (b *Browser) Eval(expression string) string {
+	b.t.Helper()
+	return run(b, chromedp.Evaluate[string]("Promise.resolve("+expression+").then(String)", chromedp.EvalAwaitPromise))
+}
+
+// Text returns the visible text of the page, with single spaces.
+func (b *Browser) Text() string {
+	b.t.Helper()
+	return strings.Join(strings.Fields(b.Eval("document.body.innerText")), " ")
+}
+
+// Expect checks that the page shows each of the texts.
+func (b *Browser) Expect(texts ...string) {
+	b.t.Helper()
+	page := b.Text()
+	for _, text := range texts {
+		if !strings.Contains(page, text) {
+			b.t.Fatalf("the page does not say %q:\n%s", text, page)
+		}
+	}
+}
+
+// The elements that a person clicks, and those that they fill in.
+const (
+	clickable = "a, button, summary, [type=checkbox], [type=radio]"
+	fillable  = "input:not([type=hidden]), textarea, select"
+)
+
+// find returns the first visible element of a kind that has this name, or else whose name begins so.
+func (b *Browser) find(kind, name string) chromedp.JSPath {
+	b.t.Helper()
+	path := fmt.Sprintf(`((name) => {
+		const all = [...document.querySelectorAll(%q)].filter((e) => e.checkVisibility())
+		const nameOf = (e) => (e.ariaLabel ?? (e.labels?.[0] ?? e).innerText).trim().replace(/\s+/g, " ")
+		return all.find((e) => nameOf(e) === name) ?? all.find((e) => nameOf(e).startsWith(name))
+	})(%q)`, kind, name)
+	if b.Eval(path) == "undefined" {
+		b.t.Fatalf("the page has nothing called %q:\n%s", name, b.Text())
+	}
+	return chromedp.JSPath(path)
+}
+
+// Click clicks something that stays on the page, such as a checkbox or the summary of a fold.
+func (b *Browser) Click(name string) {
+	b.t.Helper()
+	run(b, chromedp.Click(b.find(clickable, name)))
+}
+
+// Submit clicks a button or a link, and waits for the next page. It opens in this tab, whatever its target.
+func (b *Browser) Submit(name string) {
+	b.t.Helper()
+	element := b.find(clickable, name)
+	b.Eval(string(element) + `.closest("[target]")?.removeAttribute("target")`)
+	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	defer cancel()
+	_, err := chromedp.RunResponse(ctx, chromedp.Click(element))
+	b.check(err)
+}
+
+// Type replaces the content of the input with this label, as if the text were pasted. For a
+// select, text is the beginning of an option. For a date it is like 2026-12-31.
+func (b *Browser) Type(label, text string) {
+	b.t.Helper()
+	b.Eval(fmt.Sprintf(`((e, text) => {
+		e.focus()
+		e.value = e.options ? [...e.options].find((o) => o.text.startsWith(text)).value : text
+		for (const event of ["input", "change"]) e.dispatchEvent(new Event(event, {bubbles: true}))
+	})(%s, %q)`, b.find(fillable, label), text))
+}
+
+// Upload chooses files for the input with this label.
+func (b *Browser) Upload(label string, paths ...string) {
+	b.t.Helper()
+	run(b, chromedp.SetUploadFiles(b.find("[type=file]", label), paths))
+}
+
+// Inspect reports the [Browser.Faults] of the page as errors of the test.
+func (b *Browser) Inspect(name string) {
+	b.t.Helper()
+	for _, fault := range b.Faults(name) {
+		b.t.Errorf("%s: %s", name, fault)
+	}
+}
+
+// Faults returns what axe-core finds on the page, and whether the page is wider than a phone or a
+// desktop. If MOTCUA_TEST_PICTURES names a folder, it saves NAME-390.png and NAME-1366.png there.
+func (b *Browser) Faults(name string) (faults []string) {
+	b.t.Helper()
+	for _, width := range []int64{390, 1366} {
+		run(b, chromedp.EmulateViewport(width, 900))
+		if over := b.Eval("document.documentElement.scrollWidth - document.documentElement.clientWidth"); over != "0" {
+			faults = append(faults, fmt.Sprintf("on a screen of %d it is too wide by %s", width, over))
+		}
+		if folder := os.Getenv("MOTCUA_TEST_PICTURES"); folder != "" {
+			b.check(os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%d.png", name, width)), run(b, chromedp.FullScreenshot(100)), 0o600))
+		}
+	}
+	axe, err := os.ReadFile(FromNPM(b.t, "axe-core", "axe.min.js"))
+	b.check(err)
+	if b.noScripts { // axe needs timers
+		b.Scripts(true)
+		defer b.Scripts(false)
+	}
+	run(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
+	found := b.Eval(`axe.run({resultTypes: ["violations"]}).then((r) => r.violations.map((v) => v.id + " " + v.nodes[0].html).join("\0"))`)
+	return append(faults, strings.FieldsFunc(found, func(r rune) bool { return r == 0 })...)
+}
