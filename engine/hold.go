@@ -85,7 +85,7 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 	if hold == nil {
 		return newError(ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")
 	}
-	format := func(t time.Time) string { return view.FormatTime(t, calendar.Vietnam) }
+	format := func(t time.Time) string { return view.FormatTime(t, calendar.Vietnam.Zone()) }
 	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
 		return newError(ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
 			"the machine's clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, put it right")

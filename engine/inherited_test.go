@@ -32,7 +32,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	city, err := c.Overview(t.Context())
 	must(t, err)
 	detail := c.caseOf("ward", id)
-	want := "received " + view.FormatTime(late, detail.Offset) + ", already late at Desk (binh)"
+	want := "received " + view.FormatTime(late, detail.Zone) + ", already late at Desk (binh)"
 	for _, doc := range []interface{ Text(i18n.Lang) string }{answer, list, mine, city, detail} {
 		if text := doc.Text(i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("%T does not say %q:\n%s", doc, want, text)

@@ -50,7 +50,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if doc.Options, err = q.options(ctx, r, d); err != nil {
 		return doc, err
 	}
-	if doc.Offset = d.Calendar().Offset(); ref != "" {
+	if doc.Zone = d.Calendar().Zone(); ref != "" {
 		doc.Case, doc.IsEnded = d.File.ID, d.File.Ended()
 	} else if o.Received != "" && doc.Options[0].Possible {
 		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {

@@ -234,24 +234,23 @@ func deref[T any](p *T) (v T) {
 type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
 
 // Apply parses the bounds into q. Those without an offset are in the local time at.
-func (s DateFilters) Apply(q *Query, at calendar.Offset) (err error) {
-	read := func(text string, after time.Duration) (t time.Time) {
+func (s DateFilters) Apply(q *Query, at calendar.Zone) (err error) {
+	read := func(text string, days calendar.Date, nudge time.Duration) (t time.Time) {
 		if err == nil {
-			t, err = view.ParseBound(text, at, after)
+			t, err = view.ParseBound(text, at, days, nudge)
 		}
 		return t
 	}
-	until := func(text string, after time.Duration) time.Time {
-		t := read(text, after)
+	until := func(text string, days calendar.Date, nudge time.Duration) time.Time {
+		t := read(text, days, nudge)
 		if !t.IsZero() {
 			t = t.Add(calendar.Tick) // the bound is inclusive
 		}
 		return t
 	}
-	const day = 24 * time.Hour
-	q.Due = Span{From: read(s.DueFrom, calendar.Tick), Until: until(s.DueUntil, day)} // 24:00 belongs to the date it ends
-	q.Opened = Span{From: read(s.OpenedFrom, 0), Until: until(s.OpenedUntil, day-calendar.Tick)}
-	q.Changed = Span{From: read(s.ChangedFrom, 0), Until: until(s.ChangedUntil, day-calendar.Tick)}
+	q.Due = Span{From: read(s.DueFrom, 0, calendar.Tick), Until: until(s.DueUntil, 1, 0)} // 24:00 belongs to the date it ends
+	q.Opened = Span{From: read(s.OpenedFrom, 0, 0), Until: until(s.OpenedUntil, 1, -calendar.Tick)}
+	q.Changed = Span{From: read(s.ChangedFrom, 0, 0), Until: until(s.ChangedUntil, 1, -calendar.Tick)}
 	if err != nil {
 		return invalid(err)
 	}

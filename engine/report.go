@@ -102,7 +102,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 	s := &describe.Survey{District: d, Query: *q, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: of}
 	of.Machine = func(identity string) (*procedure.Machine, error) { return c.node.Machines.Get(ctx, identity) }
 	of.Procedure, of.Unit, of.Designed = q.Procedure, q.Unit, q.Designed
-	if s.From, s.To, err = period(q, d.Calendar().Offset(), c.now); err != nil {
+	if s.From, s.To, err = period(q, d.Calendar().Zone(), c.now); err != nil {
 		return nil, err
 	}
 	if q.Network {
@@ -136,8 +136,8 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 }
 
 // period parses the bounds of a report. It ends no later than now.
-func period(q *view.ReportQuery, local calendar.Offset, now time.Time) (from, to time.Time, err error) {
-	if from, err = view.ParseBound(q.From, local, 0); err == nil {
+func period(q *view.ReportQuery, local calendar.Zone, now time.Time) (from, to time.Time, err error) {
+	if from, err = view.ParseBound(q.From, local, 0, 0); err == nil {
 		to, err = view.ParseAsOf(q.To, local)
 	}
 	switch {

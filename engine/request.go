@@ -204,7 +204,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		}
 		if name == Stated && casefile.IsCorrection(cmd.Event) && cmd.Event != Correct {
 			var ok bool
-			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Offset()); !ok {
+			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Zone()); !ok {
 				return nil, newError(ErrInvalid, "không đọc được thời điểm đã nêu", "the stated time cannot be read").
 					withHint("viết như 2026-03-02T09:00", "write it like 2026-03-02T09:00")
 			}
@@ -245,12 +245,12 @@ func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 	in = casefile.Input{Name: name, Text: r.cmd.Values[name]}
 	f := m.Field(name)
 	if f != nil && r.cmd.Typed {
-		text, ok := r.readTyped(f.Type, in.Text, cal.Offset())
+		text, ok := r.readTyped(f.Type, in.Text, cal.Zone())
 		if in.IsUnreadable = !ok; ok {
 			in.Text = text
 		}
 	} else if f != nil && f.Type == procedure.Instant {
-		if at, ok := calendar.ParseInstant(in.Text, cal.Offset()); ok {
+		if at, ok := calendar.ParseInstant(in.Text, cal.Zone()); ok {
 			in.Text = at.Format(time.RFC3339Nano)
 		}
 	}

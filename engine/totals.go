@@ -131,13 +131,16 @@ func (e *Engine) outlineOf(ctx context.Context, d store.District) (outline, erro
 func decidedUntil(calendarJSON string) (time.Time, error) {
 	var data struct { // of a calendar.Data, whose closures take long to parse
 		Offset      calendar.Offset
+		Zone        string
+		Changes     []calendar.ClockChange
 		To          calendar.Date
 		Provisional []int
 	}
 	err := json.Unmarshal([]byte(calendarJSON), &data)
-	year, month, day := (data.To + 1).Civil()
+	end := data.To + 1
 	if len(data.Provisional) > 0 {
-		year, month, day = slices.Min(data.Provisional), time.January, 1
+		end = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
 	}
-	return time.Date(year, month, day, 0, 0, 0, 0, data.Offset.Local(time.Time{}).Location()).UTC(), err
+	local := calendar.Data{Offset: data.Offset, Zone: data.Zone, Changes: data.Changes}
+	return local.LocalZone().At(end, 0), err
 }

@@ -20,7 +20,7 @@ const shortYearReach = 5
 
 // readTyped rewrites a value that a person typed in the form that programs use. The result
 // is false if it cannot be read for certain.
-func (r *request) readTyped(t procedure.Type, typed string, local calendar.Offset) (string, bool) {
+func (r *request) readTyped(t procedure.Type, typed string, local calendar.Zone) (string, bool) {
 	plain := strings.TrimSpace(i18n.Plain(typed))
 	isCertain := func(year int) bool {
 		return strings.Contains(plain, strconv.Itoa(year)) || max(year-r.now.Year(), r.now.Year()-year) <= shortYearReach

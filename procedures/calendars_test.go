@@ -159,7 +159,7 @@ func TestWeekdays(t *testing.T) {
 }
 
 func TestNames(t *testing.T) {
-	if got := strings.Join(procedures.Calendars(), " "); got != "vietnam vietnam-2026-swap weekdays" {
+	if got := strings.Join(procedures.Calendars(), " "); got != "england vietnam vietnam-2026-swap weekdays" {
 		t.Errorf("names: %s", got)
 	}
 	for _, name := range procedures.Calendars() {

@@ -117,7 +117,7 @@ func runToEnd(t *testing.T, p Procedure) *procedure.Machine {
 		file.Roles = append(file.Roles, organisation.Binding{Role: r.Name, Units: []string{r.Name}})
 	}
 	now := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
-	office, err := (*organisation.Timeline)(nil).With(1, now.AddDate(0, -1, 0), 420, file.Facts())
+	office, err := (*organisation.Timeline)(nil).With(1, now.AddDate(0, -1, 0), calendar.Vietnam.Zone(), file.Facts())
 	must(t, err)
 	c := &casefile.Case{ID: "1", District: "d"}
 	do := func(event, actor string) {

@@ -91,7 +91,7 @@ func (p *replayPage) entryURL(entry int64) string {
 // clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in q.
 func (req *request) clientAsOf(c *view.CaseDetail, q url.Values) (*engine.Client, error) {
 	if q.Get("at") != "" {
-		at, err := view.ParseAsOf(q.Get("at"), c.Offset)
+		at, err := view.ParseAsOf(q.Get("at"), c.Zone)
 		if err != nil {
 			return nil, badDate(q.Get("at"))
 		}

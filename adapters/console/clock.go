@@ -35,7 +35,7 @@ func (req *request) confirmClock() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Offset())
+	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Zone())
 	if err == nil {
 		_, err = req.client.ConfirmClock(req.ctx(), stated, req.BackUp)
 	}

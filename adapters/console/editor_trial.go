@@ -175,7 +175,7 @@ func (t *trialRun) applyStep(step url.Values) error {
 	if err != nil {
 		return err
 	}
-	if at, ok := calendar.ParseInstant(step.Get("at"), t.cal.Offset()); ok && at.After(now) {
+	if at, ok := calendar.ParseInstant(step.Get("at"), t.cal.Zone()); ok && at.After(now) {
 		if err := t.trial.Advance(t.ctx(), at); err != nil {
 			return err
 		}

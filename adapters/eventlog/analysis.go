@@ -194,9 +194,9 @@ type AnalysisOptions struct {
 	MinEdge   int  // the fewest handovers of an edge in components; default 1
 	// Calendar, if set, adds working time to the figures.
 	Calendar *calendar.Calendar
-	Local    calendar.Offset // for times without an offset
-	Deadline string          // the attribute with the due; "case:" selects one of the case
-	Only     *string         // if set, the only case to analyse, in detail
+	Local    calendar.Zone // for times without an offset
+	Deadline string        // the attribute with the due; "case:" selects one of the case
+	Only     *string       // if set, the only case to analyse, in detail
 	// Row, if set, is called for each case and each rule; r is the rule's index in Units.
 	Row func(r int, row CaseRow) error
 	// Finding, if set, is called with what the Indicators find in each case, ordered by rule

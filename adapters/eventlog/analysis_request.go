@@ -64,7 +64,7 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 	o.Activity, o.Instant, o.Lifecycle, o.Transitions, o.Deadline = m.Activity, m.Instant, m.Lifecycle, m.Transitions, m.Deadline
 	o.Units = r.UnitRules()
 	if m.Offset != nil {
-		o.Local = *m.Offset
+		o.Local = m.Offset.Zone()
 	}
 	if r.ActivityKey != "" {
 		o.Activity = []string{r.ActivityKey}
@@ -130,7 +130,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	if r.Only != nil && f.Cases == 0 {
 		return AnalysisPage{}, i18n.NewError("nhật ký không có hồ sơ %q", "the log has no case %q", *r.Only)
 	}
-	return AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Offset: o.Local, Office: o.Calendar.Offset()}, nil
+	return AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Assumed: o.Local, Office: o.Calendar.Zone()}, nil
 }
 
 // DrawThread draws the path of the case r.Only through the units of the first rule. p is the result of Analyse.

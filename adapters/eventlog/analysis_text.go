@@ -17,8 +17,8 @@ type AnalysisPage struct {
 	Top       int           `json:"-"` // the most lines of a list
 	Missing   MissingPolicy `json:"-"` // as in AnalysisOptions
 	FileOrder bool          `json:"-"`
-	// Offset was assumed for times without one. Office is the calendar's offset.
-	Offset, Office calendar.Offset `json:"-"`
+	// Assumed is the zone of times without an offset. Office is the calendar's.
+	Assumed, Office calendar.Zone `json:"-"`
 }
 
 // figuresPrinter writes figures in one language.
@@ -63,7 +63,7 @@ func (t *figuresPrinter) log() {
 	}
 	if f.Times.Local {
 		t.Line("  %s", fmt.Sprintf(t.Say("giờ làm việc: thời điểm không ghi múi giờ tính là %s, giờ cơ quan là %s (offset trong --map nói khác)",
-			"working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)"), t.Offset, t.Office))
+			"working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)"), t.Assumed, t.Office))
 	}
 	note(f.Orphans, "sự kiện ngoài hồ sơ, không tính", "events outside any case, not counted")
 	note(f.LeftOut, "sự kiện thuộc chuyển tiếp khác, không tính", "events of other transitions, not counted")

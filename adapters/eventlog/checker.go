@@ -336,7 +336,7 @@ func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 		f.Roles = append(f.Roles, organisation.Binding{Role: r.Name, Units: []string{r.Name}})
 	}
 	var empty *organisation.Timeline
-	return empty.With(1, time.Time{}, 0, f.Facts())
+	return empty.With(1, time.Time{}, calendar.Zone{}, f.Facts())
 }
 
 // resumeRoles returns the roles that may end the current suspension.

@@ -15,14 +15,14 @@ import (
 )
 
 // CheckConformance runs each case of an XES log through a procedure and reports the deviations. The mapping must have
-// passed Check. Times without an offset take that of the calendar. An unreadable log gives an [*Error].
+// passed Check. Times without an offset are local to the calendar. An unreadable log gives an [*Error].
 func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping, cal *calendar.Calendar) (Conformance, error) {
 	checker, err := newChecker(p, cal, m.NeedNames())
 	if err != nil {
 		return Conformance{}, err
 	}
-	m.Offset = new(cal.Offset())
-	reader, translator := NewXESReader(r, Options{Offset: m.Offset}), newTranslator(&m, p)
+	m.zone = new(cal.Zone())
+	reader, translator := NewXESReader(r, Options{Zone: m.zone}), newTranslator(&m, p)
 	for trace, err := range reader.Traces() {
 		if err != nil {
 			return Conformance{}, err
@@ -91,7 +91,7 @@ func (t *translator) retime(trace *Trace) {
 	}
 	for i := range trace.Events {
 		a, _ := lookup(trace, &trace.Events[i], t.m.Instant)
-		trace.Events[i].At, _ = a.Time(t.m.Offset)
+		trace.Events[i].At, _ = a.Time(t.m.zone)
 	}
 }
 
@@ -202,14 +202,14 @@ func (t *translator) value(f *procedure.Field, a Attribute) string {
 			return strconv.FormatBool(b)
 		}
 	case procedure.Date:
-		if at, ok := a.Time(t.m.Offset); ok {
-			if t.m.Offset != nil {
-				at = at.Add(time.Duration(*t.m.Offset) * time.Minute)
+		if at, ok := a.Time(t.m.zone); ok {
+			if t.m.zone != nil {
+				at = t.m.zone.Local(at)
 			}
 			return at.Format(time.DateOnly)
 		}
 	case procedure.Instant:
-		if at, ok := a.Time(t.m.Offset); ok {
+		if at, ok := a.Time(t.m.zone); ok {
 			return at.Format(time.RFC3339Nano)
 		}
 	}

@@ -91,7 +91,7 @@ func (r *Conformance) Total() int {
 func newConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r checkReport) Conformance {
 	out := Conformance{
 		File: file, Procedure: p.Name, Version: p.Version, Identity: p.Identity,
-		Calendar: cal.Version(), Offset: cal.Offset().String(),
+		Calendar: cal.Version(), Offset: cal.Zone().String(),
 		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
 		Deviations: append([]Deviation{}, r.Deviations...), Unmapped: append([]UnmappedActivity{}, r.Unmapped...), States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
 		OutsideCalendar: r.OutsideCalendar, WithoutInstant: r.Undated,

@@ -266,7 +266,7 @@ func (s *csvReader) assemble(c int) error {
 				t.Attrs = append(t.Attrs, Attribute{Key: own, Text: row[i]})
 			}
 			if !s.o.SkipTimes && key == s.timeKey {
-				e.At, _ = parseTime(row[i], s.o.Offset)
+				e.At, _ = parseTime(row[i], s.o.Zone)
 			}
 		}
 		t.Events = append(t.Events, e)

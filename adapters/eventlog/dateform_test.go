@@ -42,7 +42,7 @@ func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 			want = append(want, at)
 			fmt.Fprintf(&b, "1%s%s%s", comma, at.Format(layout), end)
 		}
-		traces, log, err := openAll(strings.NewReader(b.String()), "log.csv", Options{Offset: new(calendar.Offset)})
+		traces, log, err := openAll(strings.NewReader(b.String()), "log.csv", Options{Zone: new(calendar.Zone)})
 		if err != nil {
 			t.Fatalf("%v\n%s", err, b.String())
 		}

@@ -16,8 +16,8 @@ var (
 
 // parseTime is ParseInstant with a time.Time result. If local is nil, a text without an
 // offset gives errZone.
-func parseTime(s string, local *calendar.Offset) (time.Time, error) {
-	var o calendar.Offset
+func parseTime(s string, local *calendar.Zone) (time.Time, error) {
+	var o calendar.Zone
 	if local != nil {
 		o = *local
 	}
@@ -38,7 +38,7 @@ func HasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:
 // accepts RFC 3339 with T or a space before the time, a fraction of up to nine digits,
 // and an offset written Z, +01:00 or +0100. Without an offset the time is local.
 // Anything finer than a microsecond is truncated.
-func ParseInstant(s string, local calendar.Offset) (micros int64, ok bool) {
+func ParseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 	const whole = len("2026-03-02T08:30:00")
 	if len(s) < whole || s[10] == 't' || s[16] != ':' || s[len(s)-1] == 'z' {
 		return 0, false
@@ -140,7 +140,7 @@ func (o DateOrder) reformat(s string) (string, bool) {
 	}
 	two := func(s string) string { return "00"[min(len(s), 2):] + s }
 	text := year + "-" + two(month) + "-" + two(day) + "T" + two(hour) + ":" + two(minute) + ":" + two(whole) + part + zone
-	_, ok := ParseInstant(text, 0)
+	_, ok := ParseInstant(text, calendar.Zone{})
 	return text, ok
 }
 
@@ -194,7 +194,7 @@ func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
 
 // normalise is reformat with a fast path for text that is already in the standard form.
 func (o DateOrder) normalise(text string) (string, bool) {
-	if _, ok := ParseInstant(text, 0); ok && o == "" {
+	if _, ok := ParseInstant(text, calendar.Zone{}); ok && o == "" {
 		return text, true
 	}
 	return o.reformat(text)

@@ -41,19 +41,19 @@ func TestInstant(t *testing.T) {
 		{"11/10/2011 13:45:40", ""},
 		{"", ""},
 	} {
-		micros, ok := ParseInstant(c.text, 0)
+		micros, ok := ParseInstant(c.text, calendar.Zone{})
 		if got := time.UnixMicro(micros).UTC().Format(time.RFC3339Nano); ok != (c.want != "") || ok && got != c.want {
 			t.Errorf("%q: %s %v, want %q", c.text, got, ok, c.want)
 		}
 	}
-	if micros, _ := ParseInstant("1970-01-01T07:00:00", 7*60); micros != 0 {
+	if micros, _ := ParseInstant("1970-01-01T07:00:00", calendar.Vietnam.Zone()); micros != 0 {
 		t.Errorf("local time: %d", micros)
 	}
 }
 
 // A time without an offset is read in the given zone, or refused if there is none.
 func TestTimesInAZone(t *testing.T) {
-	home := calendar.Offset(7 * 60)
+	home := calendar.Vietnam.Zone()
 	at, err := parseTime("2011-10-11T13:45:40.5", &home)
 	if err != nil || at.Format(time.RFC3339Nano) != "2011-10-11T06:45:40.5Z" {
 		t.Error(at, err)
@@ -73,7 +73,7 @@ func TestInstantReadsWhatIsWritten(t *testing.T) {
 		at := time.Unix(rapid.Int64Range(-62135500000, 253402200000).Draw(t, "seconds"), rapid.Int64Range(0, 999_999_999).Draw(t, "nanos")).In(zone)
 		layout := rapid.SampledFrom([]string{time.RFC3339Nano, "2006-01-02 15:04:05.000000000-0700"}).Draw(t, "layout")
 		text := at.Format(layout)
-		if micros, ok := ParseInstant(text, 0); !ok || micros != at.UnixMicro() {
+		if micros, ok := ParseInstant(text, calendar.Zone{}); !ok || micros != at.UnixMicro() {
 			t.Fatalf("%s: %d %v, want %d", text, micros, ok, at.UnixMicro())
 		}
 	})

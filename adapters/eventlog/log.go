@@ -108,8 +108,8 @@ func checkMagic(head []byte) *Error {
 // Options configure a reader. The zero value reads any XES file whose instants have an
 // offset.
 type Options struct {
-	Offset *calendar.Offset // for instants without one; if nil, they are an error
-	Limits Limits           // zero fields take the default
+	Zone   *calendar.Zone // for instants without an offset; if nil, they are an error
+	Limits Limits         // zero fields take the default
 	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
 	// is faster, but Keys still lists them.
 	Only []string

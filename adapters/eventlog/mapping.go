@@ -44,6 +44,7 @@ type Mapping struct {
 	// Deadline is the attribute with a case's due, or "".
 	Deadline string
 
+	zone      *calendar.Zone // of the calendar that checks the log
 	positions positions
 	file      string // the file name, for faults
 }
@@ -53,11 +54,11 @@ type Mapping struct {
 func (m *Mapping) LoadCalendar(name string, load func(name string) (*calendar.Calendar, error)) (*calendar.Calendar, error) {
 	m = cmp.Or(m, &Mapping{})
 	cal, err := load(cmp.Or(name, m.Calendar, "weekdays"))
-	if err != nil || m.Offset == nil || *m.Offset == cal.Offset() {
+	if err != nil || m.Offset == nil || m.Offset.Zone() == cal.Zone() {
 		return cal, err
 	}
 	d := cal.Data()
-	d.Offset = *m.Offset
+	d.Offset, d.Zone, d.Changes = *m.Offset, "", nil
 	return calendar.New(d)
 }
 

@@ -266,7 +266,7 @@ func (s *ocelReader) assemble(id string) error {
 	for i, index := range s.cases[id] {
 		e := Event{Seq: i, Attrs: s.attributes(&s.events[index])}
 		if !s.o.SkipTimes {
-			e.At, _ = parseTime(s.events[index].Time, s.o.Offset)
+			e.At, _ = parseTime(s.events[index].Time, s.o.Zone)
 		}
 		for _, a := range e.Attrs {
 			size += len(a.Key) + len(a.Text) + 64

@@ -135,7 +135,7 @@ func (a Attribute) Bool() (value, ok bool) {
 
 // Time parses the value as an instant in UTC. A value without an offset is local time,
 // or invalid if local is nil.
-func (a Attribute) Time(local *calendar.Offset) (time.Time, bool) {
+func (a Attribute) Time(local *calendar.Zone) (time.Time, bool) {
 	t, err := parseTime(strings.TrimSpace(a.Text), local)
 	return t, err == nil
 }

@@ -165,7 +165,7 @@ func (r *XESReader) readEvent() error {
 		}
 		if !r.o.SkipTimes && len(r.eventAttrs) > before && r.eventAttrs[before].Key == "time:timestamp" && e.At.IsZero() {
 			a := r.eventAttrs[before]
-			t, err := parseTime(a.Text, r.o.Offset)
+			t, err := parseTime(a.Text, r.o.Zone)
 			if err != nil && a.Kind == Date && a.Text != "" {
 				return &Error{Line: line, Col: col, text: badTime(a.Text, err).text, cause: err}
 			}

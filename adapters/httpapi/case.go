@@ -88,7 +88,7 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
 	}
-	if err := dates.Apply(&q, calendar.Vietnam); err != nil {
+	if err := dates.Apply(&q, calendar.Vietnam.Zone()); err != nil {
 		return doc, err
 	}
 	return c.within(in.District).Cases(c.ctx(), q)

@@ -121,7 +121,9 @@ type AsOfParam struct {
 	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
 }
 
-func (p *AsOfParam) instant() (time.Time, error) { return view.ParseAsOf(p.At, calendar.Vietnam) }
+func (p *AsOfParam) instant() (time.Time, error) {
+	return view.ParseAsOf(p.At, calendar.Vietnam.Zone())
+}
 
 // DistrictParam is embedded in the input of operations with {district} in their path.
 type DistrictParam struct {

@@ -114,7 +114,7 @@ func receivedUntil(seals seal.Archive, until string) (seal.Archive, error) {
 	if seals == nil {
 		return nil, cli.MissingFlag("--seals")
 	}
-	at, err := view.ParseAsOf(until, calendar.Vietnam)
+	at, err := view.ParseAsOf(until, calendar.Vietnam.Zone())
 	return seal.Until(seals, at), err
 }
 

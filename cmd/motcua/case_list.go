@@ -80,7 +80,7 @@ type listFlags struct {
 // list is the action of all three verbs. Its arguments, if any, are the text to search for.
 func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 	f.Text = strings.Join(args, " ")
-	if err := f.dates.Apply(&f.Query, calendar.Vietnam); err != nil {
+	if err := f.dates.Apply(&f.Query, calendar.Vietnam.Zone()); err != nil {
 		return err
 	}
 	err := s.within(ctx, &f.district)

@@ -35,7 +35,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 		Example: "  motcua clock confirm 2027-03-01 08:30",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
-			stated, err := view.ParseInstant(strings.Join(args, " "), calendar.Vietnam)
+			stated, err := view.ParseInstant(strings.Join(args, " "), calendar.Vietnam.Zone())
 			if err != nil {
 				return err
 			}

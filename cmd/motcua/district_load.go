@@ -83,7 +83,7 @@ func (l *districtLoad) readFiles(args []string) error {
 
 func (l *districtLoad) run(ctx context.Context, s *session) error {
 	if l.at != "" {
-		at, err := view.ParseInstant(l.at, calendar.Vietnam)
+		at, err := view.ParseInstant(l.at, calendar.Vietnam.Zone())
 		if err == nil {
 			err = s.engine.Advance(ctx, at)
 		}

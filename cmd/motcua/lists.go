@@ -36,7 +36,7 @@ func (r *listReader) readMorning(names []string, now string) (*watch.Morning, er
 	if isDate {
 		at = watch.ListTime(cal, day)
 	} else if now != "" {
-		if at, err = view.ParseInstant(now, cal.Offset()); err != nil {
+		if at, err = view.ParseInstant(now, cal.Zone()); err != nil {
 			return nil, err
 		}
 		day = cal.DateOf(at)

@@ -73,7 +73,7 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	if typed == "" {
 		return time.Time{}, nil
 	}
-	at, err := view.ParseInstant(typed, calendar.Vietnam)
+	at, err := view.ParseInstant(typed, calendar.Vietnam.Zone())
 	if err != nil {
 		return at, err
 	}

@@ -117,7 +117,7 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 // openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
 // that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
-	at, err := view.ParseAsOf(asOf, calendar.Vietnam)
+	at, err := view.ParseAsOf(asOf, calendar.Vietnam.Zone())
 	if err != nil {
 		return nil, err
 	}

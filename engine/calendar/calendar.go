@@ -33,7 +33,7 @@ type Calendar struct {
 	// named and rest are the canonical JSON up to the end of the name, and after it.
 	named, rest string
 
-	offset      int64      // µs
+	zone        Zone
 	first, last int64      // validity in days since 1970-01-01, both included
 	dayHours    []uint8    // for each day of the validity, its index in hours; 0 if closed
 	hours       [][]Span   // the distinct sets of sessions that days have
@@ -56,9 +56,12 @@ func New(d Data) (*Calendar, error) {
 	}
 	c.named, c.rest = cutName(string(canonical))
 	c.version = versionOf(&d, canonical)
-	c.offset = int64(d.Offset) * minute
+	c.zone = d.LocalZone()
 	c.first, c.last = int64(d.From), int64(d.To)
 	if err := c.buildIndex(); err != nil {
+		return nil, err
+	}
+	if err := c.checkChangesAreOutsideHours(); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -77,6 +80,7 @@ func normalise(d Data) Data {
 	d.Closures = append([]Closure(nil), d.Closures...)
 	d.Worked = append([]WorkedDay(nil), d.Worked...)
 	d.Provisional = append([]int(nil), d.Provisional...)
+	d.Changes = append([]ClockChange(nil), d.Changes...)
 	slices.SortFunc(d.Closures, func(a, b Closure) int { return cmp.Compare(a.Date, b.Date) })
 	slices.SortFunc(d.Worked, func(a, b WorkedDay) int { return cmp.Compare(a.Date, b.Date) })
 	slices.Sort(d.Provisional)
@@ -128,11 +132,11 @@ func (c *Calendar) Data() Data { return c.data }
 // JSON returns the canonical JSON of the data, which Version hashes.
 func (c *Calendar) JSON() string { return c.named + c.rest }
 
-// Offset returns the offset of local time from UTC.
-func (c *Calendar) Offset() Offset { return c.data.Offset }
+// Zone returns the calendar's local time.
+func (c *Calendar) Zone() Zone { return c.zone }
 
 // Local returns t in the calendar's local time.
-func (c *Calendar) Local(t time.Time) time.Time { return c.data.Offset.Local(t) }
+func (c *Calendar) Local(t time.Time) time.Time { return c.zone.Local(t) }
 
 // DateOf returns the local date of an instant.
 func (c *Calendar) DateOf(t time.Time) Date { return Date(dayOf(c.local(t))) }
@@ -153,12 +157,16 @@ func (c *Calendar) Hours(d Date) []Span { return c.hoursOf(int64(d)) }
 // Provisional reports whether the date is in a year whose days off are not decided yet.
 func (c *Calendar) Provisional(d Date) bool { return c.anyProvisional(int64(d), int64(d)) }
 
-// CloseOf returns the close of a date or, if the date is closed, of the next open day.
-// That is when a limit "until DATE" is due. The error is a *RangeError.
+// CloseOf returns the close of a date. For a closed date it returns that of the next open day
+// or, if dues do not roll forward, the date's 24:00. That is when a limit "until DATE" is due.
+// The error is a *RangeError.
 func (c *Calendar) CloseOf(year int, month time.Month, day int) (time.Time, error) {
 	d := int64(DateOf(year, month, day))
 	if !c.covers(d) {
 		return time.Time{}, c.rangeError()
+	}
+	if c.data.NoRollForward && c.hoursOf(d) == nil {
+		return c.Midnight(Date(d + 1)), nil
 	}
 	k := c.rankOf(d)
 	if k == len(c.open) {

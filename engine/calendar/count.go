@@ -19,7 +19,7 @@ func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time,
 	if err := l.Check(); err != nil {
 		return time.Time{}, false, err
 	}
-	r, err := c.count(l, max(l.N, 1), c.local(start), pauses, true)
+	r, err := c.count(l, max(l.N, 1), start, pauses, true)
 	return c.toInstant(r, err)
 }
 
@@ -31,7 +31,7 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 	if err := l.Check(); err != nil || n < 1 {
 		return time.Time{}, err
 	}
-	r, err := c.count(l, n, c.local(start), pauses, false)
+	r, err := c.count(l, n, start, pauses, false)
 	at, _, err := c.toInstant(r, err)
 	return at, err
 }
@@ -53,18 +53,22 @@ func (c *Calendar) toInstant(r result, err error) (time.Time, bool, error) {
 	if err != nil || r.never {
 		return time.Time{}, r.provisional, err
 	}
-	if r.at-c.offset > maxInstant {
+	if !r.isUTC {
+		r.at = c.zone.utc(r.at)
+	}
+	if r.at > maxInstant {
 		return time.Time{}, false, c.rangeError()
 	}
-	return c.instant(r.at), r.provisional, nil
+	return time.UnixMicro(r.at).UTC(), r.provisional, nil
 }
 
 // maxInstant is the end of the year 9999, the last year that RFC 3339 can express.
 const maxInstant = 253402300799_999999
 
-// result is where a count ended, in local time.
+// result is where a count ended.
 type result struct {
-	at          int64
+	at          int64 // a local instant, unless isUTC
+	isUTC       bool
 	never       bool // an open pause keeps the count from ending
 	provisional bool
 }
@@ -73,15 +77,16 @@ type result struct {
 // multiply and add.
 const maxCount = 1 << 37
 
-// count counts n units of l from the local instant start. move says whether a last date
-// that is closed moves to the next open day.
-func (c *Calendar) count(l Limit, n, start int64, pauses []Pause, move bool) (result, error) {
+// count counts n units of l from an instant. isDue says whether the result is a due, which may
+// roll forward from a closed date to the next open day.
+func (c *Calendar) count(l Limit, n int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
 	n = min(n, maxCount)
+	start := c.local(from)
 	switch l.Unit {
 	case WorkingMinute:
 		return c.countOpenTime(n*minute, start, pauses)
 	case Minute:
-		return c.countElapsed(n*minute, start, pauses), nil
+		return countElapsed(n*minute, from.UnixMicro(), pauses), nil
 	}
 	base, provisional, err := c.baseDate(l, start)
 	if err != nil {
@@ -90,9 +95,9 @@ func (c *Calendar) count(l Limit, n, start int64, pauses []Pause, move bool) (re
 	var r result
 	switch l.Unit {
 	case Day:
-		r, err = c.countDates(base, base+n, pauses, move)
+		r, err = c.countDates(base, base+n, pauses, isDue)
 	case Month:
-		r, err = c.countDates(base, addMonths(base, n), pauses, move)
+		r, err = c.countDates(base, addMonths(base, n), pauses, isDue)
 	default:
 		r, err = c.countOpenDays(base, n, pauses)
 	}
@@ -164,8 +169,8 @@ func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) 
 }
 
 // countDates finds the end of the last counted date. That is target, plus one day for
-// each date after base whose 24:00 is paused, and moved off closed dates if move is set.
-func (c *Calendar) countDates(base, target int64, pauses []Pause, move bool) (result, error) {
+// each date after base whose 24:00 is paused, and rolled forward if it is a due.
+func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		lo := max(firstEnding(c.local(pauses[i].From)), base+1)
 		if lo > target {
@@ -176,11 +181,14 @@ func (c *Calendar) countDates(base, target int64, pauses []Pause, move bool) (re
 		}
 		target += max(firstEnding(c.local(pauses[i].To))-lo, 0)
 	}
-	if !move && target <= maxInstant/day {
+	if !isDue && target <= maxInstant/day {
 		return result{at: (target + 1) * day}, nil
 	}
 	if !c.covers(target) {
 		return result{}, c.rangeError()
+	}
+	if c.data.NoRollForward {
+		return result{at: (target + 1) * day}, nil
 	}
 	d := target
 	if c.dayHours[d-c.first] == 0 {
@@ -256,20 +264,20 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 }
 
 // countElapsed finds the instant at which need microseconds have run since start,
-// ignoring the calendar.
-func (c *Calendar) countElapsed(need, start int64, pauses []Pause) result {
+// ignoring the calendar and its clocks. start is in UTC.
+func countElapsed(need, start int64, pauses []Pause) result {
 	due := start + need
 	for i := range pauses {
-		from := max(c.local(pauses[i].From), start)
+		from := max(pauses[i].From.UnixMicro(), start)
 		if from >= due {
 			break
 		}
 		if pauses[i].Open() {
 			return result{never: true}
 		}
-		due += max(c.local(pauses[i].To), from) - from
+		due += max(pauses[i].To.UnixMicro(), from) - from
 	}
-	return result{at: due}
+	return result{at: due, isUTC: true}
 }
 
 // AtPercent returns the instant of a warning at a percentage of the limit (time rule 3).
@@ -293,14 +301,14 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	case WorkingMinute:
 		r, err = c.countOpenTime(min(l.N, maxCount)*minute/100*int64(percent), c.local(start), pauses)
 	case Minute:
-		r = c.countElapsed(min(l.N, maxCount)*minute/100*int64(percent), c.local(start), pauses)
+		r = countElapsed(min(l.N, maxCount)*minute/100*int64(percent), start.UnixMicro(), pauses)
 	default:
 		hi, lo := bits.Mul64(uint64(l.N), uint64(percent))
 		n, _ := bits.Div64(hi, lo, 100)
 		if n == 0 {
 			return time.Time{}, nil
 		}
-		r, err = c.count(l, int64(n), c.local(start), pauses, false)
+		r, err = c.count(l, int64(n), start, pauses, false)
 	}
 	at, _, err := c.toInstant(r, err)
 	return at, err
@@ -315,10 +323,10 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 		return time.Time{}, err
 	}
 	at, n := c.local(due), min(l.N, maxCount)
-	d := dayOf(at)
+	d, toUTC := dayOf(at), c.zone.utc
 	switch l.Unit {
 	case Minute:
-		at -= n * minute
+		at, toUTC = due.UnixMicro()-n*minute, Zone{}.utc
 	case Day, Month:
 		if l.Unit == Month {
 			d = addMonths(d, -n)
@@ -341,10 +349,10 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	default:
 		return time.Time{}, inputError("không nhắc trước bằng «trong ngày»", "a warning before the due date cannot use «same day»")
 	}
-	if at-c.offset < minInstant {
+	if at = toUTC(at); at < minInstant {
 		return time.Time{}, c.rangeError()
 	}
-	return c.instant(at), nil
+	return time.UnixMicro(at).UTC(), nil
 }
 
 // minInstant is the beginning of the year 1, plus a day of margin for local time.

@@ -14,14 +14,20 @@ type Data struct {
 	Name        string      `json:"name"`    // "vietnam"
 	Edition     string      `json:"edition"` // of the data: "2026-09"
 	Title       i18n.Text   `json:"title"`
-	Offset      Offset      `json:"offset"`
-	From        Date        `json:"from"` // first date of the validity
-	To          Date        `json:"to"`   // last date of the validity
+	Offset      Offset      `json:"offset"` // before the first of Changes
+	From        Date        `json:"from"`   // first date of the validity
+	To          Date        `json:"to"`     // last date of the validity
 	Sessions    []Sessions  `json:"sessions"`
 	Closures    []Closure   `json:"closures,omitempty"`
 	Worked      []WorkedDay `json:"worked,omitempty"`
 	Provisional []int       `json:"provisional,omitempty"` // years not yet decided
 	Source      []string    `json:"source,omitempty"`
+	// Zone is the IANA name of the time zone, or "" for a fixed offset. Changes are its changes
+	// of offset during the validity, ascending. Only they count: the name is never looked up.
+	Zone    string        `json:"zone,omitempty"`
+	Changes []ClockChange `json:"changes,omitempty"`
+	// NoRollForward leaves a due on a closed date. Otherwise it moves to the next open day.
+	NoRollForward bool `json:"no_roll_forward,omitempty"`
 }
 
 // Sessions gives the opening hours on some days of the week, for a season or the whole year. If
@@ -57,11 +63,11 @@ type Overlay struct {
 	Closures []Closure  `json:"closures,omitempty"`
 }
 
-// Offset is the fixed offset of local time from UTC, in minutes. Its text form is
+// Offset is an offset of local time from UTC, in minutes. Its text form is
 // "+07:00".
 type Offset int
 
-// Vietnam is the offset of Viet Nam. It applies where no calendar is known.
+// Vietnam is the offset of Viet Nam.
 const Vietnam Offset = 7 * 60
 
 // Local returns t in the local time of the offset.
@@ -288,6 +294,9 @@ func checkData(d *Data) error {
 		return inputError("phạm vi của lịch phải từ một ngày đến 1000 năm", "a calendar must cover from one day to 1000 years")
 	}
 	if err := checkSessions(d.Sessions); err != nil {
+		return err
+	}
+	if err := checkChanges(d); err != nil {
 		return err
 	}
 	return checkDates(d)

@@ -129,11 +129,11 @@ func floorDiv(a, b int64) int64 {
 func floorMod(a, b int64) int64 { return a - floorDiv(a, b)*b }
 
 // ParseInstant parses a date and time with optional seconds and offset:
-// "2026-03-02T08:30", "2026-03-02T08:30:15.25Z", "2026-03-02 08:30+07:00". o is the
-// default offset. Digits past the microsecond are dropped. It returns false for any
+// "2026-03-02T08:30", "2026-03-02T08:30:15.25Z", "2026-03-02 08:30+07:00". Without an
+// offset the time is local to z. Digits past the microsecond are dropped. It returns false for any
 // other form, and outside the years 1 to 9999.
-func ParseInstant(s string, o Offset) (time.Time, bool) {
-	at, ok := ParseMicros(s, o)
+func ParseInstant(s string, z Zone) (time.Time, bool) {
+	at, ok := ParseMicros(s, z)
 	if !ok || at < minInstant-day || at > maxInstant {
 		return time.Time{}, false
 	}
@@ -144,7 +144,7 @@ func ParseInstant(s string, o Offset) (time.Time, bool) {
 // ParseMicros is like ParseInstant, but returns microseconds since 1970 and checks no
 // bounds. Logs use the year 1 for "unknown", which as a time.Time would look like the
 // zero time.
-func ParseMicros(s string, o Offset) (micros int64, ok bool) {
+func ParseMicros(s string, z Zone) (micros int64, ok bool) {
 	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
 		return 0, false
 	}
@@ -158,13 +158,15 @@ func ParseMicros(s string, o Offset) (micros int64, ok bool) {
 	case !ok:
 		return 0, false
 	case rest == "Z" || rest == "z":
-		o = 0
+		z = Zone{}
 	case rest != "":
-		if o, ok = ParseOffset(rest); !ok {
+		o, ok := ParseOffset(rest)
+		if !ok {
 			return 0, false
 		}
+		z = o.Zone()
 	}
-	return int64(d)*day + int64(clock-int(o))*minute + micro, true
+	return z.utc(int64(d)*day + int64(clock)*minute + micro), true
 }
 
 // parseSeconds consumes an optional prefix such as ":15.25" and returns it in

@@ -3,8 +3,8 @@
 // lies between two instants.
 //
 // A Calendar is immutable and indexed over its validity, so counting takes O(log years)
-// and does not allocate. Local time is a fixed offset, without a zone database. The package
-// never reads a clock or a file: package source parses calendar files, and
+// and does not allocate. A calendar holds the changes of its [Zone], so counting needs no zone
+// database. The package never reads a clock or a file: package source parses calendar files, and
 // procedures/calendars holds the data. Instants are time.Time values in UTC, truncated to
 // microseconds, and the zero time means none. All arithmetic is on integers, except in
 // package procedures, which only proposes data.
@@ -16,7 +16,8 @@
 // Legal sources: the Civil Code 2015 (Bộ luật Dân sự, BLDS), articles 144 to
 // 148, where special law is silent (145); Decree 61/2018/NĐ-CP (as kept by
 // Decree 118/2025/NĐ-CP) on the one-stop mechanism. Where the law is silent
-// the rule is motcua's own, and Unit.Source says so.
+// the rule is motcua's own, and the [Proof] says so. Proofs cite these sources
+// only in Viet Nam.
 //
 //   - The start's local date is never counted: BLDS 147(2), (3).
 //   - Working days are due at the close of the last counted open day: a
@@ -24,7 +25,9 @@
 //   - Days and weeks end at 24:00 of the last day: BLDS 148(1), (6). Months
 //     and years end on the corresponding day, or the month's last: 148(3), (4).
 //   - A last day that is closed moves the end to the next open day: 148(5).
-//   - Hours and minutes run from the very instant: 147(1).
+//     Data.NoRollForward turns this off.
+//   - Hours and minutes run from the very instant: 147(1). They elapse, whatever
+//     the clocks do.
 //   - Same day, cut-off 15:00: Civil Status Law 2014 art. 5(3), Decree
 //     23/2015/NĐ-CP art. 7; forwarding likewise, Decree 61/2018 art. 18.
 //   - After a supplement the limit runs again from zero: Decree 61/2018 art.

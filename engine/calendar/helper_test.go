@@ -15,7 +15,7 @@ func at(s string) time.Time {
 	if s == "" {
 		return time.Time{}
 	}
-	t, ok := calendar.ParseInstant(s, 7*60)
+	t, ok := calendar.ParseInstant(s, calendar.Vietnam.Zone())
 	if !ok {
 		panic("no instant: " + s)
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // Durations in microseconds, the unit of all instants inside this package. A local
-// instant counts microseconds since 1970-01-01T00:00 local time.
+// instant counts microseconds since 1970-01-01T00:00 local time; see Zone.local.
 const (
 	minute = int64(60_000_000)
 	day    = minutesPerDay * minute
@@ -89,8 +89,8 @@ func totalMinutes(spans []Span) int {
 	return sum
 }
 
-func (c *Calendar) local(t time.Time) int64       { return t.UnixMicro() + c.offset }
-func (c *Calendar) instant(local int64) time.Time { return time.UnixMicro(local - c.offset).UTC() }
+func (c *Calendar) local(t time.Time) int64       { return c.zone.local(t.UnixMicro()) }
+func (c *Calendar) instant(local int64) time.Time { return time.UnixMicro(c.zone.utc(local)).UTC() }
 func (c *Calendar) covers(d int64) bool           { return c.first <= d && d <= c.last }
 
 // rangeError returns the error of a count that leaves the validity.

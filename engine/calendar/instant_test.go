@@ -22,7 +22,7 @@ func TestParseInstant(t *testing.T) {
 		"1969-12-31T23:59:59.9999999Z":             "1969-12-31T23:59:59.999999Z",
 		"2024-02-29T00:00":                         "2024-02-28T17:00:00Z",
 	} {
-		got, ok := calendar.ParseInstant(in, 7*60)
+		got, ok := calendar.ParseInstant(in, calendar.Vietnam.Zone())
 		if !ok || got.Format(time.RFC3339Nano) != want {
 			t.Errorf("%q: %v %v, want %s", in, got, ok, want)
 		}
@@ -33,7 +33,7 @@ func TestParseInstant(t *testing.T) {
 		"2026-03-02T08:30+7", "2026-03-02T08:30+0700", "2026-03-02T08:30+24:00", "2026-03-02T08:30 Z", "2026-03-02T08:30ZZ", "2026-03-02X08:30",
 		"0000-12-31T08:00Z", "0001-01-01T00:00Z", "10000-01-01T00:00Z", "2026-03-02T08:30\n", "٢٠٢٦-03-02T08:30", "2026-03-02T08:30 Asia/Saigon", "now",
 	} {
-		if got, ok := calendar.ParseInstant(bad, 7*60); ok {
+		if got, ok := calendar.ParseInstant(bad, calendar.Vietnam.Zone()); ok {
 			t.Errorf("%q is %v, want it refused", bad, got)
 		}
 	}
@@ -44,10 +44,10 @@ func TestInstantsRoundTrip(t *testing.T) {
 		want := time.UnixMicro(rapid.Int64Range(-60e15, 250e15).Draw(t, "µs")).UTC()
 		o := rapid.IntRange(-14*60, 14*60).Draw(t, "offset")
 		zone := time.FixedZone("", o*60)
-		if got, ok := calendar.ParseInstant(want.In(zone).Format(time.RFC3339Nano), 0); !ok || got != want {
+		if got, ok := calendar.ParseInstant(want.In(zone).Format(time.RFC3339Nano), calendar.Zone{}); !ok || got != want {
 			t.Fatalf("%v with offset: %v %v", want, got, ok)
 		}
-		if got, ok := calendar.ParseInstant(want.In(zone).Format("2006-01-02T15:04:05.999999"), calendar.Offset(o)); !ok || got != want {
+		if got, ok := calendar.ParseInstant(want.In(zone).Format("2006-01-02T15:04:05.999999"), calendar.Offset(o).Zone()); !ok || got != want {
 			t.Fatalf("%v, local at %d: %v %v", want, o, got, ok)
 		}
 		if got := calendar.Truncate(want.Add(999 * time.Nanosecond)); got != want {

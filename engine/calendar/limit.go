@@ -293,13 +293,6 @@ func (u Unit) isDuration() bool { return u == WorkingMinute || u == Minute }
 // IsWorkingTime reports whether the unit counts only the time in which offices are open.
 func (u Unit) IsWorkingTime() bool { return u.Kind() == OpenDays || u == WorkingMinute }
 
-// Counting describes in one sentence how the unit is counted.
-func (u Unit) Counting() i18n.Text { return u.info().counting }
-
-// Source names the legal provisions on which the counting rests. The package comment
-// lists them all.
-func (u Unit) Source() i18n.Text { return u.info().source }
-
 // info returns the unit's row of unitInfos, which is zero for an invalid unit.
 func (u Unit) info() *unitInfo {
 	if int(u) >= len(unitInfos) {
@@ -338,15 +331,15 @@ var unitInfos = [...]unitInfo{
 	},
 	Day: {
 		name: "day", kind: Dates,
-		counting: i18n.Text{VI: "ngày: không tính ngày bắt đầu; ngày được tính khi lúc 24:00 thời hạn đang chạy; hết hạn lúc 24:00 ngày cuối, gặp ngày nghỉ thì lùi đến ngày làm việc kế tiếp",
-			EN: "days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day or, if that is a day off, on the next working day"},
+		counting: i18n.Text{VI: "ngày: không tính ngày bắt đầu; ngày được tính khi lúc 24:00 thời hạn đang chạy; hết hạn lúc 24:00 ngày cuối",
+			EN: "days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day"},
 		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 2, 3; điều 148 khoản 1, 2, 5, 6",
 			EN: "Civil Code 2015 art. 147(2), (3); art. 148(1), (2), (5), (6)"},
 	},
 	Month: {
 		name: "month", kind: Months,
-		counting: i18n.Text{VI: "tháng: hết hạn lúc 24:00 ngày tương ứng hoặc ngày cuối tháng, cộng số ngày tạm dừng, gặp ngày nghỉ thì lùi đến ngày làm việc kế tiếp",
-			EN: "months: due at 24:00 on the same day of the month (or the month's last day) plus any paused days or, if that is a day off, on the next working day"},
+		counting: i18n.Text{VI: "tháng: hết hạn lúc 24:00 ngày tương ứng hoặc ngày cuối tháng, cộng số ngày tạm dừng",
+			EN: "months: due at 24:00 on the same day of the month (or the month's last day) plus any paused days"},
 		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 2, 3; điều 148 khoản 3, 4, 5, 6",
 			EN: "Civil Code 2015 art. 147(2), (3); art. 148(3), (4), (5), (6)"},
 	},

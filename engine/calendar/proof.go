@@ -83,7 +83,7 @@ func (c *Calendar) runs(q *Question) ([]run, error) {
 	q.Pauses = pauses
 	if !q.Restart {
 		r := run{start: q.Start, pauses: pauses}
-		full, err := c.count(l, max(q.Limit.N, 1), c.local(r.start), pauses, true)
+		full, err := c.count(l, max(q.Limit.N, 1), r.start, pauses, true)
 		r.due, r.provisional, err = c.toInstant(full, err)
 		return []run{r}, err
 	}
@@ -109,12 +109,13 @@ func (c *Calendar) runs(q *Question) ([]run, error) {
 // and the calendar. It is meant for clerks and auditors, and its JSON is stable. Instants are UTC.
 type Proof struct {
 	Calendar    string       `json:"calendar"`              // the version of the calendar that counted
-	Offset      Offset       `json:"offset"`                // the offset from UTC of its local dates and hours, such as "+07:00"
+	Offset      Offset       `json:"offset"`                // the offset of local time from UTC at Start, such as "+07:00"
+	Zone        Zone         `json:"zone"`                  // the time zone of its dates and hours, such as "Europe/London", or its fixed offset
 	Limit       string       `json:"limit"`                 // the time allowed, such as "3 working days"
 	Rule        i18n.Text    `json:"rule"`                  // how such a limit is counted, in a sentence
-	Source      i18n.Text    `json:"source"`                // the legal provisions on which that rule rests
+	Source      i18n.Text    `json:"source,omitzero"`       // the legal provisions on which that rule rests; omitted outside Viet Nam
 	OnPause     string       `json:"on_supplement"`         // what the count does after a pause
-	PauseSource i18n.Text    `json:"pause_source,omitzero"` // the legal provisions for that; omitted without pauses
+	PauseSource i18n.Text    `json:"pause_source,omitzero"` // the legal provisions for that; omitted without pauses, and outside Viet Nam
 	Start       time.Time    `json:"start"`                 // the instant from which the limit counts
 	Due         *time.Time   `json:"due"`                   // the last instant that is in time; null while an open pause holds it off
 	Expires     *time.Time   `json:"expires"`               // the first instant that is late, a microsecond after Due, or null
@@ -210,8 +211,8 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 		return Proof{}, err
 	}
 	p := Proof{
-		Calendar: c.version, Offset: c.data.Offset, Limit: q.Limit.String(), limit: q.Limit,
-		Rule: q.Limit.Unit.Counting(), Source: q.Limit.Unit.Source(), OnPause: onPauseResume,
+		Calendar: c.version, Offset: c.zone.OffsetAt(q.Start), Zone: c.zone, Limit: q.Limit.String(), limit: q.Limit,
+		Rule: c.counting(q.Limit.Unit), Source: c.source(q.Limit.Unit), OnPause: onPauseResume,
 		Start: q.Start, Due: nilIfZero(a.Due), Expires: nilIfZero(a.Expires), Provisional: a.Provisional,
 	}
 	if q.Restart {
@@ -225,7 +226,7 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 		}
 		p.Runs = append(p.Runs, proof)
 	}
-	if len(q.Pauses) > 0 {
+	if len(q.Pauses) > 0 && c.zone.IsVietnam() {
 		p.PauseSource = resumeSource
 		if q.Restart {
 			p.PauseSource = restartSource
@@ -236,6 +237,26 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 	}
 	p.Gross = c.gross(q.Start, a.Due)
 	return p, nil
+}
+
+// counting describes how the calendar counts a unit.
+func (c *Calendar) counting(u Unit) i18n.Text {
+	switch {
+	case u != Day && u != Month:
+		return u.info().counting
+	case c.data.NoRollForward:
+		return i18n.Textf("%s, kể cả ngày nghỉ", "%s, even if that is a day off", u.info().counting)
+	}
+	return i18n.Textf("%s, gặp ngày nghỉ thì lùi đến ngày làm việc kế tiếp", "%s or, if that is a day off, on the next working day", u.info().counting)
+}
+
+// source names the provisions on which the counting of a unit rests. The package comment lists
+// them. They are Vietnamese law, so they say nothing of other countries or other rules.
+func (c *Calendar) source(u Unit) i18n.Text {
+	if !c.zone.IsVietnam() || c.data.NoRollForward && (u == Day || u == Month) {
+		return i18n.Text{}
+	}
+	return u.info().source
 }
 
 // nilIfZero makes the zero instant null in JSON.
@@ -280,7 +301,11 @@ func (c *Calendar) pauseProof(q Question, p Pause, due time.Time) PauseProof {
 	case WorkingMinute:
 		proof.Microseconds = max(c.openTimeBefore(end)-c.openTimeBefore(from), 0)
 	case Minute:
-		proof.Microseconds = max(end-from, 0)
+		last := p.To
+		if !due.IsZero() && due.Before(last) {
+			last = due
+		}
+		proof.Microseconds = max(last.UnixMicro()-Later(p.From, q.Start).UnixMicro(), 0)
 	case Day, Month:
 		if err == nil {
 			proof.Uncounted = max(firstEnding(end)-max(firstEnding(from), base+1), 0)

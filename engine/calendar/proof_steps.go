@@ -2,6 +2,7 @@ package calendar
 
 import (
 	"strings"
+	"time"
 )
 
 // walk goes through a run date by date and records the steps of its proof.
@@ -56,11 +57,19 @@ func (w *walk) lastDate() int64 {
 	return dayOf(w.c.local(w.run.start))
 }
 
-// pausesFrom returns the pauses that have not ended at the local instant. Successive
+// position returns where an instant lies on the walk: in local time, but for elapsed time in UTC.
+func (w *walk) position(t time.Time) int64 {
+	if w.l.Unit == Minute {
+		return t.UnixMicro()
+	}
+	return w.c.local(t)
+}
+
+// pausesFrom returns the pauses that have not ended at a position. Successive
 // calls must not go back in time.
 func (w *walk) pausesFrom(local int64) []Pause {
 	for w.pastPauses < len(w.run.pauses) {
-		if p := w.run.pauses[w.pastPauses]; p.Open() || w.c.local(p.To) > local {
+		if p := w.run.pauses[w.pastPauses]; p.Open() || w.position(p.To) > local {
 			break
 		}
 		w.pastPauses++
@@ -169,14 +178,15 @@ func (w *walk) canMerge(prev, next Step, long bool) bool {
 
 // addDurations adds, date by date, the parts of a duration that count.
 func (w *walk) addDurations(start int64) {
-	end := w.c.local(w.run.due)
-	if w.run.due.IsZero() {
-		end = w.c.local(w.run.pauses[len(w.run.pauses)-1].From)
+	last := w.run.due
+	if last.IsZero() {
+		last = w.run.pauses[len(w.run.pauses)-1].From
 	}
+	end := w.c.local(last)
 	if w.l.Unit == Minute {
 		// Elapsed time is one step, split only by its pauses.
 		s := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
-		w.addUnpaused(&s, start, end)
+		w.addUnpaused(&s, w.position(w.run.start), w.position(last))
 		w.steps = append(w.steps, s)
 		return
 	}
@@ -211,7 +221,7 @@ func (w *walk) addDurations(start int64) {
 // addUnpaused adds to a step the parts of [from, to) that are outside the pauses.
 func (w *walk) addUnpaused(s *Step, from, to int64) {
 	for _, p := range w.pausesFrom(from) {
-		a := w.c.local(p.From)
+		a := w.position(p.From)
 		if a >= to {
 			break
 		}
@@ -219,7 +229,7 @@ func (w *walk) addUnpaused(s *Step, from, to int64) {
 		if p.Open() {
 			return
 		}
-		from = max(from, w.c.local(p.To))
+		from = max(from, w.position(p.To))
 	}
 	w.addPart(s, from, to)
 }
@@ -232,9 +242,12 @@ func (w *walk) addPart(s *Step, from, to int64) {
 	s.Hours = append(s.Hours, w.wallClock(from, s)+"-"+w.wallClock(to, s))
 }
 
-// wallClock formats a local instant as a time of day, with its date if the step has
+// wallClock formats a position as a time of day, with its date if the step has
 // several dates. The end of a single date is 24:00.
 func (w *walk) wallClock(local int64, s *Step) string {
+	if w.l.Unit == Minute {
+		local += w.c.zone.lastShift(local).after
+	}
 	if s.From == s.To {
 		return formatTimeOfDay(local - int64(s.From)*day)
 	}

@@ -12,13 +12,13 @@ import (
 // Text formats the proof for a clerk, in local dates and hours. Every line ends with a
 // newline.
 func (p Proof) Text(lang i18n.Lang) string {
-	return p.write(&proofWriter{lang: lang, offset: p.Offset})
+	return p.write(&proofWriter{lang: lang, zone: p.Zone})
 }
 
 // Summary is [Proof.Text] for a clerk. It gives times to the minute, and leaves out the first
 // overdue instant and the version of the calendar.
 func (p Proof) Summary(lang i18n.Lang) string {
-	return withSeconds.ReplaceAllString(p.write(&proofWriter{lang: lang, offset: p.Offset, isSummary: true}), "$1")
+	return withSeconds.ReplaceAllString(p.write(&proofWriter{lang: lang, zone: p.Zone, isSummary: true}), "$1")
 }
 
 var withSeconds = regexp.MustCompile(`(\d:\d\d):\d\d(?:\.\d+)?`)
@@ -37,12 +37,18 @@ func (p Proof) write(w *proofWriter) string {
 			"Total time, including pauses: %d working days, %s working hours", p.Gross.OpenDays, formatHours(p.Gross.OpenMicroseconds))
 	}
 	w.line("Cách tính: %s", "Rule: %s", p.Rule.In(lang))
-	w.line("Căn cứ: %s", "Source: %s", p.Source.In(lang))
+	if !p.Source.IsZero() {
+		w.line("Căn cứ: %s", "Source: %s", p.Source.In(lang))
+	}
 	if !p.PauseSource.IsZero() {
 		w.line("Tạm dừng: %s", "Pauses: %s", p.PauseSource.In(lang))
 	}
 	if !w.isSummary {
-		w.line("Lịch: %s (giờ địa phương UTC%s)", "Calendar: %s (local time UTC%s)", p.Calendar, p.Offset)
+		zone := p.Zone.String()
+		if p.Zone.named == nil {
+			zone = "UTC" + zone
+		}
+		w.line("Lịch: %s (giờ địa phương %s)", "Calendar: %s (local time %s)", p.Calendar, zone)
 	}
 	if p.Provisional {
 		w.line("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: a year of the calendar has not been decided yet")
@@ -54,7 +60,7 @@ func (p Proof) write(w *proofWriter) string {
 type proofWriter struct {
 	b         strings.Builder
 	lang      i18n.Lang
-	offset    Offset
+	zone      Zone
 	isSummary bool
 }
 
@@ -173,14 +179,16 @@ func formatSeconds(us int64) string {
 
 // instant formats an instant in local time.
 func (w *proofWriter) instant(t time.Time) string {
-	local := t.UnixMicro() + int64(w.offset)*minute
+	local := t.UnixMicro() + int64(w.zone.OffsetAt(t))*minute
 	return w.timeOn(dayOf(local), local)
 }
 
 // endInstant is like instant, but formats midnight as 24:00 of the day before.
 func (w *proofWriter) endInstant(t time.Time) string {
-	local := t.UnixMicro() + int64(w.offset)*minute
-	return w.timeOn(dayOf(local-1), local)
+	if d := w.zone.DateOf(t.Add(-Tick)); d != w.zone.DateOf(t) {
+		return w.timeOn(int64(d), int64(d+1)*day)
+	}
+	return w.instant(t)
 }
 
 // timeOn formats a local instant as a time on the day d.

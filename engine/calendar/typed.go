@@ -44,7 +44,7 @@ func ParseTypedDate(s string) (Date, bool) {
 
 // ParseTypedInstant is [ParseInstant] that also accepts a date of [ParseTypedDate] with a local
 // time before or after it: 9/3/26 8:05 or 8h05 09/03/2026.
-func ParseTypedInstant(s string, o Offset) (time.Time, bool) {
+func ParseTypedInstant(s string, z Zone) (time.Time, bool) {
 	s = strings.TrimSpace(i18n.Plain(s))
 	var date, hour, rest string
 	if p := dateTime.FindStringSubmatch(s); p != nil {
@@ -55,5 +55,5 @@ func ParseTypedInstant(s string, o Offset) (time.Time, bool) {
 	if d, ok := ParseTypedDate(date); ok {
 		s = fmt.Sprintf("%sT%02s:%s", d, hour, cmp.Or(rest, "00"))
 	}
-	return ParseInstant(s, o)
+	return ParseInstant(s, z)
 }

@@ -13,7 +13,7 @@ func TestTypedInstants(t *testing.T) {
 		"3/13/26 8:05": "", "29/2/26 8:05": "", "9/3/202 8:05": "", "9/3/26 25:00": "", "9/3/26": "", "": "",
 	} {
 		got := ""
-		if at, ok := calendar.ParseTypedInstant(typed, calendar.Vietnam); ok {
+		if at, ok := calendar.ParseTypedInstant(typed, calendar.Vietnam.Zone()); ok {
 			got = calendar.Vietnam.Local(at).Format("2006-01-02 15:04")
 		}
 		if got != want {

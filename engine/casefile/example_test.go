@@ -49,7 +49,7 @@ func ExampleDecide() {
 		Units: []organisation.Unit{{ID: "desk", Officers: []organisation.Officer{{ID: "dao", Roles: []string{"desk"}}}}},
 		Roles: []organisation.Binding{{Role: "desk", Units: []string{"desk"}}},
 	}
-	office, err := (*organisation.Timeline)(nil).With(1, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), 420, file.Facts())
+	office, err := (*organisation.Timeline)(nil).With(1, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), calendar.Vietnam.Zone(), file.Facts())
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -17,7 +17,7 @@ func (c correction) Calendar(string) *calendar.Calendar      { return c.old }
 // correct records a calendar with the given closures, in force from when, and sweeps the case.
 func (w *world) correct(tb testing.TB, when string, closed ...string) {
 	tb.Helper()
-	org, err := w.org.With(w.org.Latest().Position()+1, at(when).Add(-calendar.Tick), 420, nil)
+	org, err := w.org.With(w.org.Latest().Position()+1, at(when).Add(-calendar.Tick), calendar.Vietnam.Zone(), nil)
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -126,7 +127,7 @@ func TestTheOrganisationIsReadAtEachInstant(t *testing.T) {
 	f.Roles = append(slices.Clone(f.Roles), organisation.Binding{Role: "boss", Units: []string{"board"}})
 	changes := organisation.Diff(w.org.Facts(), f.Facts())
 	var err error
-	if w.org, err = w.org.With(9, at("2026-03-04 17:00:00.000001"), 420, changes); err != nil {
+	if w.org, err = w.org.With(9, at("2026-03-04 17:00:00.000001"), calendar.Vietnam.Zone(), changes); err != nil {
 		t.Fatal(err)
 	}
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")

@@ -137,7 +137,7 @@ func leave(officer, from, to, substitute string) organisation.Leave {
 // timeline is a district loaded at the beginning of 2026.
 func timeline(tb testing.TB, f organisation.File) *organisation.Timeline {
 	tb.Helper()
-	t, err := (*organisation.Timeline)(nil).With(7, at("2026-01-01 00:00"), 420, f.Facts())
+	t, err := (*organisation.Timeline)(nil).With(7, at("2026-01-01 00:00"), calendar.Vietnam.Zone(), f.Facts())
 	if err != nil {
 		tb.Fatal(err)
 	}

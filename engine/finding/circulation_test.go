@@ -53,7 +53,7 @@ func newTask(t testing.TB) *world {
 	f.Units[1].Officers = append(f.Units[1].Officers, organisation.Officer{ID: "a", Roles: []string{"head"}})
 	f.Leave = []organisation.Leave{{Officer: "a", From: calendar.DateOf(2026, 3, 9), To: calendar.DateOf(2026, 3, 13), Substitute: "e"}}
 	var err error
-	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), 420, f.Facts()); err != nil {
+	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), calendar.Vietnam.Zone(), f.Facts()); err != nil {
 		t.Fatal(err)
 	}
 	return w

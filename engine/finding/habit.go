@@ -363,8 +363,7 @@ func (d *afterCutOff) observe(s *officeScan) {
 // receive adds the current case to one series of c if it came near the cut-off, and
 // compares the two series once both are full.
 func (d *afterCutOff) receive(s *officeScan, c *cutOff, series *window) {
-	day := s.cal.Local(s.now)
-	cut := time.Date(day.Year(), day.Month(), day.Day(), 0, max(c.minute, 0), 0, 0, day.Location())
+	cut := s.cal.Zone().At(s.cal.DateOf(s.now), max(c.minute, 0))
 	late := !s.now.Before(cut)
 	if late && !s.now.Before(s.dueAfter(d.span, cut)) || !late && s.dueAfter(d.span, s.now).Before(cut) {
 		return

@@ -97,7 +97,7 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.before, w.calendar = w.calendar, closed
-	if w.org, err = w.org.With(8, at("04/03/2026 09:00").Add(-calendar.Tick), 420, nil); err != nil {
+	if w.org, err = w.org.With(8, at("04/03/2026 09:00").Add(-calendar.Tick), calendar.Vietnam.Zone(), nil); err != nil {
 		t.Fatal(err)
 	}
 	w.do("c", at("04/03/2026 09:00"))

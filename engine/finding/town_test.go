@@ -80,7 +80,7 @@ func newTown(t testing.TB) *town {
 	if w.framework, err = engine.Framework(""); err != nil {
 		t.Fatal(err)
 	}
-	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), 420, f.Facts()); err != nil {
+	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), calendar.Vietnam.Zone(), f.Facts()); err != nil {
 		t.Fatal(err)
 	}
 	return w

@@ -92,7 +92,7 @@ func newWorld(t testing.TB, name string, framework string) *world {
 		}})
 		f.Roles = append(f.Roles, organisation.Binding{Role: role.Name, Units: []string{role.Name}})
 	}
-	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), 420, f.Facts()); err != nil {
+	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), calendar.Vietnam.Zone(), f.Facts()); err != nil {
 		t.Fatal(err)
 	}
 	w.c = &casefile.Case{ID: "c1", District: "d1"}
@@ -104,7 +104,7 @@ func (w *world) reorganise(when string, change func(*organisation.File)) {
 	w.t.Helper()
 	old := w.file.Facts()
 	change(&w.file)
-	org, err := w.org.With(w.org.Latest().Position()+1, at(when), 420, organisation.Diff(old, w.file.Facts()))
+	org, err := w.org.With(w.org.Latest().Position()+1, at(when), calendar.Vietnam.Zone(), organisation.Diff(old, w.file.Facts()))
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -270,7 +270,7 @@ func (w *world) close(recorded string, dates ...string) {
 func (w *world) recompute(now time.Time) {
 	w.t.Helper()
 	var err error
-	if w.org, err = w.org.With(w.org.Latest().Position()+1, now.Add(-calendar.Tick), 420, nil); err != nil {
+	if w.org, err = w.org.With(w.org.Latest().Position()+1, now.Add(-calendar.Tick), calendar.Vietnam.Zone(), nil); err != nil {
 		w.t.Fatal(err)
 	}
 	if err := casefile.DecideIn(w.machine, w, w.org, w.c, nil, now, &w.buf); err != nil {

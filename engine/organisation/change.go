@@ -26,9 +26,9 @@ func (e *ChangeError) Unwrap() error { return e.Err }
 
 // with returns a new view with the changes applied. It shares the tables that they do
 // not touch.
-func (v *View) with(position int64, offset calendar.Offset, changes []Fact) (*View, error) {
+func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, error) {
 	next := *v
-	next.position, next.offset = position, offset
+	next.position, next.zone = position, zone
 	counts := map[Kind]int{}
 	for _, ch := range changes {
 		counts[ch.Kind]++

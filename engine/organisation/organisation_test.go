@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-const vietnam = calendar.Offset(7 * 60)
+var vietnam = calendar.Vietnam.Zone()
 
 func ward() *organisation.File {
 	return &organisation.File{

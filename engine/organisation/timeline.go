@@ -145,15 +145,15 @@ func (t *Timeline) Facts() []Fact {
 // recorded. The file must have passed Check.
 func (t *Timeline) Preview(f *File) (*View, error) {
 	v := t.Latest()
-	return v.with(v.position, v.offset, Diff(t.Facts(), f.Facts()))
+	return v.with(v.position, v.zone, Diff(t.Facts(), f.Facts()))
 }
 
 // With returns a new timeline with changes recorded at an instant. position is the
-// register position of the last change, and offset that of the calendar in force. It
+// register position of the last change, and zone that of the calendar in force. It
 // returns ErrOrder if the instant is before the last record's or the position does not
 // grow, and a *ChangeError for the first change that is malformed or removes a fact that
 // does not exist.
-func (t *Timeline) With(position int64, at time.Time, offset calendar.Offset, changes []Fact) (*Timeline, error) {
+func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, changes []Fact) (*Timeline, error) {
 	var moments []moment
 	if t != nil {
 		moments = t.moments
@@ -162,7 +162,7 @@ func (t *Timeline) With(position int64, at time.Time, offset calendar.Offset, ch
 	if n > 0 && (at.Before(moments[n-1].at) || position <= moments[n-1].view.position) {
 		return nil, ErrOrder
 	}
-	view, err := t.Latest().with(position, offset, changes)
+	view, err := t.Latest().with(position, zone, changes)
 	if err != nil {
 		return nil, err
 	}

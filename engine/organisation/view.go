@@ -12,9 +12,9 @@ import (
 type View struct {
 	position    int64
 	code        string
-	offset      calendar.Offset // for the local dates of leave
-	units       table[Unit]     // as recorded
-	resolved    []Unit          // the same units, with their divisions resolved
+	zone        calendar.Zone // for the local dates of leave
+	units       table[Unit]   // as recorded
+	resolved    []Unit        // the same units, with their divisions resolved
 	leave       table[Leave]
 	bindings    table[[]string]
 	procedures  table[int]
@@ -242,20 +242,16 @@ func (v *View) isDuring(l *Leave, now time.Time) bool { return !v.leaveEnd(l, no
 // leaveEnd returns when the absence under l that contains now ends, or zero if now is
 // not within l.
 func (v *View) leaveEnd(l *Leave, now time.Time) time.Time {
-	offset := time.Duration(v.offset) * time.Minute
-	local := now.UTC().Add(offset)
-	d := calendar.DateOf(local.Date())
+	d := v.zone.DateOf(now)
 	if d < l.From || l.To < d {
 		return time.Time{}
 	}
-	midnight := local.Truncate(24 * time.Hour)
 	if len(l.Hours) == 0 {
-		return midnight.AddDate(0, 0, int(l.To-d)+1).Add(-offset)
+		return v.zone.At(l.To+1, 0)
 	}
 	for _, h := range l.Hours {
-		from, to := midnight.Add(time.Duration(h.From)*time.Minute), midnight.Add(time.Duration(h.To)*time.Minute)
-		if !local.Before(from) && local.Before(to) {
-			return to.Add(-offset)
+		if to := v.zone.At(d, h.To); !now.Before(v.zone.At(d, h.From)) && now.Before(to) {
+			return to
 		}
 	}
 	return time.Time{}
@@ -370,7 +366,7 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 		}
 	}
 	add := func(d calendar.Date, minute int) {
-		at := time.Unix(int64(d)*24*60*60+int64(minute-int(v.offset))*60, 0).UTC()
+		at := v.zone.At(d, minute)
 		if at.After(from) && at.Before(to) {
 			bounds = append(bounds, at)
 		}

@@ -41,8 +41,8 @@ func (v Tokens) Text(lang i18n.Lang) string {
 		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Issued"), p.Say("Dùng đến", "Valid until"),
 	}}
 	for _, t := range v.Tokens {
-		until := FormatTime(t.Until, calendar.Vietnam) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
-		rows.Row(t.ID, t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam), until)
+		until := FormatTime(t.Until, calendar.Vietnam.Zone()) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
+		rows.Row(t.ID, t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam.Zone()), until)
 	}
 	p.Table("", len(rows[0]), rows...)
 	return p.String()

@@ -27,10 +27,10 @@ type WorkingTime struct {
 
 // NewWorkingTime counts the working time between two instants typed by a user.
 func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err error) {
-	if b.From, err = ParseInstant(from, c.Offset()); err != nil {
+	if b.From, err = ParseInstant(from, c.Zone()); err != nil {
 		return b, err
 	}
-	if b.To, err = ParseInstant(to, c.Offset()); err != nil {
+	if b.To, err = ParseInstant(to, c.Zone()); err != nil {
 		return b, err
 	}
 	if b.To.Before(b.From) {

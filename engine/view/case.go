@@ -39,7 +39,8 @@ type Case struct {
 	Opened        time.Time       `json:"opened"`         // when this case was opened
 	Received      *time.Time      `json:"received"`       // when the first case in its Follows chain was received; null if no list says
 	AgeDays       int             `json:"age_days"`       // calendar days from Received until now, or until the case ended
-	Offset        calendar.Offset `json:"offset"`         // the offset of the district's local time from UTC, such as "+07:00"
+	Offset        calendar.Offset `json:"offset"`         // the offset of local time from UTC at opening, such as "+07:00"
+	Zone          calendar.Zone   `json:"zone"`           // the district's time zone, such as "Europe/London", or its fixed offset
 	Follows       *string         `json:"follows"`        // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent        *string         `json:"parent"`         // the id of the case that opened this one, or null
 	Watched       *Watched        `json:"watched"`        // where the case is kept, if it is a dossier of an official system; otherwise null
@@ -160,7 +161,7 @@ func (c *Case) absenceNote(p *Printer) string {
 	case c.Holder.Vacant:
 		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
 	case c.Holder.Back != nil:
-		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + FormatTime(*c.Holder.Back, c.Offset)
+		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + FormatTime(*c.Holder.Back, c.Zone)
 	}
 	return ""
 }
@@ -185,7 +186,7 @@ func (p *Printer) dueCell(c *Case) string {
 func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
 	if c.Outcome != nil {
-		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+FormatTime(*c.Ended, c.Offset))
+		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+FormatTime(*c.Ended, c.Zone))
 		return rows
 	}
 	if c.StateTitle != deref(c.Duty) {

@@ -181,7 +181,7 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}
 	rows = append(rows, []string{
-		p.Say("Ngày tiếp nhận:", "Received:"), FormatTime(*v.Received, v.Offset) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
+		p.Say("Ngày tiếp nhận:", "Received:"), FormatTime(*v.Received, v.Zone) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
 	})
 	p.Table("", 2, slices.Concat(rows, v.clockRows(&p), v.paperRows(&p), v.familyRows(&p))...)
 	v.writeFields(&p)
@@ -193,7 +193,7 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 	}
 	v.writeHolderTimes(&p)
 	p.Line("%s", p.Say("Nhật ký:", "Journal:"))
-	p.writeJournal(v.Journal, v.Offset)
+	p.writeJournal(v.Journal, v.Zone)
 	return p.String()
 }
 
@@ -239,7 +239,7 @@ func (v *CaseDetail) writeFindings(p *Printer) {
 	if item := v.Item; item != nil {
 		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra:", "Signs to check (not a verdict):"))
 		p.Line("  %s: %s (%s)", item.Title, item.Message, p.citations(item.Entries))
-		p.writeItem(item, "    ", v.Offset)
+		p.writeItem(item, "    ", v.Zone)
 	}
 	praise := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return !f.IsPraise() })
 	if len(praise) > 0 {
@@ -292,15 +292,15 @@ func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 		case k.Running && k.Paused:
 			text = p.Say("tạm dừng", "paused")
 		case k.Running && k.Due != nil:
-			text = p.Say("đến ", "until ") + FormatDue(*k.Due, v.Offset) + ProvisionalNote(k.Provisional).In(p.Lang)
+			text = p.Say("đến ", "until ") + FormatDue(*k.Due, v.Zone) + ProvisionalNote(k.Provisional).In(p.Lang)
 		case k.Running:
 			text = p.Say("đang tính, chưa có hạn", "running, no due date yet")
 		}
 		if k.Target != nil {
-			text += p.Say("; địa phương: ", "; district: ") + FormatDue(*k.Target, v.Offset)
+			text += p.Say("; địa phương: ", "; district: ") + FormatDue(*k.Target, v.Zone)
 		}
 		if k.Promised != nil {
-			text += p.Say("; hẹn lại: ", "; promised: ") + FormatDue(*k.Promised, v.Offset)
+			text += p.Say("; hẹn lại: ", "; promised: ") + FormatDue(*k.Promised, v.Zone)
 		}
 		text += textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
 		rows = append(rows, []string{p.Say("Thời hạn:", "Limit:"), cmp.Or(k.Title, k.Name) + ": " + text})

@@ -200,7 +200,7 @@ func (v City) Text(lang i18n.Lang) string {
 		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"),
 			p.Count(t.Handovers, "lần", "time", "times"),
 			p.Count(t.Returns, "lần", "time", "times"), p.Count(len(t.Journal), "mục nhật ký", "entry", "entries"))
-		p.writeJournal(t.Journal, t.Offset)
+		p.writeJournal(t.Journal, t.Zone)
 	}
 	return p.String()
 }
@@ -290,7 +290,7 @@ func (v *City) writeOverdue(p *Printer) {
 	for _, l := range firstN(v.Overdue, maxOverdue) {
 		holder := deref(l.Holder) // a list may name none
 		officer := cmp.Or(holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
-		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), FormatDue(l.PassedAt, l.Offset),
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), FormatDue(l.PassedAt, l.Zone),
 			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
 			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32) + textIf(l.Inherited != nil, "; "+deref(l.Inherited).Message)})
 	}

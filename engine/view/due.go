@@ -59,12 +59,12 @@ func (v CaseDues) Text(lang i18n.Lang) string {
 		p.Line("%s", p.Say("Không có thời hạn nào đang tính.", "No time limit is running."))
 	}
 	for i := range v.Dues {
-		v.Dues[i].write(&p, v.Offset)
+		v.Dues[i].write(&p, v.Zone)
 	}
 	return p.String()
 }
 
-func (d *CaseDue) write(p *Printer, at calendar.Offset) {
+func (d *CaseDue) write(p *Printer, at calendar.Zone) {
 	state := ""
 	switch {
 	case d.Overdue:
@@ -168,10 +168,10 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	if q.Start == nil {
 		return due, i18n.NewError("thiếu start", "start is missing")
 	}
-	if question.Start, err = ParseInstant(*q.Start, cal.Offset()); err != nil {
+	if question.Start, err = ParseInstant(*q.Start, cal.Zone()); err != nil {
 		return due, err
 	}
-	if question.Pauses, err = q.pauses(cal.Offset()); err != nil {
+	if question.Pauses, err = q.pauses(cal.Zone()); err != nil {
 		return due, err
 	}
 	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
@@ -205,7 +205,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	return l, l.Check()
 }
 
-func (q *DueQuestion) pauses(local calendar.Offset) (all []calendar.Pause, err error) {
+func (q *DueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err error) {
 	for _, pair := range q.Pauses {
 		if len(pair) != 2 || pair[0] == nil {
 			return nil, typeError("pauses")

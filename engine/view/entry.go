@@ -143,12 +143,12 @@ type Event struct {
 // Text returns one line: position, time, case number and description.
 func (e Event) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, FormatTime(e.Entry.At, calendar.Vietnam), e.Number, e.Entry.Message)
+	p.Line("%6d  %s  %s  %s", e.Position, FormatTime(e.Entry.At, calendar.Vietnam.Zone()), e.Number, e.Entry.Message)
 	return p.String()
 }
 
 // writeJournal writes one line per entry, each followed by its reason.
-func (p *Printer) writeJournal(entries []Entry, at calendar.Offset) {
+func (p *Printer) writeJournal(entries []Entry, at calendar.Zone) {
 	for i := range entries {
 		e := &entries[i]
 		p.Line("  %3d  %s  %s", e.Seq, FormatTime(e.At, at), e.Message)

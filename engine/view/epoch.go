@@ -19,7 +19,7 @@ type Epoch struct {
 	At       time.Time `json:"at"`       // when the epoch began, which is the end of the lost hours
 	Position int64     `json:"position"` // the last position in the district's log that survived
 
-	Offset calendar.Offset `json:"-"` // of local time
+	Zone calendar.Zone `json:"-"`
 }
 
 // IsLoss reports whether work may have been lost.
@@ -46,7 +46,7 @@ var epochCauses = map[register.Cause]i18n.Text{
 
 // Message says what happened and which hours are lost, as a clause.
 func (e Epoch) Message() i18n.Text {
-	since, at := FormatTime(e.Since, e.Offset), FormatTime(e.At, e.Offset)
+	since, at := FormatTime(e.Since, e.Zone), FormatTime(e.At, e.Zone)
 	switch {
 	case e.HasLeft():
 		return i18n.Textf("địa phương đã chuyển sang cơ sở dữ liệu khác lúc %s, ở đây chỉ xem được",

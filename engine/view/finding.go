@@ -110,7 +110,7 @@ func appendNew(list []string, texts ...string) []string {
 
 // writeItem writes what follows the gravest finding of an item: the other findings, the answers,
 // and whose answer is awaited.
-func (p *Printer) writeItem(item *Item, indent string, at calendar.Offset) {
+func (p *Printer) writeItem(item *Item, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
 		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "with it:"), strings.Join(item.Also, "; "))
 	}

@@ -18,7 +18,7 @@ func (h ClockHold) Doubt() i18n.Text {
 	return i18n.Textf(
 		"đồng hồ của máy chỉ %s, trong khi giờ tin được gần nhất là %s, nên hệ thống tạm không ghi gì",
 		"the machine's clock shows %s, but the last time that could be trusted is %s, so nothing is recorded for now",
-		FormatTime(h.Seen, calendar.Vietnam), FormatTime(h.Trusted, calendar.Vietnam))
+		FormatTime(h.Seen, calendar.Vietnam.Zone()), FormatTime(h.Trusted, calendar.Vietnam.Zone()))
 }
 
 // Text returns one line that also says what the answers are as of.
@@ -38,6 +38,6 @@ type ClockConfirmed struct {
 func (c ClockConfirmed) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("Đã xác nhận đồng hồ: từ %s đến %s. Thời hạn trong khoảng ấy vẫn tính đủ.", "The clock is confirmed: from %s to %s. Time limits have run meanwhile."),
-		FormatTime(c.From, calendar.Vietnam), FormatTime(c.To, calendar.Vietnam))
+		FormatTime(c.From, calendar.Vietnam.Zone()), FormatTime(c.To, calendar.Vietnam.Zone()))
 	return p.String()
 }

@@ -27,7 +27,8 @@ type Inspection struct {
 	From     *time.Time      `json:"from"`     // the start of the period; null if it is from the beginning
 	To       time.Time       `json:"to"`       // the end of the period
 	Cases    []InspectedCase `json:"cases"`    // by number; a case with several such findings comes once for each
-	Offset   calendar.Offset `json:"offset"`   // the offset of the district's local time from UTC, such as "+07:00"
+	Offset   calendar.Offset `json:"offset"`   // the offset of local time from UTC at the end of the period, such as "+07:00"
+	Zone     calendar.Zone   `json:"zone"`     // the district's time zone, such as "Europe/London", or its fixed offset
 	AsOf     AsOf            `json:"as_of"`    // the instant and the log positions that the document reflects
 }
 
@@ -45,9 +46,9 @@ type InspectedCase struct {
 
 // Heading says what was looked for, in which period, and how many rows there are.
 func (d Inspection) Heading() i18n.Text {
-	period := i18n.Textf("đến %s", "until %s", FormatTime(d.To, d.Offset))
+	period := i18n.Textf("đến %s", "until %s", FormatTime(d.To, d.Zone))
 	if d.From != nil {
-		period = i18n.Textf("từ %s %v", "from %s %v", FormatTime(*d.From, d.Offset), period)
+		period = i18n.Textf("từ %s %v", "from %s %v", FormatTime(*d.From, d.Zone), period)
 	}
 	return i18n.Textf("%s: thấy %d, %v", "%s: %d found, %v", d.Title, len(d.Cases), period)
 }
@@ -76,7 +77,7 @@ func (d Inspection) WriteCSV(out io.Writer, lang i18n.Lang) error {
 	_ = w.Write( // Flush reports failures at the end
 		p.Say("Mã hồ sơ", "Case"), p.Say("Thủ tục", "Procedure"), p.Say("Dấu hiệu", "Finding"), p.Say("Từ", "From"), p.Say("Đến", "To"),
 		p.Say("Số lần", "Times"), p.Say("Đơn vị", "Unit"), p.Say("Công chức", "Officer"), p.Say("Mục nhật ký", "Entries"), p.Say("Nội dung", "What was found"))
-	local := func(t time.Time) string { return d.Offset.Local(t).Format("2006-01-02 15:04") }
+	local := func(t time.Time) string { return d.Zone.Local(t).Format("2006-01-02 15:04") }
 	for _, c := range d.Cases {
 		_ = w.Write(c.CaseNumber, c.ProcedureTitle, d.Title, local(c.From), local(c.To), textIf(c.Count > 0, strconv.Itoa(c.Count)),
 			c.Unit, c.Officer, joinMapped(c.Entries, " ", formatSeq), c.Message)

@@ -81,8 +81,8 @@ type Options struct {
 	Case string `json:"-"`
 	// IsEnded reports that the case has ended, so that only corrections and answers are left.
 	IsEnded bool `json:"-"`
-	// Offset is the district's local time, in which the text shows instants.
-	Offset calendar.Offset `json:"-"`
+	// Zone is the district's local time, in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Text lists the possible commands with their forms, then the others with the reasons.
@@ -99,7 +99,7 @@ func (o Options) Text(lang i18n.Lang) string {
 			continue
 		}
 		p.Line("%s — %s", n.Event, n.Title)
-		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p, o.Offset) })...)
+		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p, o.Zone) })...)
 		if n.Preview != nil {
 			for _, e := range n.Preview.Effects {
 				p.Line("  → %s: %s", e.Title, e.Text)
@@ -113,7 +113,7 @@ func (o Options) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (f *FormField) row(p *Printer, offset calendar.Offset) []string {
+func (f *FormField) row(p *Printer, zone calendar.Zone) []string {
 	need := map[casefile.FieldNeed]string{
 		casefile.Required:    p.Say("bắt buộc", "required"),
 		casefile.Optional:    p.Say("không bắt buộc", "optional"),
@@ -138,7 +138,7 @@ func (f *FormField) row(p *Printer, offset calendar.Offset) []string {
 	}
 	bound := func(text string) string {
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
-			return FormatTime(at, offset)
+			return FormatTime(at, zone)
 		}
 		return text
 	}

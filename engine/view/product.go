@@ -61,7 +61,7 @@ type Product struct {
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet.
 	DueIsProvisional bool `json:"due_is_provisional"`
 
-	Offset calendar.Offset `json:"-"` // of local time
+	Zone calendar.Zone `json:"-"`
 }
 
 // Text returns the totals, then each piece of work with its dates.
@@ -92,7 +92,7 @@ func (v Products) Text(lang i18n.Lang) string {
 	for _, x := range v.Products {
 		due, progress := "-", ""
 		if x.Due != nil {
-			due = FormatDue(*x.Due, x.Offset) + ProvisionalNote(x.DueIsProvisional).In(lang)
+			due = FormatDue(*x.Due, x.Zone) + ProvisionalNote(x.DueIsProvisional).In(lang)
 		}
 		switch {
 		case x.LateBefore:
@@ -103,7 +103,7 @@ func (v Products) Text(lang i18n.Lang) string {
 		if x.For != nil {
 			progress = strings.TrimPrefix(progress+", "+p.Say("làm thay ", "for ")+cmp.Or(x.ForName, *x.For), ", ")
 		}
-		rows = append(rows, []string{x.Number, x.Did, FormatTime(x.Received, x.Offset), due, FormatTime(x.Done, x.Offset), progress})
+		rows = append(rows, []string{x.Number, x.Did, FormatTime(x.Received, x.Zone), due, FormatTime(x.Done, x.Zone), progress})
 	}
 	p.Line("")
 	p.Table("", len(rows[0]), rows...)

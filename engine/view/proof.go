@@ -98,13 +98,13 @@ func (v ProofCheck) Text(lang i18n.Lang) string {
 		"Proved: a seal of %s covers the following %s of case %s (%s, version %d)."),
 		v.District, p.Count(len(v.Entries), "mục", "entry", "entries"), v.Number, v.Procedure, v.Version)
 	for _, e := range v.Entries {
-		p.Line("%3d  %s  %s", e.Seq, FormatTime(e.At, calendar.Vietnam), e.describe(&p))
+		p.Line("%3d  %s  %s", e.Seq, FormatTime(e.At, calendar.Vietnam.Zone()), e.describe(&p))
 		for name, value := range sortedByKey(e.Values) {
 			p.Line("       %s: %q", name, value)
 		}
 	}
 	if v.Received != nil {
-		p.Line(p.Say("Người giữ niêm phong đã nhận niêm phong này lúc %s.", "The witness received this seal at %s."), FormatTime(*v.Received, calendar.Vietnam))
+		p.Line(p.Say("Người giữ niêm phong đã nhận niêm phong này lúc %s.", "The witness received this seal at %s."), FormatTime(*v.Received, calendar.Vietnam.Zone()))
 	} else {
 		p.Line(p.Say("Ai cũng tạo được một niêm phong. Niêm phong này chỉ có giá trị nếu người giữ niêm phong cũng có nó, hoặc biết khóa của nó:",
 			"Anybody can make a seal. This one counts only if a witness has it too, or knows its key:"))
@@ -125,7 +125,7 @@ func (e *VerifiedEntry) describe(p *Printer) string {
 	}
 	parts = append(parts, p.Say("bước ", "state ")+e.State+textIf(e.Unit != "", p.Say(" tại ", " at ")+e.Unit))
 	if e.Due != nil {
-		parts = append(parts, p.Say("hạn ", "due ")+FormatDue(*e.Due, calendar.Vietnam))
+		parts = append(parts, p.Say("hạn ", "due ")+FormatDue(*e.Due, calendar.Vietnam.Zone()))
 	}
 	return strings.Join(parts, "; ")
 }

@@ -16,7 +16,7 @@ type RegisterHistory struct {
 	Title    string           `json:"title"`    // its name, in the reader's language
 	Changes  []RegisterChange `json:"changes"`  // every record of its register, the oldest first
 
-	Offset calendar.Offset `json:"-"` // of local time
+	Zone calendar.Zone `json:"-"`
 }
 
 // RegisterChange is one record of a register.
@@ -46,7 +46,7 @@ func (h RegisterHistory) Text(lang i18n.Lang) string {
 			if ch.By == register.CommandLine {
 				by = p.Say("dòng lệnh", "command line")
 			}
-			p.Line("%s  %s", FormatTime(ch.At, h.Offset), by)
+			p.Line("%s  %s", FormatTime(ch.At, h.Zone), by)
 		}
 		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}

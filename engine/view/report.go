@@ -100,7 +100,8 @@ type DistrictReport struct {
 	// Network shows how cases circulate. It is omitted unless it was asked for.
 	Network *Network `json:"network,omitempty"`
 
-	Offset calendar.Offset `json:"offset"` // the offset of the district's local time from UTC, such as "+07:00"
+	Offset calendar.Offset `json:"offset"` // the offset of local time from UTC at the end of the period, such as "+07:00"
+	Zone   calendar.Zone   `json:"zone"`   // the district's time zone, such as "Europe/London", or its fixed offset
 }
 
 // UnitCorrections counts the corrections of one unit.

@@ -15,7 +15,7 @@ import (
 // unit and day. The JSON has all of them.
 func TestWhatAReportTellsOfFindings(t *testing.T) {
 	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
-	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: calendar.Vietnam}
+	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Zone: calendar.Vietnam.Zone()}
 	add := func(name, unit string, s finding.Severity, since time.Time, ready bool) {
 		d.Findings = append(d.Findings, CaseFinding{CaseRef: CaseRef{Case: name}, Ready: ready, Finding: Finding{
 			Indicator: name, Title: name, Message: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},

@@ -107,7 +107,7 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 	}}
 	for _, x := range firstN(late, p.Top) {
 		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
-			FormatCount(x.Late), FormatCount(x.Cases), FormatTime(x.Since, d.Offset))
+			FormatCount(x.Late), FormatCount(x.Cases), FormatTime(x.Since, d.Zone))
 	}
 	p.Table("  ", 3, rows...)
 	for _, x := range firstN(late, p.Top) {
@@ -121,9 +121,9 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 
 func (p *reportPrinter) period(d *DistrictReport) string {
 	if d.From == nil {
-		return p.Say("đến ", "until ") + FormatTime(d.To, d.Offset)
+		return p.Say("đến ", "until ") + FormatTime(d.To, d.Zone)
 	}
-	return p.Say("từ ", "from ") + FormatTime(*d.From, d.Offset) + p.Say(" đến ", " to ") + FormatTime(d.To, d.Offset)
+	return p.Say("từ ", "from ") + FormatTime(*d.From, d.Zone) + p.Say(" đến ", " to ") + FormatTime(d.To, d.Zone)
 }
 
 var severityTexts = map[finding.Severity]i18n.Text{
@@ -167,7 +167,7 @@ func (p *reportPrinter) visibleItems(d *DistrictReport) (list []shownFinding, hi
 		found := visible[f.Case]
 		if f.Ready || p.All || p.Unit != "" {
 			if found = append(found, f.Finding); len(found) == 1 {
-				key := day{f.Parties[0].Unit, FormatTime(f.Since, d.Offset)[:len("02/01/2006")]}
+				key := day{f.Parties[0].Unit, FormatTime(f.Since, d.Zone)[:len("02/01/2006")]}
 				if shown[key]++; p.All || shown[key] <= maxFindingsPerDay {
 					list = append(list, shownFinding{CaseFinding: f})
 				}
@@ -213,7 +213,7 @@ func (p *reportPrinter) findings(d *DistrictReport) {
 	default:
 		p.heading("DẤU HIỆU CẦN KIỂM TRA", "SIGNS TO CHECK")
 	}
-	p.groups(all, d.Offset)
+	p.groups(all, d.Zone)
 	if hidden > 0 {
 		p.isAbridged = true
 		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị",
@@ -230,12 +230,12 @@ func (p *reportPrinter) praise(d *DistrictReport) {
 	}
 	if all := groupByIndicator(list); len(all) > 0 {
 		p.heading("BIỂU DƯƠNG", "WELL DONE")
-		p.groups(all, d.Offset)
+		p.groups(all, d.Zone)
 	}
 }
 
 // groups writes a summary table, then the top findings of each group with their evidence.
-func (p *reportPrinter) groups(all []findingGroup, at calendar.Offset) {
+func (p *reportPrinter) groups(all []findingGroup, at calendar.Zone) {
 	var rows Table
 	for _, x := range all {
 		rows.Row(x.title, fmt.Sprint(len(x.findings)), severityTexts[x.severity].In(p.Lang), p.timeNote(x.severity, x.seconds))

@@ -93,8 +93,8 @@ type Witnessed struct {
 func (w Witnessed) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, s := range w.Seals {
-		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), FormatTime(deref(s.Earlier), calendar.Vietnam)
-		p.Line("%s  %s: %s", FormatTime(s.Received, calendar.Vietnam), s.District, strings.NewReplacer(
+		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), FormatTime(deref(s.Earlier), calendar.Vietnam.Zone())
+		p.Line("%s  %s: %s", FormatTime(s.Received, calendar.Vietnam.Zone()), s.District, strings.NewReplacer(
 			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),
 		).Replace(witnessTexts[s.Status].In(lang)))
 	}

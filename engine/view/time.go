@@ -129,13 +129,13 @@ func LongDate(d calendar.Date) i18n.Text {
 }
 
 // FormatTime formats t in local time, to the minute.
-func FormatTime(t time.Time, at calendar.Offset) string {
+func FormatTime(t time.Time, at calendar.Zone) string {
 	return at.Local(t).Format("02/01/2006 15:04")
 }
 
 // formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
 func formatAsOf(t time.Time) string {
-	return FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), calendar.Vietnam)
+	return FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), calendar.Vietnam.Zone())
 }
 
 // FormatSpans formats opening hours, each with a leading space.
@@ -144,7 +144,7 @@ func FormatSpans(hours []calendar.Span) string {
 }
 
 // FormatDue is FormatTime for due instants: midnight reads as 24:00 of the day before.
-func FormatDue(t time.Time, at calendar.Offset) string {
+func FormatDue(t time.Time, at calendar.Zone) string {
 	if before := at.Local(t.Add(-time.Nanosecond)); before.Day() != at.Local(t).Day() {
 		return before.Format("02/01/2006") + " 24:00"
 	}
@@ -158,30 +158,30 @@ func FormatDate(d calendar.Date) string {
 }
 
 // ParseInstant parses an instant typed by a user. Without an offset it is local to at.
-func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
+func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	t, ok := calendar.ParseTypedInstant(s, at)
 	if !ok {
 		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
-			"cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00", s)
+			"cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00Z", s)
 	}
 	return t, nil
 }
 
 // ParseAsOf parses an instant, or a date as the last instant of that day. An empty string
 // gives the zero time.
-func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
-	return ParseBound(s, at, 24*time.Hour-calendar.Tick)
+func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
+	return ParseBound(s, at, 1, -calendar.Tick)
 }
 
-// ParseBound parses an instant, or a date as its midnight plus after. An empty string gives
-// the zero time.
-func ParseBound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
+// ParseBound parses an instant, or a date as the midnight so many days after its own, plus nudge.
+// An empty string gives the zero time.
+func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
 	if d, ok := calendar.ParseTypedDate(s); ok {
-		t, err := ParseInstant(d.String()+"T00:00", at)
-		return t.Add(after), err
+		_, err := ParseInstant(d.String()+"T00:00", at) // for its range
+		return at.At(d+days, 0).Add(nudge), err
 	}
 	return ParseInstant(s, at)
 }

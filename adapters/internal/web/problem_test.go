@@ -20,7 +20,7 @@ import (
 )
 
 func TestClassify(t *testing.T) {
-	_, unparsed := view.ParseAsOf("soon", calendar.Vietnam)
+	_, unparsed := view.ParseAsOf("soon", calendar.Vietnam.Zone())
 	for _, c := range []struct {
 		err    error
 		code   string

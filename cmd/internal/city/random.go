@@ -91,7 +91,7 @@ func (c *City) contact(name string) string {
 
 // randomValue draws a value of the field's type.
 func (c *City) randomValue(f *procedure.Field, d *district) string {
-	ahead := c.now.AddDate(0, 0, c.between(8, 40)).Add(time.Duration(d.cal.Offset()) * time.Minute)
+	ahead := c.now.AddDate(0, 0, c.between(8, 40)).Add(time.Duration(d.cal.Zone().OffsetAt(c.now)) * time.Minute)
 	switch f.Type {
 	case procedure.Integer:
 		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))

@@ -51,7 +51,7 @@ func mayImport(file, imported string) bool {
 	return !isPure(file) || !in(imported, impure) || file == "engine/procedure/fsm.go" && (imported == "context" || imported == "sync") // to call and to pool looplab/fsm
 }
 
-func isPure(file string) bool { return in(file, pure) }
+func isPure(file string) bool { return in(file, pure) && file != zoneReader }
 
 // check returns a package's violations of the rules, each with file and line.
 func check(p *packages.Package) (faults []string) {

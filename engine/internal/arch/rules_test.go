@@ -99,6 +99,9 @@ var pure = []string{
 	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
 }
 
+// zoneReader copies a zone from the database into a calendar. Nothing that is replayed calls it.
+const zoneReader = "engine/procedure/source/zone.go"
+
 // impure lists the packages and functions whose results depend on the machine or the time.
 var impure = []string{
 	"C", "context", "crypto/rand", "database/sql", "io/fs", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall",

@@ -58,7 +58,7 @@ func (c *Case) Summary() view.Case {
 		Number: c.Number, ID: f.ID, Key: f.Key, Procedure: f.Procedure, Version: f.Version, Title: c.Machine.Title.In(c.Lang),
 		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
 		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, At: f.At, Opened: f.Opened,
-		Received: timeOrNull(f.Received()), Offset: cal.Offset(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
+		Received: timeOrNull(f.Received()), Offset: cal.Zone().OffsetAt(f.Opened), Zone: cal.Zone(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
 	}
 	for i := range f.Prompts {
 		doc.Prompts = append(doc.Prompts, c.prompt(&f.Prompts[i]))
@@ -115,7 +115,7 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 	if x.Received.Before(x.Due) {
 		how = d.say(", sau khi đã chậm tại ", ", after a delay at ")
 	}
-	doc.Message = d.say("nhận ", "received ") + view.FormatTime(x.Received, d.Calendar().Offset()) + how + where
+	doc.Message = d.say("nhận ", "received ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
 	if x.IsHolderLate {
 		doc.Message += d.say("; bước này cũng đã quá hạn", "; this step is overdue too")
 	}
@@ -395,11 +395,11 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 	case casefile.Opened:
 		if p := c.File.Pending; p != nil {
 			heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now), c.say(" hoặc ", " or "), c.Names.Officer)
-			from := view.FormatTime(p.Stated, c.Calendar().Offset())
+			from := view.FormatTime(p.Stated, c.Calendar().Zone())
 			return new(c.say("Thời hạn sẽ tính từ "+from+" sau khi "+heads+" xác nhận", "The time limits will count from "+from+" once "+heads+" confirms"))
 		}
 		if p := &c.File.Predecessor; p.TakesOver(c.Calendar(), c.File.Opened) {
-			from := view.FormatTime(p.Receipt, c.Calendar().Offset())
+			from := view.FormatTime(p.Receipt, c.Calendar().Zone())
 			return new(c.say("Hồ sơ này thay hồ sơ đã hủy của cùng người nộp, nên thời hạn tính từ "+from,
 				"This case replaces a voided one of the same applicant, so its time limits count from "+from))
 		}

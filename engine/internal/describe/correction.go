@@ -69,7 +69,7 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 		details = append(details, c.say("trùng với ", "duplicate of ")+x.Twin)
 	}
 	if x.Stated != nil {
-		details = append(details, view.FormatTime(*x.Stated, c.Calendar().Offset()))
+		details = append(details, view.FormatTime(*x.Stated, c.Calendar().Zone()))
 	}
 	what += inParentheses(details, "; ")
 	switch {

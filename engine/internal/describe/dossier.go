@@ -36,7 +36,8 @@ func (d *Dossier) Summary() view.Case {
 	last, m, cal := d.Last(), d.Morning, d.Calendar()
 	doc := view.Case{
 		Number: last.Code, ID: last.Code, District: d.Register.District, DistrictTitle: d.Title(), Title: last.Procedure, StateTitle: last.Status,
-		Opened: cal.Midnight(d.Seen[0].Day), At: watch.ListTime(cal, last.Day), Offset: cal.Offset(),
+		Opened: cal.Midnight(d.Seen[0].Day), At: watch.ListTime(cal, last.Day), Zone: cal.Zone(),
+		Offset:  cal.Zone().OffsetAt(cal.Midnight(d.Seen[0].Day)),
 		Watched: &view.Watched{System: d.System, Code: last.Code, Listed: last.Day},
 	}
 	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {

@@ -185,7 +185,7 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 }
 
 func (d *District) formatDue(t time.Time) string {
-	return view.FormatDue(t, d.Calendar().Offset()) + view.ProvisionalNote(view.IsProvisional(d.Calendar(), t)).In(d.Lang)
+	return view.FormatDue(t, d.Calendar().Zone()) + view.ProvisionalNote(view.IsProvisional(d.Calendar(), t)).In(d.Lang)
 }
 
 // FileRef returns the name by which the file of a document with the index i is opened.

@@ -127,8 +127,8 @@ func (c *Case) written(field, text string) string {
 			return view.FormatDate(day)
 		}
 	case procedure.Instant:
-		if at, ok := calendar.ParseInstant(text, 0); ok {
-			return view.FormatTime(at, c.Calendar().Offset())
+		if at, ok := calendar.ParseInstant(text, calendar.Zone{}); ok {
+			return view.FormatTime(at, c.Calendar().Zone())
 		}
 	}
 	return c.title(c.Labels.Choices[field], text)

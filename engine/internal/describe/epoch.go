@@ -10,7 +10,7 @@ func Epochs(state *register.State) (all []view.Epoch) {
 	for _, e := range state.Epochs() {
 		all = append(all, view.Epoch{
 			ID: e.ID, District: state.District, Cause: string(e.Cause), Since: e.Since, At: e.At, Position: e.Position,
-			Offset: state.LatestCalendar().Offset(),
+			Zone: state.LatestCalendar().Zone(),
 		})
 	}
 	return all

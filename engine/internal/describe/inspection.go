@@ -65,7 +65,7 @@ func (r *Rounds) Add(h *history.History, from time.Time) {
 // findings of the kind that a query asks for.
 func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map[string]string) view.Inspection {
 	report, _ := s.Report()
-	doc := view.Inspection{District: report.District, From: report.From, To: report.To, Offset: report.Offset, Cases: []view.InspectedCase{}}
+	doc := view.Inspection{District: report.District, From: report.From, To: report.To, Offset: report.Offset, Zone: report.Zone, Cases: []view.InspectedCase{}}
 	for _, x := range s.CaseIndicators() {
 		if x.ID == q.Finding {
 			doc.Title = x.Title.In(s.Lang)

@@ -48,7 +48,7 @@ func (c *Case) product(e *casefile.Entry, before *casefile.Case, ledger *casefil
 	p := view.Product{
 		Case: c.File.ID, Number: c.Number, District: c.File.District, Procedure: m.Name, Title: m.Title.In(c.Lang), Did: m.Open.Title.In(c.Lang),
 		Entry: e.Seq, For: orNull(e.For), ForName: c.Names.Officers[e.For].Name, Issued: nonNil(e.Issued),
-		Received: e.At, Done: e.At, Offset: c.Calendar().Offset(),
+		Received: e.At, Done: e.At, Zone: c.Calendar().Zone(),
 	}
 	if e.For == casefile.Applicant {
 		p.ForName = view.Keyword(e.For).In(c.Lang)

@@ -18,7 +18,7 @@ import (
 // RegisterHistory describes the changes of the district's register. runs are the procedures that
 // it runs now, and elsewhere the titles of what [Elsewhere] returns for the changes.
 func (d *District) RegisterHistory(changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string) (view.RegisterHistory, error) {
-	doc := view.RegisterHistory{District: d.Register.District, Title: d.Title(), Changes: []view.RegisterChange{}, Offset: d.Calendar().Offset()}
+	doc := view.RegisterHistory{District: d.Register.District, Title: d.Title(), Changes: []view.RegisterChange{}, Zone: d.Calendar().Zone()}
 	describer, err := d.newChangeDescriber(changes, runs, elsewhere)
 	if err != nil {
 		return doc, err
@@ -77,12 +77,12 @@ type changeDescriber struct {
 	limits            map[string]string // titles by "procedure/limit"
 	people            *Names
 	names             map[int64]register.NameChange // by position
-	offset            calendar.Offset
+	zone              calendar.Zone
 }
 
 func (d *District) newChangeDescriber(changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string) (*changeDescriber, error) {
 	r := &changeDescriber{
-		Printer: view.Printer{Lang: d.Lang}, people: d.Names, offset: d.Calendar().Offset(),
+		Printer: view.Printer{Lang: d.Lang}, people: d.Names, zone: d.Calendar().Zone(),
 		units: elsewhere, roles: d.roleTitles(runs), procedures: map[string]string{}, limits: map[string]string{},
 	}
 	records := make([]register.Record, len(changes))
@@ -122,7 +122,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, r.indicators)
 	case register.EpochKind:
 		return describeAs(ch, func(_ string, _, e *register.Epoch) string {
-			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, Offset: r.offset}.Message().In(r.Lang)
+			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, Zone: r.zone}.Message().In(r.Lang)
 		})
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
@@ -138,12 +138,12 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			if ch.Kind == register.InvitationKind {
 				what = r.Say("cấp liên kết đặt mật khẩu", "link to set a password")
 			}
-			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, r.people.Officer(c.Officer), view.FormatTime(c.Until, r.offset))
+			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, r.people.Officer(c.Officer), view.FormatTime(c.Until, r.zone))
 		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
 			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),
-				view.FormatTime(gap.From, r.offset), view.FormatTime(gap.To, r.offset))
+				view.FormatTime(gap.From, r.zone), view.FormatTime(gap.To, r.zone))
 		})
 	}
 	switch organisation.Kind(ch.Kind) {

@@ -36,7 +36,7 @@ type Survey struct {
 func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	doc := view.DistrictReport{
 		District: s.District.Register.District, Title: s.Title(), From: timeOrNull(s.From), To: s.To,
-		Calendar: s.Calendar().Version(), Offset: s.Calendar().Offset(),
+		Calendar: s.Calendar().Version(), Offset: s.Calendar().Zone().OffsetAt(s.To), Zone: s.Calendar().Zone(),
 		Backlogs: []view.Backlog{}, Vacant: []view.Vacancy{}, Findings: []view.CaseFinding{}, Offices: []view.OfficeFinding{},
 		Cycles: []view.DependencyCycle{}, Units: []view.UnitReport{}, Procedures: []view.ProcedureCount{}, Readings: []view.Reading{},
 		Manifestations: []view.Manifestation{}, Cases: newCaseFlow(&s.Sum.Filed), Children: newCaseFlow(&s.Sum.Children),

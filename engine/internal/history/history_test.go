@@ -51,7 +51,7 @@ func newDistrict(t *testing.T) *district {
 		}})
 		f.Roles = append(f.Roles, organisation.Binding{Role: r.Name, Units: []string{r.Name}})
 	}
-	if d.org, err = (*organisation.Timeline)(nil).With(7, begin.AddDate(-1, 0, 0), 420, f.Facts()); err != nil {
+	if d.org, err = (*organisation.Timeline)(nil).With(7, begin.AddDate(-1, 0, 0), calendar.Vietnam.Zone(), f.Facts()); err != nil {
 		t.Fatal(err)
 	}
 	return d

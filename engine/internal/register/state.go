@@ -135,7 +135,7 @@ func (s *State) fold(records []Record) error {
 		s.Timeline = s.Timeline.WithPosition(s.Position, s.At)
 		return nil
 	}
-	t, err := s.Timeline.With(s.Position, s.At, s.offset(), changes)
+	t, err := s.Timeline.With(s.Position, s.At, s.zone(), changes)
 	if err != nil {
 		seq := records[0].Position
 		if change, ok := errors.AsType[*organisation.ChangeError](err); ok {
@@ -218,12 +218,12 @@ func (s *State) frameworkWithBody(body string) *finding.Framework {
 	return s.frameworks[len(s.frameworks)-1].framework
 }
 
-// offset returns the offset of the latest calendar.
-func (s *State) offset() calendar.Offset {
+// zone returns the zone of the latest calendar.
+func (s *State) zone() calendar.Zone {
 	if len(s.calendars) == 0 {
-		return 0
+		return calendar.Zone{}
 	}
-	return s.calendars[len(s.calendars)-1].calendar.Offset()
+	return s.calendars[len(s.calendars)-1].calendar.Zone()
 }
 
 // CalendarPosition returns the position of the latest calendar's record, or 0.

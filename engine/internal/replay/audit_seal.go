@@ -196,7 +196,7 @@ func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *h
 }
 
 // minute formats an instant for a message.
-func minute(t time.Time) string { return view.FormatTime(t, calendar.Vietnam) }
+func minute(t time.Time) string { return view.FormatTime(t, calendar.Vietnam.Zone()) }
 
 // addCover adds the district's seals, none of which disagrees, to the verdict.
 func (a *audit) addCover() {

@@ -1,8 +1,13 @@
 package source
 
-import "github.com/motcua/motcua/engine/calendar"
+import (
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
 
 const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" | the offset from UTC in quotes, such as \"+07:00\""
+
+const wantZone = "tên múi giờ IANA, như Asia/Ho_Chi_Minh | the IANA name of a time zone, such as Europe/London"
 
 // Calendar reads a calendar file. file is used only to label faults. The error is an *Error
 // with all faults. The keys are:
@@ -11,7 +16,8 @@ const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" |
 //	calendar: vietnam                 # name
 //	edition: "2026-09"                # of the data
 //	title: Vietnamese | English
-//	offset: "+07:00"                  # of local time; default +07:00
+//	zone: Europe/London               # an IANA time zone; or else a fixed offset: "+07:00"
+//	roll_forward: true                # a due on a closed date moves to the next open day
 //	from: "2020-01-01"                # validity, both dates included
 //	to: "2030-12-31"
 //	sessions:                         # the first that matches a date applies
@@ -22,13 +28,19 @@ const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" |
 //	  - {date: "2026-08-22", for: "2026-08-31", title: Làm bù | Worked instead, basis: [3383/BNV-CVL]}
 //	provisional: [2027]               # years whose days off are not decided yet
 //	source: [where the data comes from]
+//
+// The zone's changes of offset are copied into the calendar, from the machine's zone database or
+// else from Go's. roll_forward is Vietnamese law, so it is false by default in any other named zone.
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
-	d := calendar.Data{Offset: calendar.Vietnam}
+	d := calendarFile{Data: calendar.Data{Offset: noOffset}}
 	r, _ := decodeFile(file, b, calendarKeys(&d))
+	if len(r.faults) == 0 {
+		d.setLocalTime(r)
+	}
 	if err := r.faults.sorted().Err(); err != nil {
 		return nil, err
 	}
-	c, err := calendar.New(d)
+	c, err := calendar.New(d.Data)
 	if err != nil {
 		f := r.fault("C04", "calendar")
 		if refused, ok := err.(*calendar.InputError); ok {
@@ -39,12 +51,43 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	return c, nil
 }
 
-func calendarKeys(d *calendar.Data) mapping {
+// calendarFile is a calendar as its file states it.
+type calendarFile struct {
+	calendar.Data
+	zone        zoneName
+	rollForward *bool
+}
+
+// noOffset marks an offset that the file does not state.
+const noOffset = 24 * 60
+
+// setLocalTime fills in the data that depends on the zone.
+func (d *calendarFile) setLocalTime(r *reader) {
+	hasZone := d.zone.Location != nil
+	switch {
+	case hasZone == (d.Offset != noOffset):
+		r.fault("C04", "zone").Message = i18n.Text{
+			VI: `ghi đúng một trong hai: zone: Asia/Ho_Chi_Minh, hoặc offset: "+07:00"`,
+			EN: `give either a time zone, such as zone: Europe/London, or a fixed offset, such as offset: "+01:00"`}
+	case hasZone && !d.zone.copyTo(&d.Data):
+		r.fault("C04", "from").Message = i18n.Text{
+			VI: "khi đó múi giờ lệch với UTC không tròn phút; hãy cho lịch bắt đầu muộn hơn",
+			EN: "the zone's offset was not in whole minutes then; let the calendar begin later"}
+	case d.rollForward != nil:
+		d.NoRollForward = !*d.rollForward
+	default:
+		d.NoRollForward = hasZone && !d.LocalZone().IsVietnam()
+	}
+}
+
+func calendarKeys(d *calendarFile) mapping {
 	return mapping{
 		required("language", language),
 		required("calendar", word(&d.Name)),
 		required("edition", str(&d.Edition)),
 		required("title", text(&d.Title)),
+		key("zone", textValue(&d.zone, wantZone)),
+		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) { d.rollForward = new(r.boolean(n, path)) })),
 		key("offset", textValue(&d.Offset, wantOffset)),
 		required("from", date(&d.From)),
 		required("to", date(&d.To)),

@@ -34,8 +34,8 @@ func TestCalendar(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.Name() != "office" || c.Offset() != 60 || !strings.HasPrefix(c.Version(), "office@1#") || len(c.Data().Source) != 1 {
-		t.Errorf("%s, offset %v", c.Version(), c.Offset())
+	if c.Name() != "office" || c.Zone().String() != "+01:00" || !strings.HasPrefix(c.Version(), "office@1#") || len(c.Data().Source) != 1 {
+		t.Errorf("%s, offset %v", c.Version(), c.Zone())
 	}
 	for date, hours := range map[string]string{
 		"2026-02-13": "08:00-12:00 13:00-17:00", "2026-02-16": "", "2026-02-18": "", "2026-02-19": "08:00-12:00 13:00-17:00",
@@ -52,6 +52,18 @@ func TestCalendar(t *testing.T) {
 	}
 }
 
+func TestRollForwardDefault(t *testing.T) {
+	for keys, want := range map[string]bool{
+		`offset: "+01:00"`: true, "zone: Asia/Ho_Chi_Minh": true, "zone: Asia/Bangkok": false,
+		"zone: Europe/Berlin\nroll_forward: true": true, "offset: \"+07:00\"\nroll_forward: false": false,
+	} {
+		c, err := source.Calendar("office.yaml", []byte(strings.NewReplacer(`offset: "+01:00"`, keys, "2026-12-31", "2100-12-31").Replace(goodCalendar)))
+		if err != nil || c.Data().NoRollForward == want {
+			t.Errorf("%s: want %v; %v", keys, want, err)
+		}
+	}
+}
+
 // Each fault is named with its line, in both languages, and all at once.
 func TestCalendarFaults(t *testing.T) {
 	for _, x := range []struct{ old, new, en, vi string }{
@@ -60,6 +72,13 @@ func TestCalendarFaults(t *testing.T) {
 		{"calendar: office", "calendar: a b", "office.yaml:2:1 calendar: C04 a calendar needs a name without", "office.yaml:2:1 calendar: C04 lịch phải có tên"},
 		{"calendar: office", "calendar:", "office.yaml:2:1 calendar: C04 ", ""},
 		{"offset:", "ofset:", "office.yaml:5:1 ofset: C01 ", ""},
+		{`offset: "+01:00"`, "", "office.yaml:1:1 zone: C04 give either a time zone", ""},
+		{"offset:", "zone: Europe/Paris\noffset:", "office.yaml:5:1 zone: C04 give either a time zone", ""},
+		{`offset: "+01:00"`, "zone: Europe/Londn", "office.yaml:5:1 zone: C04 «Europe/Londn» is missing or not a valid value here; expected the IANA name", ""},
+		{`offset: "+01:00"`, "zone: Local", "office.yaml:5:1 zone: C04 «Local»", ""},
+		{"offset: \"+01:00\"\nfrom: \"2026", "zone: Africa/Monrovia\nfrom: \"1970", "office.yaml:6:1 from: C04 the zone's offset was not in whole minutes", ""},
+		{"offset: \"+01:00\"\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n", "zone: Europe/London\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n  - {days: sun, hours: [\"00:00-24:00\"]}\n",
+			"office.yaml:2:1 calendar: C04 the clocks of Europe/London change during the session 00:00-24:00 on 2026-03-29", ""},
 		{"offset:", "colour:", "office.yaml:5:1 colour: C01 ", ""},
 		{"from: \"2026-01-01\"", "edition: \"2\"", "office.yaml:1:1 from: C04 ", ""},
 		{"\"+01:00\"", "\"1\"", "office.yaml:5:1 offset: C04 «1» is missing or not a valid value here; expected the offset from UTC", "office.yaml:5:1 offset: C04 «1» không hợp lệ ở đây; cần độ lệch với UTC"},
@@ -131,6 +150,7 @@ func TestCalendarHostileFiles(t *testing.T) {
 
 func FuzzCalendar(f *testing.F) {
 	f.Add([]byte(goodCalendar))
+	f.Add([]byte(strings.Replace(goodCalendar, `offset: "+01:00"`, "zone: Australia/Lord_Howe\nroll_forward: true", 1)))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		c, err := source.Calendar("fuzz.yaml", b)
 		if (c == nil) == (err == nil) {

@@ -194,7 +194,7 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 	if len(faults) > 0 {
 		t.Fatal(faults)
 	}
-	now, err := (*organisation.Timeline)(nil).With(1, time.Time{}, 420, f.Facts())
+	now, err := (*organisation.Timeline)(nil).With(1, time.Time{}, calendar.Vietnam.Zone(), f.Facts())
 	if err != nil {
 		t.Fatal(err)
 	}
