@@ -323,6 +323,9 @@ func (p *probed) questions() []question {
 			return all, nil
 		}},
 		{"Lint", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Lint(ctx, draft) }},
+		{"LookBack", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.LookBack(ctx, draft, engine.LookBackOptions{})
+		}},
 		{"Options", ofCase, options(engine.Command{})},
 		{"Options, to erase", ofCase, options(engine.Command{Event: engine.Erase, Field: "name"})},
 		{"Options, to open", 0, func(ctx ctx, c client, _ string) (any, error) {

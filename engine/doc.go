@@ -40,7 +40,7 @@
 //   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
 //   - Districts: [Client.LoadDistrict], [Client.District], [Client.Districts], [Client.DistrictHistory],
 //     [Client.Calendar], [Client.ForgetOfficer], [Client.Watch].
-//   - Procedures: [Client.Lint], [Client.Trial], [Client.Publish], [Client.Procedure],
+//   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Coverage].
 //   - Turn what people type into ids: [Client.Resolve].
 //   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].

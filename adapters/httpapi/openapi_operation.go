@@ -14,6 +14,8 @@ var operationDescriptions = map[string]string{
 	"procedure-list": "Lists every published version, including those that no district uses any more.",
 	"procedure-show": "Shows the rules of one version, with its texts in both languages.",
 	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
+	"procedure-look-back": "The body is a procedure file, in YAML. Nothing is stored. Steps and time limits are matched by name, " +
+		"and every recorded instant stays as it is. Cases that are confidential to the caller are not counted.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
 		"A district uses the version once its own file names it.",
 

@@ -51,6 +51,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-watch", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "Phòng Kinh tế", "status": "Đang xử lý", "due": "2026-11-13", "procedure": "Đăng ký biến động"}]}]}`},
 	{"list-show", "chi", http.MethodGet, "/districts/xa-a/lists/{digest}", ""},
+	{"procedure-look-back", "an", http.MethodPost, "/procedures/look-back", extract},
 	{"products", "an", http.MethodGet, "/products", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
 	{"report-cases", "an", http.MethodGet, "/reports/xa-a/cases?between=mot-cua,lanh-dao", ""},

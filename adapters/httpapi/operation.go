@@ -46,6 +46,8 @@ var operations = []operation{
 		text("Một thủ tục: giấy tờ, thời hạn, các bước", "Show a procedure: documents, time limits, steps")},
 	{"procedure-lint", http.MethodPost, "/procedures/lint", engine.OpProcedureLint, handle((*call).lintProcedure),
 		text("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check a procedure file and report all faults at once")},
+	{"procedure-look-back", http.MethodPost, "/procedures/look-back", engine.OpReport, handle((*call).lookBack),
+		text("Tính lại thời hạn của một dự thảo trên các hồ sơ đã ghi", "Count the limits of a draft again over recorded cases")},
 	{"procedure-publish", http.MethodPost, "/procedures", engine.OpProcedurePublish, handle((*call).publishProcedure),
 		text(
 			"Công bố một thủ tục cho mọi địa phương; thủ tục mà nó gọi đến phải có trước",

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,20 +11,27 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 func catalogueDiffCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	var district, first, last string
+	c := &cobra.Command{
 		Use:   "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]",
 		Short: a.Say("Hai phiên bản khác nhau ở đâu, bằng lời", "Describe the differences between two versions of a procedure"),
 		Long: a.Say(`So phiên bản thứ nhất với phiên bản thứ hai. TÊN là phiên bản mới nhất đã công bố.
-Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.`,
+Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.
+
+Nếu quy tắc khác nhau, lệnh tính lại thời hạn của phiên bản thứ hai trên các hồ sơ đã ghi: bao nhiêu hồ sơ sẽ quá hạn, ở bước nào.`,
 			`Compare the first version with the second. A NAME without a version is the latest published one.
 
 With only a FILE, show what publishing it would change. With only a NAME, show what its latest
-version changed.`),
+version changed.
+
+If the rules differ, count the limits of the second version again over the recorded cases: how many
+would have been late, and at which step.`),
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, args []string) error {
@@ -40,9 +48,47 @@ version changed.`),
 			if err != nil {
 				return err
 			}
-			return a.Print(view.NewProcedureDiff(from, to, a.Lang))
+			doc := view.NewProcedureDiff(from, to, a.Lang)
+			var o engine.LookBackOptions
+			if o.From, err = parseOptionalDate(first); err == nil {
+				o.To, err = parseOptionalDate(last)
+			}
+			if err == nil && district != "" {
+				err = s.within(ctx, &district)
+			}
+			if err == nil && doc.From != nil && !doc.SameRules {
+				doc.LookBack, err = s.lookBack(ctx, args[len(args)-1], to.File, o)
+			}
+			return a.PrintResult(doc, err)
 		}),
 	}
+	f := a.Flags(c)
+	f.Add(&district, "--district DISTRICT", "chỉ tính lại hồ sơ của địa phương này", "Count only the cases of this district")
+	f.Add(&first, "--from DATE", "tính lại hồ sơ tiếp nhận từ ngày này; mặc định 90 ngày", "Count the cases opened from this date; the default is 90 days")
+	f.Add(&last, "--to DATE", "đến hết ngày này; mặc định hôm nay", "Count those opened up to this date; the default is today")
+	return c
+}
+
+// parseOptionalDate returns 0 for "".
+func parseOptionalDate(typed string) (calendar.Date, error) {
+	date, ok := calendar.ParseDate(typed)
+	if !ok && typed != "" {
+		return 0, cli.BadInput("không đọc được ngày %q; viết như 2026-12-01", "invalid date %q; write it like 2026-12-01", typed)
+	}
+	return date, nil
+}
+
+// lookBack counts the limits of a version over the recorded cases. text is its file, and arg what the user called it.
+// The result is nil if there is no district.
+func (s *session) lookBack(ctx context.Context, arg string, text []byte, o engine.LookBackOptions) (*view.LookBack, error) {
+	bar := s.app.Progress(-1, s.app.Say("tính lại thời hạn", "counting cases"))
+	defer bar.Done()
+	o.Progress = bar.Set
+	doc, err := s.LookBack(ctx, engine.File{Name: arg, Text: text, Beside: lookupInFolder(filepath.Dir(arg))}, o)
+	if err != nil || doc.Districts+len(doc.Missing) == 0 {
+		return nil, err
+	}
+	return &doc, nil
 }
 
 // earlierVersion returns the published version before another, or the zero value if there is none. A draft comes
@@ -87,5 +133,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	if version > 0 && r.machine.Version != version {
 		return view.Procedure{}, cli.BadInput("không có %[1]s, phiên bản %[2]s", "%[1]s has no version %[2]s", name, number)
 	}
-	return view.NewProcedure(r.machine, r.definition), nil
+	p := view.NewProcedure(r.machine, r.definition)
+	p.File = r.text
+	return p, nil
 }

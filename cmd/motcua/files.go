@@ -63,6 +63,7 @@ func lookupInFiles(names ...string) engine.Lookup {
 
 // parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.
 type parsedProcedure struct {
+	text       []byte
 	machine    *procedure.Machine
 	definition *procedure.Definition
 	faults     source.Faults
@@ -75,7 +76,7 @@ func readProcedureFile(file string, given ...engine.Lookup) (parsedProcedure, er
 	if err != nil {
 		return parsedProcedure{}, err
 	}
-	var r parsedProcedure
+	r := parsedProcedure{text: b}
 	r.machine, r.definition, r.faults = source.Procedure(file, b, firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load))
 	return r, nil
 }
@@ -84,6 +85,7 @@ func readProcedureFile(file string, given ...engine.Lookup) (parsedProcedure, er
 func readProcedure(arg string) (r parsedProcedure, err error) {
 	switch b, notShipped := procedures.Load(arg); {
 	case notShipped == nil && !isFile(arg):
+		r.text = b
 		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
 	case isPath(arg):
 		r, err = readProcedureFile(arg)

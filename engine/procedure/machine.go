@@ -51,6 +51,11 @@ type Clock struct {
 	WarnAt   []Warning
 }
 
+// RunsLike reports whether two clocks start, pause and stop in the same states.
+func (k *Clock) RunsLike(o *Clock) bool {
+	return slices.Equal(k.Starts, o.Starts) && slices.Equal(k.PausedIn, o.PausedIn) && slices.Equal(k.Stops, o.Stops)
+}
+
 // State is a stage of a case. It is either open, with an owner and a duty, or final, with an
 // Outcome.
 type State struct {

@@ -21,6 +21,8 @@ type ProcedureDiff struct {
 	SameRules   bool         `json:"same_rules"`
 	Differences []Difference `json:"differences"`
 	SameSteps   int          `json:"same_steps"` // states without any difference
+	// LookBack counts the limits of To over recorded cases. It is omitted if nothing was counted.
+	LookBack *LookBack `json:"look_back,omitempty"`
 }
 
 // VersionRef identifies a version of a procedure.
@@ -276,7 +278,7 @@ func formatMapping(m map[string]string) string {
 	return strings.Join(list, ", ")
 }
 
-// Text lists the differences, then counts the unchanged states.
+// Text lists the differences, then counts the unchanged states, and ends with the look back.
 func (d ProcedureDiff) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	name := func(v VersionRef) string {
@@ -303,6 +305,9 @@ func (d ProcedureDiff) Text(lang i18n.Lang) string {
 	p.Line("  %s: %s", p.Say("giữ nguyên", "unchanged"), p.Count(d.SameSteps, "bước", "step", "steps"))
 	if d.SameRules {
 		p.Line("%s", p.Say("Hồ sơ được giải quyết như nhau.", "Cases are handled the same way."))
+	}
+	if d.LookBack != nil {
+		p.WriteString("\n" + d.LookBack.Text(lang))
 	}
 	return p.String()
 }

@@ -1,0 +1,186 @@
+package describe
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// LookBack counts the limits of a draft over the cases that are added to it.
+type LookBack struct {
+	draft *procedure.Machine
+	lang  i18n.Lang
+	doc   view.LookBack
+
+	open    int
+	removed map[[2]string]*view.RemovedMove // by state and event
+	unknown map[i18n.Text]bool
+	seen    map[*procedure.Machine]bool
+}
+
+// NewLookBack returns the look back of a draft over no cases.
+func NewLookBack(m *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *LookBack {
+	l := &LookBack{draft: m, lang: lang, removed: map[[2]string]*view.RemovedMove{}, unknown: map[i18n.Text]bool{}, seen: map[*procedure.Machine]bool{}}
+	l.doc = view.LookBack{Procedure: m.Name, Title: m.Title.In(lang), Clocks: []view.LookBackLimit{}, Steps: []view.LookBackLimit{}}
+	for _, k := range m.Clocks {
+		l.doc.Clocks = append(l.doc.Clocks, view.LookBackLimit{Name: k.Name, Title: k.Title.In(lang)})
+	}
+	for i := range def.States {
+		if s := m.State(def.States[i].Name); s.Works() {
+			l.doc.Steps = append(l.doc.Steps, view.LookBackLimit{Name: s.Name, Title: s.Title.In(lang)})
+		}
+	}
+	return l
+}
+
+// Add counts a case. It needs Entries, but no History.
+func (l *LookBack) Add(c *Case) error {
+	runs, err := casefile.Recount(l.draft, c.Register, c.Entries, c.Now)
+	if err != nil {
+		return err
+	}
+	if !c.File.Ended() {
+		l.open++
+	}
+	hasClocks := len(c.Machine.Clocks) > 0
+	countRuns(&l.doc.LookBackCount, runs, func(r *casefile.RecountedRun) bool { return hasClocks == (r.Timer != procedure.VisitClock) })
+	l.doc.Cases++
+	for i := range l.doc.Clocks {
+		countLimit(&l.doc.Clocks[i], runs, func(r *casefile.RecountedRun) string { return r.Timer })
+	}
+	for i := range l.doc.Steps {
+		countLimit(&l.doc.Steps[i], runs, func(r *casefile.RecountedRun) string { return r.State })
+	}
+	for i := range runs {
+		l.noteUndetermined(&runs[i])
+	}
+	l.addRemovedMoves(c)
+	if !l.seen[c.Machine] {
+		l.seen[c.Machine] = true
+		l.compareClocks(c.Machine)
+		l.compareSteps(c.Machine)
+	}
+	return nil
+}
+
+// countRuns counts a case as late if one of the chosen runs is. It reports whether any was chosen.
+func countRuns(n *view.LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool) (hasRun bool) {
+	var was, would bool
+	for i := range runs {
+		if r := &runs[i]; isChosen(r) {
+			hasRun, was, would = true, was || r.WasLate, would || r.WouldBeLate
+		}
+	}
+	if was {
+		n.WereLate++
+	}
+	if would {
+		n.WouldBeLate++
+	}
+	return hasRun
+}
+
+func countLimit(l *view.LookBackLimit, runs []casefile.RecountedRun, nameOf func(*casefile.RecountedRun) string) {
+	if countRuns(&l.LookBackCount, runs, func(r *casefile.RecountedRun) bool { return nameOf(r) == l.Name }) {
+		l.Cases++
+	}
+}
+
+// addRemovedMoves counts the moves of a case that the draft lacks.
+func (l *LookBack) addRemovedMoves(c *Case) {
+	state, used := "", map[[2]string]bool{}
+	for _, e := range casefile.WithoutTakenBack(c.Entries) {
+		if s := l.draft.State(state); (e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended) && (s == nil || s.Move(e.Event) == nil) {
+			used[[2]string{state, e.Event}] = true
+		}
+		state = cmp.Or(e.To, state)
+	}
+	for k := range used {
+		if l.removed[k] == nil {
+			l.removed[k] = &view.RemovedMove{State: k[0], StateTitle: c.title(c.Labels.States, k[0]), Event: k[1], Title: c.title(c.Labels.Events, k[1])}
+		}
+		l.removed[k].Cases++
+	}
+}
+
+func (l *LookBack) cannotKnow(vi, en string, title i18n.Text) {
+	l.unknown[i18n.Textf(vi, en, title)] = true
+}
+
+// noteUndetermined notes a limit of the draft that the journal of a case does not determine.
+func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
+	var title i18n.Text
+	if k := l.draft.Clock(r.Timer); k != nil {
+		title = k.Title
+	} else if s := l.draft.State(r.State); s != nil {
+		title = s.Title
+	}
+	if r.IsUnknown && !title.IsZero() {
+		l.cannotKnow("Hạn của «%s» phụ thuộc dữ kiện mà có hồ sơ không ghi; các hồ sơ ấy giữ kết quả thực tế.",
+			"The limit of «%s» depends on facts that some cases lack; these keep their recorded result.", title)
+	}
+}
+
+// compareClocks notes the clocks that the draft and a recorded version do not have alike.
+func (l *LookBack) compareClocks(was *procedure.Machine) {
+	for _, k := range l.draft.Clocks {
+		switch old := was.Clock(k.Name); {
+		case old == nil:
+			l.cannotKnow("«%s» là thời hạn mới nên không tính được.", "«%s» is a new time limit, so it is not counted.", k.Title)
+		case !k.RunsLike(old):
+			l.cannotKnow("«%s» nay bắt đầu, tạm dừng hoặc kết thúc ở bước khác; ở đây vẫn tính theo các thời điểm đã ghi.",
+				"«%s» now starts, pauses or stops at other steps; here it runs as it was recorded.", k.Title)
+		}
+	}
+	for _, k := range was.Clocks {
+		if l.draft.Clock(k.Name) == nil {
+			l.cannotKnow("«%s» không còn; ở đây giữ kết quả thực tế của thời hạn ấy.", "«%s» is removed; here it keeps its recorded result.", k.Title)
+		}
+	}
+}
+
+// compareSteps notes the steps and fields that only one of the draft and a recorded version has.
+func (l *LookBack) compareSteps(was *procedure.Machine) {
+	for _, s := range l.draft.States {
+		if !s.Final() && was.State(s.Name) == nil {
+			l.cannotKnow("Bước mới «%s» sẽ mất bao lâu.", "How long the new step «%s» will take.", s.Title)
+		}
+	}
+	for _, s := range was.States {
+		if !s.Final() && l.draft.State(s.Name) == nil {
+			l.cannotKnow("Bỏ bước «%s» thì nhanh hơn bao nhiêu; ở đây vẫn tính thời gian của bước ấy.",
+				"How much time is won by removing «%s»; here its time still counts.", s.Title)
+		}
+	}
+	for _, f := range l.draft.Fields {
+		if was.Field(f.Name) == nil && l.draft.Reads(f.Name) {
+			l.cannotKnow("Dữ kiện mới «%s» sẽ có giá trị gì.", "What the new field «%s» would have held.", f.Title)
+		}
+	}
+}
+
+// Document returns the result, without its period and wards.
+func (l *LookBack) Document() view.LookBack {
+	doc := l.doc
+	doc.RemovedMoves = []view.RemovedMove{}
+	for _, m := range l.removed {
+		doc.RemovedMoves = append(doc.RemovedMoves, *m)
+	}
+	slices.SortFunc(doc.RemovedMoves, func(a, b view.RemovedMove) int {
+		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.State, b.State), cmp.Compare(a.Event, b.Event))
+	})
+	particular := mapSlice(slices.Collect(maps.Keys(l.unknown)), func(t i18n.Text) string { return t.In(l.lang) })
+	slices.Sort(particular)
+	doc.Unknown = append([]string{bilingual("Mọi người sẽ làm khác đi thế nào: ở đây chỉ tính lại thời hạn trên các thời điểm đã ghi.",
+		"How people would have acted: only the limits are counted again, over the recorded times.").In(l.lang)}, particular...)
+	if l.open > 0 {
+		doc.Unknown = append(doc.Unknown, i18n.Textf("Hồ sơ đang giải quyết (%d) sẽ kết thúc ra sao; ở đây tính đến hiện tại.",
+			"How the open cases (%d) will end; they are counted until now.", l.open).In(l.lang))
+	}
+	return doc
+}

@@ -1,0 +1,107 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// LookBackOptions selects the cases of [Client.LookBack].
+type LookBackOptions struct {
+	// From and To are the first and the last day on which they were opened. To defaults to today,
+	// and From makes the period 90 days long.
+	From, To calendar.Date
+	// Progress, if set, is called with the number of cases counted so far.
+	Progress func(cases int)
+}
+
+const lookBackDays = 90
+
+// LookBack counts the limits of a draft again over the recorded cases of its procedure, whatever their
+// version: how many would have been late, and at which step. It covers the client's ward or, if it has
+// none, all whose reports the caller may see. It reads each case's journal, and writes nothing.
+//
+// Voided cases are left out. So are those that are confidential to the caller, because the conditions
+// of a draft could ask about their values. A faulty draft gives an ErrInvalid that carries all faults.
+func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (view.LookBack, error) {
+	ctx, q, err := c.beginQuery(ctx)
+	if err != nil {
+		return view.LookBack{}, err
+	}
+	wards, err := q.wardsToReport(ctx)
+	if err != nil {
+		return view.LookBack{}, err
+	}
+	p, err := q.node.Machines.Check(ctx, node.File{Name: draft.Name, Text: draft.Text}, beside(draft, File{Beside: q.config.Procedures}))
+	if err != nil {
+		return view.LookBack{}, wrap(err)
+	}
+	if p.Machine == nil {
+		return view.LookBack{}, invalid(p.Warnings.Err())
+	}
+	if o.To == 0 {
+		if o.To, err = q.dateIn(ctx, wards); err != nil {
+			return view.LookBack{}, err
+		}
+	}
+	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
+		return view.LookBack{}, newError(ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
+	}
+	sum, n := describe.NewLookBack(p.Machine, p.Definition, c.lang), 0
+	for _, ward := range wards {
+		err := q.eachOpened(ctx, ward, p.Name, o.From, o.To, func(d *describe.Case) error {
+			if n++; o.Progress != nil {
+				o.Progress(n)
+			}
+			return sum.Add(d)
+		})
+		if err != nil {
+			return view.LookBack{}, err
+		}
+	}
+	doc := sum.Document()
+	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(wards), q.missingWards()
+	return doc, nil
+}
+
+// dateIn returns the latest date that it is in any of the wards, or in UTC if there is none.
+func (c *call) dateIn(ctx context.Context, wards []string) (today calendar.Date, err error) {
+	for _, ward := range wards {
+		state, err := c.register(ctx, ward)
+		if err != nil {
+			return 0, err
+		}
+		today = max(today, state.LatestCalendar().DateOf(c.now))
+	}
+	return cmp.Or(today, calendar.DateOf(c.now.UTC().Date())), nil
+}
+
+// eachOpened visits the cases of a procedure that a ward opened in a period and did not void, with
+// their entries and labels.
+func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
+	state, err := c.register(ctx, ward)
+	if err != nil {
+		return err
+	}
+	cal := state.LatestCalendar()
+	l := lister{call: c, q: &Query{Own: true, Procedure: procedure, Opened: store.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}}
+	listErr := l.list(ctx, ward, func(item listItem) bool {
+		d := item.own
+		if d.File.Voided {
+			return true
+		}
+		if d.Entries, d.File, err = c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID)); err == nil {
+			err = c.addProcedure(ctx, d)
+		}
+		if err == nil {
+			err = visit(d)
+		}
+		return err == nil
+	})
+	return cmp.Or(listErr, wrap(err))
+}

@@ -1,0 +1,102 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// LookBack counts the limits of a draft again over recorded cases. Every recorded instant stays as it
+// is. It has only the cases that the caller may see, and names none of them.
+type LookBack struct {
+	Procedure string        `json:"procedure"` // the name of the procedure
+	Title     string        `json:"title"`     // its title in the draft
+	From      calendar.Date `json:"from"`      // the first day on which a counted case may have been opened
+	To        calendar.Date `json:"to"`        // the last such day
+	Districts int           `json:"districts"` // how many wards were read
+	// LookBackCount counts a case as late if a limit of the whole case ran out. If it has none, those of its steps count.
+	LookBackCount
+	Clocks       []LookBackLimit `json:"clocks"`            // the draft's limits of the whole case
+	Steps        []LookBackLimit `json:"steps"`             // the draft's steps in which an office works, in the order of the file
+	RemovedMoves []RemovedMove   `json:"removed_moves"`     // the moves that cases made and the draft lacks, the most used first
+	Unknown      []string        `json:"unknown"`           // what the count cannot know, in sentences
+	Missing      Missing         `json:"missing,omitempty"` // the wards that could not be read
+}
+
+// LookBackCount counts cases, each of them once.
+type LookBackCount struct {
+	Cases       int `json:"cases"`         // the cases counted
+	WereLate    int `json:"were_late"`     // those that the journal records as late
+	WouldBeLate int `json:"would_be_late"` // those that would have been late under the draft
+}
+
+// LookBackLimit counts the cases that have had one step or clock.
+type LookBackLimit struct {
+	Name  string `json:"name"`  // the name of the state or clock
+	Title string `json:"title"` // its title in the draft
+	LookBackCount
+}
+
+// RemovedMove is a move that recorded cases made, and that the draft does not have in that state.
+type RemovedMove struct {
+	State      string `json:"state"`       // the name of the state in which it was made
+	StateTitle string `json:"state_title"` // the title of that state
+	Event      string `json:"event"`       // the name of the move
+	Title      string `json:"title"`       // its title
+	Cases      int    `json:"cases"`       // how many cases made it
+}
+
+// Period says which cases were counted.
+func (d *LookBack) Period(lang i18n.Lang) string {
+	return i18n.Textf("Nếu áp dụng cho hồ sơ tiếp nhận từ %s đến %s", "If it had applied to the cases opened from %s to %s",
+		FormatDate(d.From), FormatDate(d.To)).In(lang)
+}
+
+// Headline gives the result in one sentence, with the step at which most cases would have been late.
+func (d *LookBack) Headline(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	if d.Cases == 0 {
+		return p.Say("Không có hồ sơ nào để tính lại.", "There is no case to count.")
+	}
+	number := func(n int) string { return i18n.Number(strconv.Itoa(n)).In(lang) }
+	noun := p.Say("hồ sơ", "case"+textIf(d.Cases > 1, "s"))
+	s := fmt.Sprintf(p.Say("%s trên %s %s sẽ quá hạn, so với %s thực tế", "%s of %s %s would have been late, against %s in fact"),
+		number(d.WouldBeLate), number(d.Cases), noun, number(d.WereLate))
+	if len(d.Steps) > 0 && d.WouldBeLate > 0 {
+		if worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) }); worst.WouldBeLate > 0 {
+			s += fmt.Sprintf(p.Say("; nhiều nhất ở bước «%s»", "; most often at «%s»"), worst.Title)
+		}
+	}
+	return s + "."
+}
+
+// Text gives the headline, a row for each limit, the removed moves, and what cannot be known.
+func (d LookBack) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line("%s:\n  %s", d.Period(lang), d.Headline(lang))
+	if d.Cases == 0 {
+		return p.String() + d.Missing.Text(lang)
+	}
+	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("đã quá hạn", "were late"), p.Say("sẽ quá hạn", "would be late"), ""}}
+	for _, l := range slices.Concat(d.Clocks, d.Steps) {
+		if l.Cases > 0 {
+			rows.Row(truncate(l.Title, 44), strconv.Itoa(l.Cases), FormatCount(l.WereLate), FormatCount(l.WouldBeLate),
+				textIf(l.WouldBeLate > 0, p.Percent(int64(l.WouldBeLate), int64(l.Cases))))
+		}
+	}
+	if len(rows) > 1 {
+		p.Table("  ", 1, rows...)
+	}
+	for _, m := range d.RemovedMoves {
+		p.Line(p.Say("  %s đã dùng «%s» khi đang «%s»; việc này không còn.", "  %s used «%s» while «%s», which is removed."), p.Cases(m.Cases), m.Title, m.StateTitle)
+	}
+	p.Line("%s", p.Say("Không thể biết:", "What this cannot know:"))
+	for _, s := range d.Unknown {
+		p.Line("  %s", s)
+	}
+	return p.String() + d.Missing.Text(lang)
+}
