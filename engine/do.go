@@ -24,13 +24,15 @@ import (
 // and stays committed even if the command is refused. When Do returns without an error,
 // the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
 func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
-	result, err := c.do(ctx, ref, cmd, (*call).findCaseToChange)
-	if errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil { // it was taken for an id, but may be a key
-		return c.do(ctx, ref, cmd, func(q *call, ctx context.Context, ref string) (store.Key, error) {
-			return q.findOwnCase(ctx, ref, OpCaseDo)
-		})
-	}
-	return result, err
+	return c.engine.observeCommand(ctx, cmd.Event, func() (Result, error) {
+		result, err := c.do(ctx, ref, cmd, (*call).findCaseToChange)
+		if errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil { // it was taken for an id, but may be a key
+			return c.do(ctx, ref, cmd, func(q *call, ctx context.Context, ref string) (store.Key, error) {
+				return q.findOwnCase(ctx, ref, OpCaseDo)
+			})
+		}
+		return result, err
+	})
 }
 
 func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*call, context.Context, string) (store.Key, error)) (_ Result, err error) {
@@ -161,6 +163,10 @@ func checkInForce(m *procedure.Machine, today calendar.Date) error {
 // applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
 // their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
 func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
+	return c.engine.observeCommand(ctx, casefile.EventOpen, func() (Result, error) { return c.openCase(ctx, o) })
+}
+
+func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
 		return Result{}, err

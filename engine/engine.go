@@ -30,7 +30,8 @@ type Engine struct {
 	// isTrial is set in an engine that tries a draft, which may be dated in the future.
 	isTrial bool
 	*caches
-	plans planSchedule
+	plans      planSchedule
+	subscribed subscriptionWatch
 	// projector is set in the engine that serves one query.
 	projector *node.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
@@ -97,20 +98,23 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 }
 
 // Advance moves a virtual clock to an instant, records the district files that are planned
-// up to then, and settles everything that is due by then.
+// up to then, and settles everything that is due by then. Handlers get what was committed before
+// the clock moves, and what fell due after it has.
 // It leaves summaries to Settle or Run; until then, queries compute what the summaries
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
+	_, handlerErr := e.settleSubscriptions(ctx)
 	_, planErr := e.applyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return wrap(err)
 	}
-	return errors.Join(planErr, e.settle(ctx, math.MaxInt64))
+	return errors.Join(handlerErr, planErr, e.settle(ctx, math.MaxInt64))
 }
 
 // Run does the background work of all districts until ctx ends. It fires timers, opens and
 // joins child cases, records planned district files, applies register changes to open
-// cases and writes summaries. It returns nil once all its work has stopped.
+// cases, writes summaries and calls the handlers of [Engine.On]. It returns nil once all its
+// work has stopped.
 //
 // Engines that share a store divide the districts by leases, and take over from a dead engine
 // once its leases have run out. An error in one district or case is logged and stops no other, and
@@ -120,6 +124,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
 	background.Go(func() { e.watchPlans(ctx) })
+	background.Go(func() { e.watchSubscriptions(ctx) })
 	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
 	e.node.Run(ctx, e.config.Poll)
 	return nil
@@ -141,6 +146,11 @@ func (e *Engine) Settle(ctx context.Context) error {
 func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
 	for {
 		again, err := e.node.Settle(ctx, summaryLag)
+		if !again {
+			var handlerErr error
+			again, handlerErr = e.settleSubscriptions(ctx)
+			again, err = again && handlerErr == nil, errors.Join(err, handlerErr)
+		}
 		if !again || err != nil && ctx.Err() != nil {
 			return wrap(err)
 		}
@@ -181,6 +191,8 @@ type Health struct {
 	Planned []calendar.Date
 	// Backup describes the store if it is a backup that nobody has written to since.
 	Backup store.Copy
+	// Parked are the cases that this engine's subscriptions have failed to handle, on any engine.
+	Parked []view.Parked
 }
 
 // Lag says how far a reader has come in a district's log. Readers do the work that follows
@@ -191,8 +203,8 @@ type Lag struct {
 	Position, Behind int64
 }
 
-// Health returns the state of the store. It asks no district, so it fails only if the store does
-// as a whole.
+// Health returns the state of the store. It needs no district to answer, so it fails only if the
+// store does as a whole.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.virtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
@@ -205,6 +217,9 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	}
 	if h.Backup, err = copyInfo(ctx, e.store); err != nil {
 		return h, wrap(err)
+	}
+	if h.Parked, err = e.ownParked(ctx); err != nil {
+		return h, err
 	}
 	if e.virtual {
 		h.Planned, err = e.plannedDates(ctx, "")
@@ -246,6 +261,8 @@ const (
 	DefaultLease = 5 * time.Second
 	// DefaultSkew is how far the clocks of this machine and the store may differ.
 	DefaultSkew = 2 * time.Second
+	// DefaultHandlerTimeout is how long a handler may take for one call.
+	DefaultHandlerTimeout = time.Minute
 )
 
 // Config configures an Engine. Only Store is required.
@@ -290,6 +307,12 @@ type Config struct {
 	// OnEpoch, if set, is called for each epoch that this engine begins, perhaps concurrently. It must
 	// not use the engine.
 	OnEpoch func(view.Epoch)
+	// Observe, if set, is called after each command and each call of a handler, on the goroutine that
+	// waited for it. It must be fast and safe for concurrent use.
+	Observe func(Observation)
+	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
+	// DefaultHandlerTimeout. Its context then ends. If it still does not return, it is left behind.
+	HandlerTimeout time.Duration
 	// Random supplies ids and salts; the default is crypto/rand. Any other source makes
 	// salts guessable, and is only for simulations that must be repeatable.
 	Random io.Reader
@@ -328,6 +351,9 @@ func (c Config) withDefaults() Config {
 	if c.Lease == 0 {
 		c.Lease = DefaultLease
 	}
+	if c.HandlerTimeout == 0 {
+		c.HandlerTimeout = DefaultHandlerTimeout
+	}
 	if c.Skew == 0 {
 		c.Skew = DefaultSkew
 	}
@@ -338,8 +364,8 @@ func (c Config) validate() error {
 	if c.Store == nil {
 		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").withHint("đặt Config.Store", "set Config.Store")
 	}
-	if c.Poll < 0 || c.Lease < 0 {
-		return newError(ErrInvalid, "Poll, Lease không được âm", "Poll and Lease cannot be negative")
+	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
+		return newError(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
 	}
 	return nil
 }

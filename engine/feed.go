@@ -66,12 +66,9 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		if d == nil {
 			continue
 		}
-		events = append(events, view.Event{
-			ID:       view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String(),
-			Position: rec.Position, District: district, Case: d.File.ID, Number: d.Number, Key: d.File.Key, Procedure: d.Machine.Name,
-			Title: d.Machine.Title.In(c.lang), Entry: d.Entry(&entry), IsConfidential: d.Machine.Confidential,
-		})
-		if len(events) == limit {
+		event := d.Event(&entry, rec.Position)
+		event.ID = view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String()
+		if events = append(events, event); len(events) == limit {
 			break
 		}
 	}

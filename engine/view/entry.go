@@ -125,7 +125,10 @@ type ChildUpdate struct {
 
 // Event is an entry in the log of a district. It has no reasons or notes.
 type Event struct {
-	ID        string `json:"id"`        // its position, after the district's latest epoch if there is one; a client resumes after it
+	// ID identifies it. In a feed it is the position, after the district's latest epoch if there is one,
+	// and a client resumes after it. For a subscription or a webhook it names district, case and entry,
+	// and is the same at every delivery.
+	ID        string `json:"id"`
 	Position  int64  `json:"position"`  // its position in the log
 	District  string `json:"district"`  // the id of the district whose log it is in
 	Case      string `json:"case"`      // the id of the case
@@ -135,6 +138,9 @@ type Event struct {
 	Entry     Entry  `json:"entry"`     // the entry, as the case's journal has it
 	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
+
+	// Findings are those that the entry proves, such as a loop that it closes. A feed omits them.
+	Findings []Finding `json:"findings,omitempty"`
 
 	// IsConfidential reports that the event must not be passed on to another caller.
 	IsConfidential bool `json:"-"`

@@ -103,6 +103,14 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 	return doc
 }
 
+// Event describes an entry of the case at a position of its district's log, without an id.
+func (c *Case) Event(e *casefile.Entry, position int64) view.Event {
+	return view.Event{
+		Position: position, District: c.File.District, Case: c.File.ID, Number: c.Number, Key: c.File.Key, Procedure: c.Machine.Name,
+		Title: c.Machine.Title.In(c.Lang), Entry: c.Entry(e), IsConfidential: c.Machine.Confidential,
+	}
+}
+
 // holderTitle returns the title that the holding unit had at the time of e.
 func (c *Case) holderTitle(e *casefile.Entry) string { return c.unitTitleAt(e.Holder.Unit, e.At) }
 

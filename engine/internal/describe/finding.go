@@ -36,6 +36,15 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 	return docs
 }
 
+// Proved describes the findings whose evidence ends with the last entry.
+func (c *Case) Proved() []view.Finding {
+	last := c.File.Seq
+	if !slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return f.Seq == last }) {
+		return nil
+	}
+	return slices.DeleteFunc(c.Findings(c.Journal()), func(f view.Finding) bool { return !slices.Contains(f.Entries, last) })
+}
+
 // questionCites returns the evidence of all findings that an entry answers, in ascending order.
 func questionCites(e *casefile.Entry) (cites []int64) {
 	for _, q := range e.Questions {

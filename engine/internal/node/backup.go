@@ -122,11 +122,11 @@ func (c *copier) readStart(ctx context.Context) error {
 	}
 	for _, d := range districts {
 		l := c.logOf(d.Name)
-		for _, reader := range []string{deliveryReader, summaryReader, correctionReader} {
-			if l.cursors[reader], err = c.Store.Cursor(ctx, d.Name, reader); err != nil {
-				return err
-			}
+		cursors, err := c.Store.Cursors(ctx, d.Name)
+		if err != nil {
+			return err
 		}
+		maps.Copy(l.cursors, cursors[d.Name])
 		for row, err := range store.All(ctx, c.Store, store.Query{District: d.Name}) {
 			if err != nil {
 				return err
@@ -473,8 +473,11 @@ func (c *copier) finish(ctx context.Context) error {
 		if err := c.copyLists(ctx, l.Name); err != nil {
 			return err
 		}
-		for _, reader := range []string{deliveryReader, correctionReader} {
-			if err := c.moveCursor(ctx, l.Name, reader, l.cursors[reader]); err != nil {
+		for reader, position := range l.cursors {
+			if reader != deliveryReader && reader != correctionReader && (!isSubscriptionCursor(reader) || c.options.ForAudit) {
+				continue
+			}
+			if err := c.moveCursor(ctx, l.Name, reader, position); err != nil {
 				return err
 			}
 		}

@@ -46,7 +46,7 @@ type lineage struct {
 
 	mu    sync.Mutex
 	seen  map[string]sighting
-	stops map[*context.CancelFunc]bool // of the background work in progress
+	stops map[*context.CancelCauseFunc]bool // of the background work in progress
 }
 
 // sighting is a position that a district's log has reached, and the register at that time.
@@ -359,19 +359,22 @@ func (n *Node) shrunk(ctx context.Context, s store.Store, known *register.State)
 	return err
 }
 
+// errForgotten is the cause with which a context of untilForgotten ends.
+var errForgotten = fmt.Errorf("%w: the store may have gone back in time", store.ErrUnavailable)
+
 // untilForgotten returns a context for background work. It ends when the node forgets its caches,
 // because work that was read from a lost history must not be written into the new one.
 func (n *Node) untilForgotten(ctx context.Context) (context.Context, func()) {
-	ctx, stop := context.WithCancel(ctx)
+	ctx, stop := context.WithCancelCause(ctx)
 	l := &n.lineage
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.stops == nil {
-		l.stops = map[*context.CancelFunc]bool{}
+		l.stops = map[*context.CancelCauseFunc]bool{}
 	}
 	l.stops[&stop] = true
 	return ctx, func() {
-		stop()
+		stop(nil)
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		delete(l.stops, &stop)
@@ -382,7 +385,7 @@ func (n *Node) stopWork() {
 	n.lineage.mu.Lock()
 	defer n.lineage.mu.Unlock()
 	for stop := range n.lineage.stops {
-		(*stop)()
+		(*stop)(errForgotten)
 	}
 }
 

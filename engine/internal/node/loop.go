@@ -42,6 +42,8 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 			}
 		})
 	}
+	planned := make(chan struct{}, 1)
+	l.running.Go(func() { n.runSubscribers(ctx, planned) })
 	var pollAt time.Time
 	for isFollowUp := false; ctx.Err() == nil; {
 		if !isFollowUp {
@@ -55,7 +57,7 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 			n.wakeAt.Store(math.MaxInt64)
 		}
 		next := l.round(ctx, isFollowUp)
-		if !sleep(ctx, roundPause) {
+		if signal(planned); !sleep(ctx, roundPause) {
 			return
 		}
 		isFollowUp = l.wait(ctx, next, time.Until(pollAt))

@@ -14,6 +14,9 @@
 // and all nodes use the store's clock. A node that does not believe the clock holds: see
 // [HoldError]. One that finds its store gone back in time begins an epoch: see [Node.Guard].
 //
+// A [Subscription] hands the entries of logs to a function of the program, beside that work and
+// under a lease of its own.
+//
 // One district's trouble stays its own. A district whose calls are slow or fail is batched apart,
 // no round of background work waits for a district, and whatever reads many districts goes
 // through [Gather].
@@ -77,6 +80,7 @@ type Node struct {
 	cache         cache
 	caseLocks     caseLocks
 	workers       districtWorkers
+	subscriptions subscriptions
 	sweepTurns    turns // one for each case that a sweep is settling
 	status        status
 	wakeup        chan struct{}

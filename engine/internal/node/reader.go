@@ -84,7 +84,7 @@ func (c *cursor) moved(to int64, err error) error {
 //
 // Delivery and summaries are readers that differ in wants and in the function that they
 // give to catchUp. Correction follows the register instead of the log, so it uses only
-// cursor and progress.
+// cursor and progress. A subscriber has no barrier after each page, so it does without catchUp.
 //
 // progress is safe for concurrent use. Everything else needs districtWorker.working.
 type reader struct {
@@ -276,6 +276,12 @@ func (p *progress) setSaved(position int64) {
 	p.saved = max(p.saved, position)
 }
 
+func (p *progress) isStarted() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.started
+}
+
 // isBehind reports whether anything is left to handle up to a position.
 func (p *progress) isBehind(position int64) bool {
 	p.mu.Lock()
@@ -306,6 +312,7 @@ func (n *Node) feedReaders(change *store.Change, first int64, after *casefile.Ca
 	w := n.workers.get(change.Row.District)
 	w.delivery.progress.addOwn(first, span{last, messages})
 	w.summary.progress.addOwn(first, span{last, []store.Record{{Case: change.Row.Case, Position: last}}})
+	n.feedSubscribers(w, change, first, entries)
 	return len(messages) > 0
 }
 

@@ -35,6 +35,7 @@ type districtWorker struct {
 	sweptAt      time.Time // the instant of the last complete sweep
 	fullySweptAt time.Time // the same, of the last sweep that began at the very beginning
 	renewedAt    time.Time // when the summaries were last brought up to date
+	subscribers  map[*Subscription]*subscriber
 }
 
 // districtWorkers keeps one worker per district.
@@ -59,6 +60,7 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 			renewalTime:    named(renewalTimeCursor),
 			renewalEdition: named(renewalEditionCursor),
 			loggedAt:       loggedAt{},
+			subscribers:    map[*Subscription]*subscriber{},
 		}
 		ws.byName[district] = w
 	}

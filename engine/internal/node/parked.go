@@ -1,0 +1,236 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	// ParkedKind is the kind of the notes about parked cases. A note's name is that of the subscription,
+	// a space and the case. Without a case, the note is the subscription's latest request to retry.
+	ParkedKind = "parked"
+	// A parked case waits firstBackOff, and twice as long after each further failure, up to maxBackOff.
+	firstBackOff = 5 * time.Second
+	maxBackOff   = time.Hour
+	// maxErrorText is how many bytes of a handler's error are kept.
+	maxErrorText = 300
+)
+
+// Parked is a case whose entry Seq a subscription has failed to handle. The note is stored before the
+// cursor passes the entry. The case's later entries wait, and a retry reads them from its journal.
+type Parked struct {
+	Subscription string    `json:"-"`
+	District     string    `json:"-"`
+	Case         uuid.UUID `json:"-"`
+
+	Seq      int64
+	Attempts int
+	// Since is when the entry first failed, and Next when it is tried again, by the node's clock.
+	Since, Next time.Time
+	Error       string
+	// Request is the latest request to retry that the last attempt knew.
+	Request string `json:",omitempty"`
+
+	isQueued bool
+}
+
+// DecodeParked returns the parked cases that notes of ParkedKind hold. If a retry was requested after
+// the last attempt, Next is Since.
+func DecodeParked(notes []store.Note) (all []Parked, err error) {
+	type key struct{ district, subscription string }
+	requests := map[key]string{}
+	for _, note := range notes {
+		name, id, _ := strings.Cut(note.Name, " ")
+		if id == "" {
+			requests[key{note.District, name}] = string(note.Value)
+			continue
+		}
+		row := Parked{Subscription: name, District: note.District}
+		if row.Case, err = uuid.Parse(id); err == nil {
+			err = json.Unmarshal(note.Value, &row)
+		}
+		if err != nil {
+			return nil, note.Unreadable(err)
+		}
+		all = append(all, row)
+	}
+	for i := range all {
+		if row := &all[i]; row.Request != requests[key{row.District, row.Subscription}] {
+			row.Next = row.Since
+		}
+	}
+	return all, nil
+}
+
+// Erasure returns the note that erases a parked case.
+func (p *Parked) Erasure() store.Note {
+	return store.Note{Kind: ParkedKind, Name: p.Subscription + " " + p.Case.String()}
+}
+
+// RequestRetry makes the parked cases of a subscription in a district due. It leaves their notes alone,
+// because only the holder of the claim may write them.
+func (n *Node) RequestRetry(ctx context.Context, district, subscription string) error {
+	return n.Store.PutNotes(ctx, district, []store.Note{{Kind: ParkedKind, Name: subscription, Value: []byte(randomID())}})
+}
+
+// NoteParked tells the node's subscribers of cases that any node has parked.
+func (n *Node) NoteParked(all []Parked) {
+	subs := n.Subscriptions()
+	for _, row := range all {
+		if sub := subs[row.Subscription]; sub != nil {
+			n.workers.get(row.District).subscriber(n.Store, sub).retryBy(row.Next)
+		}
+	}
+	if len(all) > 0 {
+		signal(n.wakeup)
+	}
+}
+
+// loadParked reads the parked cases of a session.
+func (p *session) loadParked(ctx context.Context) error {
+	notes, err := p.store.Notes(ctx, ParkedKind, p.district)
+	if err != nil {
+		return err
+	}
+	all, err := DecodeParked(notes)
+	p.parked = map[uuid.UUID]Parked{}
+	for _, row := range all {
+		if row.Subscription == p.sub.Name {
+			p.parked[row.Case] = row
+			p.retryBy(row.Next)
+		}
+	}
+	for _, note := range notes {
+		if note.Name == p.sub.Name {
+			p.request = string(note.Value)
+		}
+	}
+	return err
+}
+
+// enqueueRetries queues some of the parked cases that are due, so that new entries need not wait for
+// all of them. It reports whether more may be due.
+func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
+	now, err := p.node.Trusted(ctx)
+	if err != nil || !p.isRetryDue(now, true) {
+		return false, err
+	}
+	request, err := p.store.Note(ctx, ParkedKind, p.district, p.sub.Name)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		p.retryBy(now)
+		return false, err
+	}
+	var due []Parked
+	p.mu.Lock()
+	p.request = string(request)
+	for _, row := range p.parked {
+		switch {
+		case row.isQueued:
+		case row.Next.After(now) && row.Request == p.request:
+			p.retryBy(row.Next)
+		default:
+			due = append(due, row)
+		}
+	}
+	slices.SortFunc(due, func(a, b Parked) int { return cmp.Or(a.Next.Compare(b.Next), compareIDs(a.Case, b.Case)) })
+	if more = len(due) > maxHandlers; more {
+		due = due[:maxHandlers]
+		p.retryBy(now)
+	}
+	for _, row := range due {
+		row.isQueued = true
+		p.parked[row.Case] = row
+	}
+	p.mu.Unlock()
+	for _, row := range due {
+		p.enqueue(ctx, turn{Record: store.Record{Case: row.Case, Position: p.read}, isRetry: true})
+	}
+	return more, nil
+}
+
+// retry handles the entries of a parked case up to a position of the log, and then erases its note.
+// Later entries are queued behind it, or will be.
+func (p *session) retry(ctx context.Context, row Parked, upTo int64) error {
+	for rec, err := range p.store.Journal(ctx, p.district, row.Case, row.Seq-1) {
+		if errors.Is(err, store.ErrCorrupt) {
+			row.Request = p.latestRequest()
+			return p.park(ctx, row, err)
+		}
+		if err != nil {
+			return err
+		}
+		if rec.Position > upTo {
+			break
+		}
+		if !p.wants(rec) {
+			continue
+		}
+		if ok, err := p.attempt(ctx, rec, row); !ok {
+			return err
+		}
+	}
+	if err := p.store.PutNotes(ctx, p.district, []store.Note{row.Erasure()}); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.parked, row.Case)
+	return nil
+}
+
+// attempt hands a record to the handler, and parks its case if that fails. row is how the case is
+// parked so far, or zero.
+func (p *session) attempt(ctx context.Context, rec store.Record, row Parked) (ok bool, err error) {
+	if row.Seq != rec.Seq {
+		row = Parked{Subscription: p.sub.Name, District: p.district, Case: rec.Case, Seq: rec.Seq}
+	}
+	row.Request = p.latestRequest()
+	p.handled.Store(true)
+	if err = p.sub.Handle(ctx, Delivery{Record: rec, District: p.district, Attempt: row.Attempts + 1}); err == nil {
+		return true, nil
+	}
+	return false, p.park(ctx, row, err)
+}
+
+func (p *session) latestRequest() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.request
+}
+
+// park stores that an attempt has failed, unless the end of the session may be the reason.
+func (p *session) park(ctx context.Context, row Parked, failure error) error {
+	now, err := p.node.Trusted(ctx)
+	if err = cmp.Or(ctx.Err(), err); err != nil {
+		return err
+	}
+	if row.Attempts++; row.Since.IsZero() {
+		row.Since = now
+	}
+	text := failure.Error()
+	row.Error, row.isQueued = strings.ToValidUTF8(text[:min(len(text), maxErrorText)], ""), false
+	row.Next = now.Add(min(firstBackOff<<min(row.Attempts-1, 16), maxBackOff))
+	note := row.Erasure()
+	if note.Value, err = json.Marshal(row); err == nil {
+		err = p.store.PutNotes(ctx, p.district, []store.Note{note})
+	}
+	if err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.parked[row.Case] = row; row.Request != p.request { // a retry was requested during the attempt
+		p.retryBy(now)
+	}
+	p.retryBy(row.Next)
+	return nil
+}

@@ -1,0 +1,378 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// subscriber is the reader of one subscription in one district. It works in sessions, outside
+// districtWorker.working, so that a handler holds up neither timers nor other subscriptions.
+type subscriber struct {
+	sub *Subscription
+	// working is held during a session, and guards the reader. waiting counts those who want it.
+	working sync.Mutex
+	waiting atomic.Int32
+	reader
+
+	wakeup    chan struct{}
+	isRunning atomic.Bool // the loop has a goroutine for it, which alone uses loggedAt
+	loggedAt  loggedAt
+
+	mu      sync.Mutex
+	logEnd  int64
+	nextTry time.Time // the earliest of its parked cases, or zero
+}
+
+// subscriber returns the worker's reader for a subscription.
+func (w *districtWorker) subscriber(st store.Store, sub *Subscription) *subscriber {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := w.subscribers[sub]
+	if s == nil {
+		s = &subscriber{sub: sub, wakeup: make(chan struct{}, 1), loggedAt: loggedAt{}}
+		s.cursor, s.wants = cursor{store: st, district: w.district, name: subscriptionPrefix + sub.Name}, sub.wantsRecord
+		w.subscribers[sub] = s
+	}
+	return s
+}
+
+// wantsRecord is Wants for a record. An unreadable record counts, so that its case is parked.
+func (s *Subscription) wantsRecord(rec store.Record) bool {
+	if s.Wants == nil {
+		return true
+	}
+	e, err := record.DecodeEntry(rec)
+	return err != nil || s.Wants(&e)
+}
+
+// observe records that the log has reached a position, and returns the furthest that is known.
+func (s *subscriber) observe(position int64) int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.logEnd = max(s.logEnd, position)
+	return s.logEnd
+}
+
+// noteCursor records a value of the stored cursor.
+func (s *subscriber) noteCursor(position int64) {
+	s.progress.advanceTo(position)
+	s.progress.setSaved(position)
+}
+
+// retryBy records when a parked case is to be tried again.
+func (s *subscriber) retryBy(at time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.nextTry = earlier(s.nextTry, at)
+}
+
+// isRetryDue reports whether a parked case is to be tried now. With clear it then forgets when the
+// others are, so the caller must call retryBy for each.
+func (s *subscriber) isRetryDue(now time.Time, clear bool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	isDue := !s.nextTry.IsZero() && !s.nextTry.After(now)
+	if isDue && clear {
+		s.nextTry = time.Time{}
+	}
+	return isDue
+}
+
+func (s *subscriber) hasWork(now time.Time) bool {
+	return s.progress.isBehind(s.observe(0)) || s.progress.needsSave() || s.isRetryDue(now, false)
+}
+
+// session is the work of a subscriber while it holds its claim. One goroutine reads the log and queues
+// the records by case. Each queue has a goroutine of its own, so a slow case holds up no other.
+type session struct {
+	*subscriber
+	node     *Node
+	claim    claim
+	stop     context.CancelCauseFunc
+	handlers sync.WaitGroup
+	handled  atomic.Bool // a handler was called
+
+	mu      sync.Mutex
+	queues  map[uuid.UUID][]turn // of the cases that have work; the first of each is under way
+	queued  int64                // the log is queued or done up to here
+	parked  map[uuid.UUID]Parked
+	request string // the latest request to retry; see [Node.RequestRetry]
+}
+
+// turn is a record to handle, or the retry of a parked case up to a position.
+type turn struct {
+	store.Record
+	isRetry bool
+}
+
+// follow runs a session if the subscriber has work and no living node has its claim. It calls started
+// once it no longer has a backlog to read. With lingers, the session waits a while for more work.
+func (n *Node) follow(ctx context.Context, s *subscriber, started func(), lingers bool) (handled bool, err error) {
+	defer started()
+	s.waiting.Add(1)
+	signal(s.wakeup) // a session that lingers makes room
+	s.working.Lock()
+	defer s.working.Unlock()
+	s.waiting.Add(-1)
+	select {
+	case <-s.wakeup:
+	default:
+	}
+	ctx, done := n.untilForgotten(ctx)
+	defer done()
+	p := &session{subscriber: s, node: n, queues: map[uuid.UUID][]turn{}}
+	if ok, err := p.prepare(ctx, started); !ok {
+		return false, err
+	}
+	err = p.run(ctx, started, lingers)
+	if errors.Is(err, store.ErrFenced) {
+		err = nil
+	}
+	return p.handled.Load(), err
+}
+
+// prepare reads the cursor and the claim, and reports whether there is work and the claim can be taken.
+func (p *session) prepare(ctx context.Context, started func()) (ok bool, err error) {
+	now, err := p.node.Now(ctx)
+	if isHold(err) {
+		return false, nil
+	}
+	if err != nil || p.node.hasLeft(ctx, p.district) {
+		return false, err
+	}
+	cursors, err := p.store.Cursors(ctx, p.district)
+	if err != nil {
+		return false, err
+	}
+	if p.noteCursor(cursors[p.district][p.name]); !p.hasWork(now) {
+		return false, nil
+	}
+	name := claimPrefix + p.sub.Name
+	p.claim.cursor = cursor{store: p.store, district: p.district, name: name, loaded: true, value: cursors[p.district][name]}
+	if p.claim.isHeld() {
+		started()
+	}
+	return p.claim.await(ctx, p.node.Lease)
+}
+
+// run takes the claim, works, saves the cursor and releases the claim.
+func (p *session) run(outer context.Context, started func(), lingers bool) error {
+	ctx, stop := context.WithCancelCause(outer)
+	defer stop(nil)
+	p.stop = stop
+	// The claim is lost a period after its last renewal began, whether or not the store answers.
+	lapse := time.AfterFunc(p.node.Lease, func() { stop(errClaimLapsed) })
+	defer lapse.Stop()
+	if err := p.claim.hold(ctx); err != nil {
+		return err
+	}
+	err := p.load(ctx)
+	if err == nil {
+		var keeper sync.WaitGroup
+		ended := make(chan struct{})
+		keeper.Go(func() { p.keepClaim(ctx, ended, lapse) })
+		if err := p.dispatch(ctx, started, lingers); err != nil {
+			stop(err)
+		}
+		p.handlers.Wait()
+		close(ended)
+		keeper.Wait()
+		err = context.Cause(ctx)
+	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	if p.loaded && !errors.Is(context.Cause(outer), errForgotten) {
+		_ = p.saveReached(last) // on failure entries are handled again
+	}
+	_ = p.claim.release(last)      // on failure the claim runs out
+	for _, row := range p.parked { // a retry may have been interrupted
+		p.retryBy(row.Next)
+	}
+	return err
+}
+
+var errClaimLapsed = errors.New("the claim could not be renewed in time")
+
+// load reads the cursor, and then the parked cases, which are written before it.
+func (p *session) load(ctx context.Context) error {
+	p.loaded = false
+	if err := p.cursor.load(ctx); err != nil {
+		return err
+	}
+	if p.read = p.value; p.read == 0 && !p.sub.ReadsPresent { // a ward that has joined brings a past that is no news
+		state, err := p.node.Districts.Refresh(ctx, p.district)
+		if err != nil {
+			return err
+		}
+		for _, e := range state.Epochs() {
+			if e.Cause == register.Joined {
+				p.read = e.Position
+			}
+		}
+	}
+	p.queued = p.read
+	return p.loadParked(ctx)
+}
+
+// keepClaim renews the claim and saves the cursor until ended is closed or either fails.
+func (p *session) keepClaim(ctx context.Context, ended <-chan struct{}, lapse *time.Timer) {
+	ticker := time.NewTicker(p.node.Lease / claimRenewals)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ended:
+			return
+		case <-ticker.C:
+		}
+		began := time.Now()
+		err := p.claim.hold(ctx)
+		if err == nil {
+			lapse.Reset(p.node.Lease - time.Since(began))
+			err = p.saveReached(ctx)
+		}
+		if err != nil {
+			p.stop(err)
+			return
+		}
+	}
+}
+
+// saveReached moves the stored cursor up to the first record that is not done.
+func (p *session) saveReached(ctx context.Context) error {
+	reached := p.noteReached()
+	if err := p.moveTo(ctx, reached); err != nil {
+		return err
+	}
+	if !p.loaded {
+		return store.ErrFenced
+	}
+	p.progress.setSaved(reached)
+	return nil
+}
+
+// noteReached returns the position up to which every record is handled or parked.
+func (p *session) noteReached() int64 {
+	p.mu.Lock()
+	reached := p.queued
+	for _, queue := range p.queues {
+		for _, t := range queue {
+			if !t.isRetry {
+				reached = min(reached, t.Position-1)
+			}
+		}
+	}
+	p.mu.Unlock()
+	p.progress.advanceTo(reached)
+	return reached
+}
+
+// dispatch queues the records of the log and the retries that are due, until there are no more. With
+// lingers it goes on until it has been idle for a while, so that a busy log needs no new claims.
+func (p *session) dispatch(ctx context.Context, started func(), lingers bool) error {
+	idle := time.NewTicker(p.node.Lease / claimRenewals)
+	defer idle.Stop()
+	for notedAt, readAtTick := p.read, int64(-1); ctx.Err() == nil; {
+		for rec, err := range p.unread(ctx, p.observe(0)) {
+			if err != nil || ctx.Err() != nil {
+				return err
+			}
+			p.enqueue(ctx, turn{Record: rec})
+		}
+		p.mu.Lock()
+		p.queued = p.read
+		p.mu.Unlock()
+		if p.read-notedAt >= readerPage { // frees the commits that progress keeps
+			notedAt = p.read
+			p.noteReached()
+		}
+		more, err := p.enqueueRetries(ctx)
+		if started(); err != nil {
+			return err
+		}
+		if more {
+			continue
+		}
+		if !lingers || p.waiting.Load() > 0 {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+		case <-p.wakeup:
+		case <-idle.C:
+			if p.read == readAtTick && p.isIdle() {
+				return nil
+			}
+			readAtTick = p.read
+		}
+	}
+	return nil
+}
+
+func (p *session) isIdle() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.queues) == 0
+}
+
+// enqueue adds a turn to the queue of its case. It waits while the subscription has too many cases under
+// way. On a virtual clock it does the work itself, so that a scenario runs the same way every time.
+func (p *session) enqueue(ctx context.Context, t turn) {
+	p.mu.Lock()
+	isUnderWay := len(p.queues[t.Case]) > 0
+	p.queues[t.Case], p.queued = append(p.queues[t.Case], t), max(p.queued, t.Position)
+	p.mu.Unlock()
+	switch {
+	case isUnderWay:
+	case p.node.Virtual:
+		p.drain(ctx, t)
+	default:
+		end := p.sub.turns.take()
+		p.handlers.Go(func() {
+			defer end()
+			p.drain(ctx, t)
+		})
+	}
+}
+
+// drain works through the queue of a case, of which t is the first. If the session ends meanwhile, the
+// rest stays queued and holds back the cursor.
+func (p *session) drain(ctx context.Context, t turn) {
+	for more := true; more && ctx.Err() == nil; {
+		if err := p.take(ctx, t); err != nil {
+			p.stop(err)
+			return
+		}
+		p.mu.Lock()
+		rest := p.queues[t.Case][1:]
+		if more = len(rest) > 0; more {
+			p.queues[t.Case], t = rest, rest[0]
+		} else {
+			delete(p.queues, t.Case)
+		}
+		p.mu.Unlock()
+	}
+}
+
+// take does one turn. A handler's failure parks the case; an error means that not even this was possible.
+func (p *session) take(ctx context.Context, t turn) error {
+	p.mu.Lock()
+	row, isParked := p.parked[t.Case]
+	p.mu.Unlock()
+	switch {
+	case isParked && (t.isRetry || p.sub.ReadsPresent):
+		return p.retry(ctx, row, t.Position)
+	case isParked || t.isRetry: // the retry reads the entry from the journal
+		return nil
+	}
+	_, err := p.attempt(ctx, t.Record, Parked{})
+	return err
+}

@@ -1,0 +1,281 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	// subscriptionPrefix begins the name of a subscription's cursor in a district's log.
+	subscriptionPrefix = "on:"
+	// subscribedKind is the kind of the note, under a subscription's name, which says that it has its
+	// cursors. It concerns the whole store. A district without a cursor is read from its beginning.
+	subscribedKind = "subscribed"
+	// maxHandlers is how many cases a subscription handles at a time, not counting slow ones.
+	maxHandlers = 32
+)
+
+// Subscription is a named reader of the logs of districts, which hands their entries to a function:
+// at least once, and in order within a case. A case whose entry fails is parked; see [Parked].
+type Subscription struct {
+	Name string
+	// Districts are the logs to read, or nil for all, including future ones.
+	Districts []string
+	// Wants selects the entries to handle. Nil selects all.
+	Wants func(*casefile.Entry) bool
+	// Handle is called concurrently for different cases. It must return soon after ctx ends.
+	Handle func(context.Context, Delivery) error
+	// ReadsPresent says that Handle acts on the case as it is now, whatever the entry. Such a
+	// subscription reads the past of a ward that joins, and retries a parked case at each new entry.
+	ReadsPresent bool
+
+	turns turns
+}
+
+// Delivery is one attempt, counted from 1, to handle a record of a district's log.
+type Delivery struct {
+	store.Record
+	District string
+	Attempt  int
+}
+
+// subscriptions are those of a node. Commits read them without a lock.
+type subscriptions struct {
+	// byDistrict has those of all districts under "". It is replaced, never changed.
+	byDistrict atomic.Pointer[map[string][]*Subscription]
+	changing   sync.Mutex
+
+	mu    sync.RWMutex
+	start func(*subscriber) // starts a subscriber's goroutine; nil unless the loop runs
+}
+
+// of returns the subscriptions that read a district's log.
+func (s *subscriptions) of(district string) []*Subscription {
+	index := s.byDistrict.Load()
+	switch {
+	case index == nil:
+		return nil
+	case (*index)[district] == nil:
+		return (*index)[""]
+	}
+	return slices.Concat((*index)[""], (*index)[district])
+}
+
+// Subscriptions returns the node's subscriptions by name.
+func (n *Node) Subscriptions() map[string]*Subscription {
+	all := map[string]*Subscription{}
+	if index := n.subscriptions.byDistrict.Load(); index != nil {
+		for _, subs := range *index {
+			for _, s := range subs {
+				all[s.Name] = s
+			}
+		}
+	}
+	return all
+}
+
+// ChangeSubscriptions lets a function change the node's subscriptions, which it gets by name.
+func (n *Node) ChangeSubscriptions(change func(map[string]*Subscription)) {
+	n.subscriptions.changing.Lock()
+	defer n.subscriptions.changing.Unlock()
+	all := n.Subscriptions()
+	change(all)
+	index := map[string][]*Subscription{}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		s := all[name]
+		if s.turns == nil {
+			s.turns = make(turns, maxHandlers)
+		}
+		if s.Districts == nil {
+			index[""] = append(index[""], s)
+		}
+		for _, district := range s.Districts {
+			index[district] = append(index[district], s)
+		}
+	}
+	n.subscriptions.byDistrict.Store(&index)
+	for _, w := range n.workers.all() {
+		w.mu.Lock()
+		maps.DeleteFunc(w.subscribers, func(s *Subscription, _ *subscriber) bool { return all[s.Name] != s })
+		w.mu.Unlock()
+	}
+	signal(n.wakeup)
+}
+
+// BeginSubscription makes a new subscription of all districts skip what their logs hold so far. It does
+// nothing if the store knows the name.
+func (n *Node) BeginSubscription(ctx context.Context, name string) error {
+	isNew := func() (bool, error) {
+		_, err := n.Store.Note(ctx, subscribedKind, trustDistrict, name)
+		if errors.Is(err, store.ErrNotFound) {
+			return true, nil
+		}
+		return false, err
+	}
+	if ok, err := isNew(); !ok {
+		return err
+	}
+	ends, err := n.Logs(ctx)
+	if err != nil {
+		return err
+	}
+	// If it is still new, no other node has promised an entry before these ends.
+	if ok, err := isNew(); !ok {
+		return err
+	}
+	if err := n.SkipTo(ctx, name, ends); err != nil {
+		return err
+	}
+	return n.Store.PutNotes(ctx, trustDistrict, []store.Note{{Kind: subscribedKind, Name: name, Value: []byte{1}}})
+}
+
+// SkipTo moves the cursors of a subscription to the ends of logs, unless they have been moved before.
+func (n *Node) SkipTo(ctx context.Context, name string, ends []store.District) error {
+	var errs errorList
+	n.parallel(len(ends), maxBusyDistricts, func(i int) {
+		c := cursor{store: n.Store, district: ends[i].Name, name: subscriptionPrefix + name}
+		if err := c.moveTo(ctx, ends[i].Log); err != nil {
+			errs.add(err)
+		}
+	})
+	return errs.join()
+}
+
+// isSubscriptionCursor reports whether a cursor is the position of a subscription.
+func isSubscriptionCursor(name string) bool { return strings.HasPrefix(name, subscriptionPrefix) }
+
+// feedSubscribers hands a commit of this node to the subscribers of its district, as feedReaders does.
+func (n *Node) feedSubscribers(w *districtWorker, change *store.Change, first int64, entries []casefile.Entry) {
+	last := first + int64(len(entries)) - 1
+	for _, sub := range n.subscriptions.of(w.district) {
+		var wanted []store.Record
+		for i, rec := range change.Entries {
+			if sub.Wants == nil || sub.Wants(&entries[i]) {
+				rec.Case, rec.Position = change.Row.Case, first+int64(i)
+				wanted = append(wanted, rec)
+			}
+		}
+		s := w.subscriber(n.Store, sub)
+		s.progress.addOwn(first, span{last, wanted})
+		if s.observe(last); len(wanted) > 0 {
+			n.wakeSubscriber(s)
+		}
+	}
+}
+
+// wakeSubscriber has a subscriber look for work, if the loop runs.
+func (n *Node) wakeSubscriber(s *subscriber) {
+	if signal(s.wakeup); s.isRunning.Load() {
+		return
+	}
+	n.subscriptions.mu.RLock()
+	defer n.subscriptions.mu.RUnlock()
+	if start := n.subscriptions.start; start != nil && !s.isRunning.Swap(true) {
+		start(s)
+	}
+}
+
+// busySubscribers returns the subscribers that have work in the logs as they were last planned, in
+// order of district and name. It reads the cursors of new ones, with few calls for all of them.
+func (n *Node) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
+	if index := n.subscriptions.byDistrict.Load(); index == nil || len(*index) == 0 {
+		return nil, nil
+	}
+	now, err := n.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var all []*subscriber
+	fresh := map[string][]*subscriber{}
+	for _, w := range n.workers.all() {
+		for _, sub := range n.subscriptions.of(w.district) {
+			if end := w.end(); end > 0 {
+				s := w.subscriber(n.Store, sub)
+				s.observe(end)
+				if all = append(all, s); !s.progress.isStarted() {
+					fresh[w.district] = append(fresh[w.district], s)
+				}
+			}
+		}
+	}
+	if len(fresh) > 0 {
+		_, err = Gather(ctx, n.Directory, slices.Sorted(maps.Keys(fresh)), func(ctx context.Context, names []string) (struct{}, error) {
+			cursors, err := n.Store.Cursors(ctx, names...)
+			for i := 0; err == nil && i < len(names); i++ {
+				for _, s := range fresh[names[i]] {
+					s.noteCursor(cursors[s.district][s.name])
+				}
+			}
+			return struct{}{}, err
+		})
+	}
+	busy = slices.DeleteFunc(all, func(s *subscriber) bool { return !s.progress.isStarted() || !s.hasWork(now) })
+	slices.SortStableFunc(busy, func(a, b *subscriber) int { return strings.Compare(a.district, b.district) })
+	return busy, err
+}
+
+// runSubscribers starts the subscribers that have work, after each signal of planned and each commit of
+// this node. It returns when ctx has ended and they have stopped.
+func (n *Node) runSubscribers(ctx context.Context, planned <-chan struct{}) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	setStart := func(start func(*subscriber)) {
+		n.subscriptions.mu.Lock()
+		defer n.subscriptions.mu.Unlock()
+		n.subscriptions.start = start
+	}
+	starts := make(turns, maxBusyDistricts)
+	setStart(func(s *subscriber) { running.Go(func() { n.runSubscriber(ctx, s, starts) }) })
+	defer setStart(nil)
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-planned:
+		}
+		busy, _ := n.busySubscribers(ctx) // the loop logs a store that does not answer
+		for _, s := range busy {
+			n.wakeSubscriber(s)
+		}
+	}
+}
+
+// runSubscriber has a subscriber work until nothing has woken it.
+func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts turns) {
+	for again := true; again; again = ctx.Err() == nil && len(s.wakeup) > 0 && !s.isRunning.Swap(true) {
+		_, err := n.follow(ctx, s, sync.OnceFunc(starts.take()), true)
+		if err != nil && ctx.Err() == nil {
+			if n.status.failures.Add(1); s.loggedAt.add(err) {
+				n.Log.ErrorContext(ctx, "a subscription cannot read the log", "subscription", s.sub.Name, "district", s.district, "error", err)
+			}
+			sleep(ctx, n.Lease/claimPolls)
+		}
+		s.isRunning.Store(false)
+	}
+}
+
+// SettleSubscriptions does the work of all subscriptions once, and reports whether it called a handler.
+func (n *Node) SettleSubscriptions(ctx context.Context) (handled bool, err error) {
+	if len(n.Subscriptions()) == 0 {
+		return false, nil
+	}
+	logs, logsErr := n.Logs(ctx)
+	for _, d := range logs {
+		w := n.workers.get(d.Name)
+		w.mu.Lock()
+		w.logEnd = max(w.logEnd, d.Log)
+		w.mu.Unlock()
+	}
+	busy, err := n.busySubscribers(ctx)
+	called, errs := make([]bool, len(busy)), make([]error, len(busy))
+	n.parallel(len(busy), maxBusyDistricts, func(i int) { called[i], errs[i] = n.follow(ctx, busy[i], func() {}, false) })
+	return slices.Contains(called, true), errors.Join(append(errs, logsErr, err)...)
+}

@@ -1,0 +1,55 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// Observation is a command or a delivery that has ended, for metrics and traces; see Config.Observe.
+type Observation struct {
+	// Context is that of the command or of the handler, so it has the caller's trace. It may have ended.
+	Context context.Context
+	Kind    ObservationKind
+	// Name is the event of a command, or the name of a subscription as in [view.Parked]. A command
+	// that fails may have any text as its event, so that is no label for a metric.
+	Name string
+	// District and Case are ids. They are empty if a command failed before its case was found.
+	District, Case string
+	// Seq is the entry that the command made or that was delivered, or 0.
+	Seq int64
+	// Attempt counts the deliveries of an entry since it first failed, from 1. It is 0 for a command.
+	Attempt int
+	// Start is by this machine's clock, even if the store has a virtual one.
+	Start    time.Time
+	Duration time.Duration
+	// Err is what the command or the handler returned. Its text may quote what the caller sent.
+	Err error
+}
+
+// ObservationKind says what was observed.
+type ObservationKind string
+
+// The kinds of observation.
+const (
+	ObservedCommand  ObservationKind = "command"  // a call of [Client.OpenCase] or [Client.Do]
+	ObservedDelivery ObservationKind = "delivery" // a call of a handler of [Engine.On] or [Engine.Work], or of a webhook
+)
+
+// observeCommand runs a command, and reports it to Config.Observe.
+func (e *Engine) observeCommand(ctx context.Context, event string, run func() (Result, error)) (Result, error) {
+	if e.config.Observe == nil {
+		return run()
+	}
+	start := time.Now()
+	r, err := run()
+	o := Observation{
+		Context: ctx, Kind: ObservedCommand, Name: event, District: r.District, Case: r.Case, Seq: r.Entry.Seq,
+		Start: start, Duration: time.Since(start), Err: err,
+	}
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
+		o.District, o.Case = refused.District, refused.Case
+	}
+	e.config.Observe(o)
+	return r, err
+}

@@ -1,0 +1,287 @@
+package engine
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const (
+	// changedKind is the kind of the note of the whole store that gets a new value whenever running
+	// engines should read the webhooks and the parked cases. They look at it in every poll.
+	changedKind = "subscriptions-changed"
+	// taskPrefix begins the name of a worker's subscription.
+	taskPrefix = "task:"
+	// pollsPerScan is how often they read them anyway, to find the cases that a dead engine has parked.
+	pollsPerScan = 30
+	// handlerGrace is how long a handler has to return once its context has ended.
+	handlerGrace = time.Second
+)
+
+var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+
+// On subscribes a handler to the entries of all cases in all districts: moves, warnings, overdue
+// limits, and also take-backs and corrections, whose Entry.TakesBack names what they undo. An event
+// has no personal values or reasons. It is in Config.Language, and names the findings that its entry
+// proves. It may be of a confidential case; see Event.IsConfidential.
+//
+// The name, of up to 64 letters, digits, dots, hyphens and underscores, is the subscription's place in
+// the store. A new name starts with the next commit. A known name goes on where it stopped, so nothing
+// is missed while the program is down. Handlers are called by [Engine.Run], [Engine.Settle] and
+// [Engine.Advance], and must call none of them. Engines that share a store divide the districts of a
+// name among those that have subscribed to it.
+//
+// Each event is delivered at least once, and those of a case in order. After a crash some come
+// again, with the same Event.ID. Different cases are handled concurrently, except on a virtual clock.
+//
+// If the handler returns an error, panics or outlasts Config.HandlerTimeout, the case is parked: its
+// event is tried again after 5 seconds, then twice as long each time up to an hour, and is never
+// dropped. Its later events wait, and no other case does. [Engine.Health] lists parked cases and
+// [Engine.Retry] tries them at once. The error is stored and logged, so keep personal data out of it.
+//
+// A faulty name is an ErrInvalid, and one that this engine has already an ErrConflict.
+func (e *Engine) On(ctx context.Context, name string, h func(context.Context, view.Event) error) error {
+	if err := checkSubscription(name, h == nil); err != nil {
+		return err
+	}
+	if err := e.node.BeginSubscription(ctx, name); err != nil {
+		return wrap(err)
+	}
+	return e.subscribe(&node.Subscription{Name: name, Handle: func(ctx context.Context, d node.Delivery) error {
+		return e.callHandler(ctx, name, d, func(ctx context.Context) error {
+			event, err := e.eventOf(ctx, d, true)
+			if err != nil {
+				return err
+			}
+			return h(ctx, event)
+		})
+	}})
+}
+
+func checkSubscription(name string, lacksHandler bool) error {
+	switch {
+	case !subscriptionName.MatchString(name):
+		return newError(ErrInvalid, "không dùng được tên «"+name+"»", "«"+name+"» is not a valid name").
+			withHint("dùng từ 1 đến 64 chữ cái không dấu, chữ số, dấu chấm hoặc dấu gạch", "use 1 to 64 letters, digits, dots, hyphens or underscores")
+	case lacksHandler:
+		return newError(ErrInvalid, "«"+name+"» thiếu hàm xử lý", "«"+name+"» has no handler")
+	}
+	return nil
+}
+
+// subscribe adds a subscription to the engine.
+func (e *Engine) subscribe(s *node.Subscription) (err error) {
+	e.node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
+		if all[s.Name] != nil {
+			err = newError(ErrConflict, "«"+s.Name+"» đã có hàm xử lý", "«"+s.Name+"» already has a handler")
+			return
+		}
+		all[s.Name] = s
+	})
+	e.subscribed.needsScan.Store(true)
+	return err
+}
+
+// eventOf describes a delivered entry with its case as it was then, so that a repeat says the same.
+// Without names, officers appear by their ids.
+func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames bool) (view.Event, error) {
+	ctx, q, err := e.Operator().begin(ctx)
+	if err != nil {
+		return view.Event{}, err
+	}
+	entries, m, number, err := e.node.JournalUpTo(ctx, delivery.District, delivery.Record)
+	if err != nil {
+		return view.Event{}, wrap(err)
+	}
+	entry := &entries[len(entries)-1]
+	district, err := q.district(ctx, delivery.District)
+	if err != nil {
+		return view.Event{}, err
+	}
+	h, err := history.Of(district.Register, m, entries, entry.At)
+	if err != nil {
+		return view.Event{}, wrap(err)
+	}
+	if !withNames {
+		district.Names = &describe.Names{District: district.Names.District}
+	}
+	d := &describe.Case{District: district, File: h.Case, Machine: m, Number: number.String(), Now: entry.At, Entries: entries, History: h}
+	if err := q.addProcedure(ctx, d); err != nil {
+		return view.Event{}, err
+	}
+	event := d.Event(entry, delivery.Position)
+	// After a restore another entry may get the same sequence number, but not the same hash.
+	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
+	event.Findings = d.Proved()
+	return event, nil
+}
+
+// callHandler calls a handler of the program, which may panic or never return. It reports the call to
+// Config.Observe, and its failure to Config.Log.
+func (e *Engine) callHandler(outer context.Context, name string, d node.Delivery, h func(context.Context) error) (err error) {
+	ctx, cancel := context.WithTimeout(outer, e.config.HandlerTimeout)
+	defer cancel()
+	start, returned := time.Now(), make(chan error, 1)
+	go func() {
+		err := errors.New("the handler ended its goroutine")
+		defer func() {
+			if p := recover(); p != nil {
+				err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
+			}
+			returned <- err
+		}()
+		err = h(ctx)
+	}()
+	select {
+	case err = <-returned:
+	case <-ctx.Done():
+		select {
+		case err = <-returned:
+		case <-time.After(min(handlerGrace, e.config.HandlerTimeout)):
+			err = fmt.Errorf("the handler did not return: %w", ctx.Err())
+		}
+	}
+	if e.config.Observe != nil {
+		e.config.Observe(Observation{
+			Context: ctx, Kind: ObservedDelivery, Name: name, District: d.District, Case: d.Case.String(), Seq: d.Seq,
+			Attempt: d.Attempt, Start: start, Duration: time.Since(start), Err: err,
+		})
+	}
+	if err != nil && outer.Err() == nil {
+		e.config.Log.WarnContext(ctx, "a handler failed, and its case is parked",
+			"subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
+	}
+	return err
+}
+
+// Retry makes the parked cases of a subscription due, whichever engine has it. name is that of
+// [Engine.On], or the task of [Engine.Work]. Running engines try them within Config.Poll. If this engine
+// does not run, it tries those of its own before it returns. A name without parked cases is no error.
+func (e *Engine) Retry(ctx context.Context, name string) error {
+	all, err := e.parked(ctx, "")
+	if err != nil {
+		return wrap(err)
+	}
+	all = slices.DeleteFunc(all, func(p node.Parked) bool { return p.Subscription != name && p.Subscription != taskPrefix+name })
+	if err := e.requestRetries(ctx, all); err != nil || e.subscribed.isWatched.Load() {
+		return err
+	}
+	_, err = e.settleSubscriptions(ctx)
+	return err
+}
+
+// requestRetries makes parked cases due, and with them all others of their subscription and district.
+func (e *Engine) requestRetries(ctx context.Context, all []node.Parked) error {
+	all = slices.CompactFunc(all, func(a, b node.Parked) bool { return a.District == b.District && a.Subscription == b.Subscription })
+	for _, p := range all {
+		if err := e.node.RequestRetry(ctx, p.District, p.Subscription); err != nil {
+			return wrap(err)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return e.announceSubscriptions(ctx)
+}
+
+// parked returns the parked cases of a district, or of all for "", sorted by district and subscription.
+// Its errors are those of notesOf.
+func (e *Engine) parked(ctx context.Context, district string) ([]node.Parked, error) {
+	notes, readErr := e.notesOf(ctx, node.ParkedKind, district)
+	all, err := node.DecodeParked(notes)
+	return all, cmp.Or(err, readErr)
+}
+
+// ownParked describes the parked cases of this engine's subscriptions, in the districts that answer.
+func (e *Engine) ownParked(ctx context.Context) (docs []view.Parked, err error) {
+	subs := e.node.Subscriptions()
+	if len(subs) == 0 {
+		return nil, nil
+	}
+	all, err := e.parked(ctx, "")
+	for _, p := range all {
+		if subs[p.Subscription] != nil {
+			docs = append(docs, describeParked(p))
+		}
+	}
+	_, err = node.Missing(err)
+	return docs, wrap(err)
+}
+
+func describeParked(p node.Parked) view.Parked {
+	return view.Parked{
+		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
+		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: p.Error,
+	}
+}
+
+// subscriptionWatch is the state of watchSubscriptions.
+type subscriptionWatch struct {
+	isWatched, needsScan atomic.Bool
+}
+
+// announceSubscriptions tells running engines to scan.
+func (e *Engine) announceSubscriptions(ctx context.Context) error {
+	return wrap(e.store.PutNotes(ctx, wholeStore, []store.Note{{Kind: changedKind, Value: []byte(rand.Text())}}))
+}
+
+// watchSubscriptions scans when that is announced, and now and then, until ctx ends.
+func (e *Engine) watchSubscriptions(ctx context.Context) {
+	e.subscribed.isWatched.Store(true)
+	defer e.subscribed.isWatched.Store(false)
+	ticker := time.NewTicker(e.config.Poll)
+	defer ticker.Stop()
+	var seen []byte
+	for i := 0; ctx.Err() == nil; i++ {
+		if e.hasSubscriptions() {
+			// The node's loop logs a store that does not answer.
+			announced, _ := e.store.Note(ctx, changedKind, wholeStore, "")
+			if e.subscribed.needsScan.Swap(false) || i%pollsPerScan == 0 || !bytes.Equal(announced, seen) {
+				seen = announced
+				if _, err := node.Missing(e.scanSubscriptions(ctx)); err != nil {
+					e.subscribed.needsScan.Store(true)
+				}
+			}
+		}
+		select {
+		case <-ctx.Done():
+		case <-ticker.C:
+		}
+	}
+}
+
+func (e *Engine) hasSubscriptions() bool { return len(e.node.Subscriptions()) > 0 }
+
+// scanSubscriptions reads what other engines may have stored about the subscriptions of this one.
+func (e *Engine) scanSubscriptions(ctx context.Context) error {
+	all, err := e.parked(ctx, "")
+	e.node.NoteParked(all)
+	return err
+}
+
+// settleSubscriptions calls the handlers until they have nothing left to do, and reports whether it
+// called any.
+func (e *Engine) settleSubscriptions(ctx context.Context) (handled bool, err error) {
+	if !e.hasSubscriptions() {
+		return false, nil
+	}
+	scanErr := e.scanSubscriptions(ctx)
+	for again := true; again && err == nil; handled = handled || again {
+		again, err = e.node.SettleSubscriptions(ctx)
+	}
+	return handled, wrap(errors.Join(scanErr, err))
+}
