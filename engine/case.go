@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -18,8 +19,11 @@ import (
 // Case returns all about a case: who holds it, what they owe, by when, what the caller can do
 // next, its values, papers, relatives, findings and journal. It reads the case's row once and
 // its journal once. A watched dossier has the lines of its lists instead of a journal.
+//
+// For an applicant it returns the summary without officers, the Progress, their own moves, and only
+// the values, papers and entries that came from them.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -50,7 +54,10 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 	if err != nil {
 		return doc, err
 	}
-	if doc, err = d.Detail(); err != nil {
+	isApplicant := c.client.who.isApplicant()
+	if isApplicant {
+		doc = d.ApplicantDetail()
+	} else if doc, err = d.Detail(); err != nil {
 		return doc, invalid(err)
 	}
 	if doc.Next, err = c.nextMoves(ctx, d); err != nil {
@@ -58,6 +65,10 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 	}
 	if doc.Documents, err = c.papers(ctx, d); err != nil {
 		return doc, err
+	}
+	if isApplicant {
+		doc.Documents = slices.DeleteFunc(doc.Documents, func(p view.CasePaper) bool { return !d.IsApplicantsPaper(p.Name) })
+		return doc, nil
 	}
 	if len(d.Lacks()) > 0 && !d.File.Ended() {
 		cycles, err := c.findCycles(ctx, d.Organisation(), d.Machine)

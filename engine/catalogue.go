@@ -79,7 +79,7 @@ func (c *call) publishedAndWards(ctx context.Context) (published []node.Publishe
 // Procedure returns a published version of a procedure in its latest wording, with its file, or
 // ErrNotFound. Version 0 means the highest.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
-	ctx, q, err := c.begin(ctx)
+	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err == nil {
 		err = q.check(ctx, OpProcedureShow, "", "")
 	}

@@ -16,14 +16,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Identity says who asks: an officer of a district. The engine believes it, so it must come
-// from a sign-in, such as that of package access. The zero Identity may do nothing.
+// Identity says who asks: an officer of a district, or a [Service] and whom it acts for. The engine
+// believes it, so it must come from a sign-in, such as that of package access. The zero Identity may
+// do nothing.
 type Identity struct {
 	District string
 	// Officer is the id in the district's register.
 	Officer string
 	// Channel is recorded with each command. A program that embeds the engine leaves it empty.
 	Channel Channel `json:"Door"` // the key under which invitations and accounts store it
+	// Service is the program that asks, or nil. It must not be changed afterwards.
+	Service *Service `json:",omitempty"`
+	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that it has for
+	// that person and for nobody else. It is personal, and is kept as Opening.Applicant is.
+	Applicant string `json:"-"`
 }
 
 // Client asks the engine as one caller. Each method looks up what the caller names, checks
@@ -53,6 +59,8 @@ type Client struct {
 	isConfined bool   // cases are looked up in district only
 	at         time.Time
 	atEntry    *entryRef
+	// admitsOutsiders is set within the methods that a service may call without an officer.
+	admitsOutsiders bool
 }
 
 // entryRef names an entry of a case.
@@ -61,7 +69,7 @@ type entryRef struct {
 	seq int64
 }
 
-// As returns a client for an officer. It asks about the officer's own district, now, in
+// As returns a client for an officer or a service. It asks about their own district, now, in
 // Config.Language.
 func (e *Engine) As(who Identity) *Client {
 	return &Client{engine: e, who: who, lang: e.config.Language, district: who.District}
@@ -73,6 +81,9 @@ func (e *Engine) As(who Identity) *Client {
 func (e *Engine) Operator() *Client {
 	return &Client{engine: e, who: Identity{Channel: e.config.OperatorChannel}, isOperator: true, lang: e.config.Language}
 }
+
+// Language returns Config.Language, or its default.
+func (e *Engine) Language() i18n.Lang { return e.config.Language }
 
 // In returns a copy of the client whose documents are in a language.
 func (c *Client) In(l i18n.Lang) *Client {
@@ -135,12 +146,17 @@ type call struct {
 
 // begin starts a call in the present, without projecting anything.
 func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
-	if !c.isOperator && (c.who.District == "" || c.who.Officer == "") {
+	s := c.who.Service
+	if !c.isOperator && (c.who.District == "" || s == nil && c.who.Officer == "" || s != nil && s.Name == "") {
 		return ctx, nil, newError(ErrUnauthenticated, "chưa biết ai đang hỏi", "the caller is not known").withHint("đăng nhập", "sign in")
 	}
-	return WithRegisterCache(ctx), &call{
+	ctx, q := WithRegisterCache(ctx), &call{
 		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
-	}, nil
+	}
+	if s != nil {
+		return ctx, q, q.checkService(ctx)
+	}
+	return ctx, q, nil
 }
 
 // beginChange starts a call that writes.

@@ -289,6 +289,7 @@ func (p *probed) questions() []question {
 		{"Can", 0, func(ctx ctx, c client, _ string) (any, error) { return nil, c.Can(ctx, engine.OpDistrictList, "") }},
 		{"Case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Case(ctx, ref) }},
 		{"Cases", 0, cases(engine.Query{Applicants: true, Details: true})},
+		{"Cases, the open ones", 0, cases(engine.Query{Open: true})},
 		{"Cases, a page", 0, cases(engine.Query{Limit: 1, Procedure: "permit", State: "check", Unit: "desk"})},
 		{"Cases, of an officer", 0, cases(engine.Query{Officer: "Binh"})},
 		{"Cases, the work of An", 0, cases(engine.Query{Mine: "an", Applicants: true, Details: true})},
@@ -344,6 +345,7 @@ func (p *probed) questions() []question {
 		{"Procedures", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedures(ctx) }},
 		{"Products", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Products(ctx, "", "2026-03") }},
 		{"Products, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Products(ctx, "chi", "2026-03") }},
+		{"ReceiptCode", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.ReceiptCode(ctx, ref) }},
 		{"Report", 0, report(view.ReportQuery{Network: true, All: true})},
 		{"Report, of an owner", 0, report(view.ReportQuery{Owner: "an", Unit: "desk"})},
 		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {

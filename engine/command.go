@@ -190,7 +190,7 @@ type Result struct {
 	Number string
 	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it
 	// is unchanged) and Entry.Holder the new holder. The engine may have added entries at
-	// once; [Client.Answer] includes them.
+	// once; [Client.Answer] includes them. An applicant is not told the holder's Officer.
 	Entry casefile.Entry
 	// Replayed is set if the command had been accepted before.
 	Replayed bool

@@ -17,9 +17,13 @@ func (c *call) actAs(actor string) {
 	}
 }
 
-// isHidden reports whether a case is confidential and closed to the caller, for whom it then does
-// not exist. An auditor sees its entries, but not its personal values.
+// isHidden reports whether a case is confidential and closed to the caller, or is none of their
+// service's. For them it then does not exist. An auditor sees its entries, but not its personal values.
 func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
+	if c.client.who.Service != nil && f.Started() {
+		isServed, err := c.isServed(ctx, m, f)
+		return !isServed, err
+	}
 	if !m.Confidential || !f.Started() {
 		return false, nil
 	}

@@ -2,15 +2,17 @@ package engine
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Credential describes a token or an invitation, without its secret.
 type Credential struct {
 	IsInvitation bool
-	// ID names it, and For is the officer as whom it lets somebody in.
+	// ID names it, and For is the officer or the service as whom it lets somebody in.
 	ID  string
 	For Identity
 	// By is who issues it, or zero for the command line.
@@ -36,7 +38,11 @@ func (e *Engine) RecordCredential(ctx context.Context, c Credential) error {
 	if err != nil {
 		return err
 	}
+	body := register.Credential{Officer: c.For.Officer, Until: c.Until}
+	if s := c.For.Service; s != nil {
+		body.Service, _ = json.Marshal(view.Service(*s)) // strings cannot fail
+	}
 	return e.appendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
-		return []register.Record{register.Evidence(kind, c.ID, register.Credential{Officer: c.For.Officer, Until: c.Until})}, nil
+		return []register.Record{register.Evidence(kind, c.ID, body)}, nil
 	})
 }

@@ -72,7 +72,7 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	}
 	var bound []string
 	for i, m := range runs {
-		doc.Procedures[i].MayOpen = c.client.isOperator || mayOpen > ReachNothing && opens(d.Organisation(), m, c.client.who.Officer)
+		doc.Procedures[i].MayOpen = c.client.isOperator || mayOpen > ReachNothing && c.checkOpening(m) == nil && opens(d.Organisation(), m, c.client.who.Officer)
 		for _, units := range doc.Procedures[i].Roles {
 			bound = append(bound, units...)
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/google/uuid"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -36,7 +35,7 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 }
 
 func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*call, context.Context, string) (store.Key, error)) (_ Result, err error) {
-	ctx, q, err := c.beginChange(ctx)
+	ctx, q, err := c.admitOutsiders().beginChange(ctx)
 	if err != nil {
 		return Result{}, err
 	}
@@ -57,6 +56,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		}
 	}
 	switch {
+	case c.who.isOutsider(): // what follows is for officers, and its errors would tell of the case
 	case cmd.Event == Erase:
 		return q.erase(ctx, r)
 	case cmd.Event == Extend && cmd.Field != "":
@@ -113,7 +113,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	}
 
 	if r.newCase != nil && !c.isTrial {
-		if err := checkInForce(tx.Loaded.Machine, tx.Loaded.Calendar.DateOf(r.now)); err != nil {
+		if err := cmp.Or(c.checkOpening(tx.Loaded.Machine), checkInForce(tx.Loaded.Machine, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
 			return Result{}, err
 		}
 	}
@@ -142,7 +142,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		c.node.AttachPapers(ctx, res.Entry)
 		return Result{
 			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
-			Entry: *res.Entry, after: res.After, machine: tx.Loaded.Machine,
+			Entry: c.entryToShow(*res.Entry), after: res.After, machine: tx.Loaded.Machine,
 		}, nil
 	}
 }
@@ -167,14 +167,17 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 }
 
 func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
-	ctx, q, err := c.beginChange(ctx)
+	ctx, q, err := c.admitOutsiders().beginChange(ctx)
+	if err == nil {
+		err = q.nameApplicant(&o)
+	}
 	if err != nil {
 		return Result{}, err
 	}
 	if o.Event != "" {
 		return Result{}, newError(ErrInvalid, "lệnh tiếp nhận hồ sơ không nêu sự kiện", "a command that opens a case must not name an event")
 	}
-	o.Event, o.Applicant = casefile.EventOpen, norm.NFC.String(o.Applicant)
+	o.Event = casefile.EventOpen
 	r, err := q.newRequest(ctx, o.Command)
 	if err != nil {
 		return Result{}, err
@@ -252,7 +255,7 @@ func (c *call) follow(ctx context.Context, r *request) error {
 // which shows nothing pays nothing. It reads no case unless the result is a replay, is overdue, or
 // is an opening, whose notice names likely duplicates.
 func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err error) {
-	ctx, q, err := c.begin(ctx)
+	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -273,6 +276,9 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 	d, err := q.describeFully(ctx, after)
 	if err != nil {
 		return doc, err
+	}
+	if c.who.isApplicant() {
+		return view.Answer{Case: describe.WithoutOfficers(d.Summary()), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}, nil
 	}
 	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}
 	if r.opening != nil {
@@ -355,8 +361,9 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 		return Result{}, wrap(err)
 	}
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
-	// Once a value is erased, the two commands can no longer be compared.
-	if digest, salted := r.digest(private); digest != entry.Digest && salted == len(record.Commitments(&entry)) {
+	// Once a value is erased, the two commands can no longer be compared. A service gets no benefit
+	// of that doubt, because the first may have been another person's.
+	if digest, salted := r.digest(private); digest != entry.Digest && (salted == len(record.Commitments(&entry)) || r.service != nil) {
 		if r.newCase != nil && r.newCase.Key != "" {
 			return Result{}, errKeyInUse(r.newCase.Key)
 		}
@@ -375,7 +382,7 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	}
 	return Result{
 		Command: r.id.String(), District: r.key.District, Case: first.Case.String(), Number: row.Number.String(),
-		Entry: entry, Replayed: true,
+		Entry: c.entryToShow(entry), Replayed: true,
 	}, nil
 }
 
@@ -400,7 +407,7 @@ func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machin
 	c.useDisplayNames(ctx, r.key.District, refusal)
 	refused := c.refused(r.key.District, r.key.Case.String(), refusal)
 	refused.Detail.Machine = m
-	if refusal.Code != casefile.CodeStale {
+	if refusal.Code != casefile.CodeStale || c.client.who.isApplicant() {
 		return refused
 	}
 	if d, err := c.readCase(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
@@ -417,13 +424,15 @@ func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedE
 }
 
 // useDisplayNames replaces the ids of officers and districts in a refusal's reason with their
-// display names.
-func (e *Engine) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
-	if n, err := e.displayNames(ctx, district); err == nil { // otherwise the ids stay
+// display names. An applicant is told of no officer.
+func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
+	if c.client.who.isApplicant() {
+		r.UseDisplayNames(func(string) string { return "…" })
+	} else if n, err := c.displayNames(ctx, district); err == nil { // otherwise the ids stay
 		r.UseDisplayNames(n.Officer)
 	}
 	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(e.districtTitle(ctx, district), e.districtTitle(ctx, r.Names[0]))
+		r.Reason = casefile.ContinuedReason(c.districtTitle(ctx, district), c.districtTitle(ctx, r.Names[0]))
 	}
 }
 

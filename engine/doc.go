@@ -36,7 +36,7 @@
 //     [Client.Within], [Client.At], [Client.AtEntry]. [Client.Can] and [Rights] say who may do what.
 //   - Change a case: [Client.OpenCase], [Client.Do]. [Client.Receive] uploads a paper first,
 //     [Client.Options] says what can be done, and [Client.Answer] what was done.
-//   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.Paper], [Client.Journal].
+//   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.ReceiptCode], [Client.Paper], [Client.Journal].
 //   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
 //   - Districts: [Client.LoadDistrict], [Client.District], [Client.Districts], [Client.DistrictHistory],
 //     [Client.Calendar], [Client.ForgetOfficer], [Client.Watch].

@@ -251,6 +251,9 @@ func (c *call) dossiersByCode(ctx context.Context, ref string, logs func() ([]st
 
 // visibleDossiers returns the watched dossiers of those logs whose cases the caller may see.
 func (c *call) visibleDossiers(ctx context.Context, logs func() ([]string, error)) (all []describe.Dossier, err error) {
+	if c.client.who.Service != nil {
+		return nil, nil
+	}
 	names, err := c.visibleLogs(ctx, logs)
 	for _, name := range names {
 		dossiers, err := c.dossiers(ctx, name)

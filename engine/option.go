@@ -22,7 +22,7 @@ import (
 // [*RefusedError]. For the operator without an Actor, persons are not checked. Options writes
 // nothing, and ignores o.ID and o.At; use [Client.At] for another instant.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -72,6 +72,9 @@ func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describ
 	if err != nil {
 		return nil, c.requestError(ctx, r, err)
 	}
+	if err := c.checkOpening(empty.Machine); err != nil {
+		return nil, err
+	}
 	return c.describeFully(ctx, loadedCase{Case: empty.Case, machine: empty.Machine})
 }
 
@@ -97,12 +100,13 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 	if reach == ReachNothing { // their id means nobody here, or somebody else
 		r.cmd.Actor, r.cmd.For = casefile.Engine, ""
 	}
-	if r.cmd.Event == Erase && r.cmd.Field != "" && d.File.Started() {
+	isInside := d.File.Started() && !c.client.who.isOutsider()
+	if r.cmd.Event == Erase && r.cmd.Field != "" && isInside {
 		if _, err := c.selectErased(ctx, r, d); err != nil {
 			return nil, err
 		}
 	}
-	if r.cmd.Event == Void && d.File.Started() {
+	if r.cmd.Event == Void && isInside {
 		if err := c.findTwin(ctx, r); err != nil {
 			return nil, err
 		}
@@ -112,7 +116,7 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 	}
 	event := r.cmd.Event
 	options, err := r.forms(d)
-	if err == nil && d.File.Started() && (event == "" || event == AnswerFinding) {
+	if err == nil && isInside && (event == "" || event == AnswerFinding) {
 		options, err = r.addAnswerOption(d, options)
 	}
 	if err != nil {
@@ -129,6 +133,9 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 		if o.Refusal != nil {
 			c.useDisplayNames(ctx, r.key.District, o.Refusal)
 		}
+	}
+	if c.client.who.isApplicant() {
+		options = describe.ApplicantOptions(options)
 	}
 	return d.Options(options), nil
 }

@@ -103,9 +103,9 @@ type PaperFile struct {
 // another instant stores nothing; its id serves [Client.Options] only. An officer who exceeds
 // Config.UploadQuota gets ErrQuota.
 func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
-	ctx, q, err := c.begin(ctx)
+	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err == nil {
-		err = q.check(ctx, OpCaseOpen, c.who.District, "")
+		err = q.check(ctx, OpCaseDo, c.who.District, "")
 	}
 	if err != nil {
 		return Paper{}, err
@@ -337,7 +337,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 // and "card.2" for the second. It needs the right to read personal values. It returns ErrNotFound
 // if there is no such file, if it was erased, or if it is not here, as in any audit copy.
 func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error) {
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -353,12 +353,15 @@ func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error
 	if err == nil {
 		err = q.requirePrivate(ctx, d)
 	}
+	if err == nil && c.who.isApplicant() {
+		err = q.addJournal(ctx, d)
+	}
 	if err != nil {
 		return nil, err
 	}
 	name, place, isLater := strings.Cut(name, ".")
 	i := slices.IndexFunc(current.Documents, func(doc casefile.Document) bool { return doc.Name == name })
-	if i < 0 {
+	if i < 0 || c.who.isApplicant() && !d.IsApplicantsPaper(name) {
 		return nil, newError(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
 	}
 	files, _, isKept := record.DecodeFiles(record.Find(d.Private, current.Documents[i].Commitment))

@@ -78,9 +78,13 @@ const (
 // Orders lists all orders.
 var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange}
 
-// Cases returns one page of the cases that match, watched dossiers included.
+// Cases returns one page of the cases that match, watched dossiers included. A [Service] that acts
+// for no officer can filter only by procedure, state, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
-	ctx, q, err := c.beginQuery(ctx)
+	ctx, q, err := c.admitOutsiders().beginQuery(ctx)
+	if err == nil {
+		err = q.confineQuery(ctx, &query)
+	}
 	if err != nil {
 		return view.Cases{}, err
 	}
@@ -101,7 +105,9 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	}
 	doc.Cases = make([]view.ListedCase, len(page))
 	for i := range page {
-		doc.Cases[i] = *page[i].view
+		if doc.Cases[i] = *page[i].view; c.who.isApplicant() {
+			doc.Cases[i].Case = describe.WithoutOfficers(doc.Cases[i].Case)
+		}
 	}
 	if next != "" {
 		doc.Next = &next

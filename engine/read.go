@@ -161,7 +161,7 @@ func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
 // logLook logs that the caller is given the personal values of a case or a watched dossier. A leader
 // reads by rank alone, and is marked.
 func (c *call) logLook(ctx context.Context, district, id string, access casefile.Access) {
-	who := c.client.who.District + "/" + c.client.who.Officer
+	who := c.client.who.District + "/" + c.client.who.key()
 	if c.client.isOperator {
 		who = "operator"
 	}

@@ -30,6 +30,7 @@ import (
 type request struct {
 	cmd     Command
 	channel Channel
+	service *Service  // that sends it, or nil
 	lang    i18n.Lang // in which typed values are read
 	id      uuid.UUID // of the command
 	now     time.Time
@@ -71,7 +72,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	case c.client.isOperator:
 		r.id = node.ParseID(cmd.ID)
 	default:
-		r.id = node.ParseID(who.District + "/" + who.Officer + "/" + cmd.ID)
+		r.id = node.ParseID(who.District + "/" + who.key() + "/" + cmd.ID)
 	}
 	return r, err
 }
@@ -80,7 +81,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 func (c *call) draftRequest(cmd Command) (*request, error) {
 	who := &c.client.who
 	switch {
-	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.Officer:
+	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
 		return nil, errImpersonation()
 	case cmd.Expect < 0:
 		return nil, newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
@@ -92,7 +93,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel):
 		return nil, newError(ErrInvalid, "không có lối vào ấy", "unknown channel").withHint("để trống Channel", "leave Channel empty")
 	}
-	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.Officer), normalise(cmd.Values)
+	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.actor()), normalise(cmd.Values)
 	c.actAs(cmd.Actor)
 	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
 		cmd.Field = cmd.Lacks[0]
@@ -100,7 +101,14 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	if cmd.Event == Erase && cmd.Field != "" {
 		cmd.Lacks = []string{cmd.Field}
 	}
-	return &request{cmd: cmd, channel: who.Channel, lang: c.client.lang, now: c.now, random: c.config.Random}, nil
+	r := &request{cmd: cmd, channel: who.Channel, service: who.Service, lang: c.client.lang, now: c.now, random: c.config.Random}
+	if who.Service != nil {
+		r.channel = casefile.ChannelService
+	}
+	if who.isApplicant() && cmd.For == Applicant { // which they are
+		r.cmd.For = ""
+	}
+	return r, nil
 }
 
 // normalise returns values in Unicode's composed form, like the names and choices of a
@@ -191,6 +199,9 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel, Expect: r.cmd.Expect,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
 		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
+	}
+	if s := r.service; s != nil {
+		cmd.Service, cmd.IsUnwitnessed = s.Name, !s.ForHeads
 	}
 	for _, child := range sortedKeys(r.cmd.ChildUnits) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})

@@ -42,6 +42,7 @@ const (
 	OpWorkList         Operation = "work.list"
 	OpWorkProducts     Operation = "work.products"
 	OpTokenNew         Operation = "token.new"
+	OpTokenService     Operation = "token.service"
 	OpTokenList        Operation = "token.list"
 	OpTokenRevoke      Operation = "token.revoke"
 	OpTokenApprove     Operation = "token.approve"
@@ -83,7 +84,7 @@ type Right struct {
 
 // Rights is the complete table of permissions. In a district where they have no post, an
 // officer may perform only the operations with ReachEverywhere. One right also goes with a role of
-// its own: OpCaseWatch with [organisation.ListKeeper].
+// its own: OpCaseWatch with [organisation.ListKeeper]. A [Service] has only a part of these rights.
 var Rights = []Right{
 	{OpProcedureShow, bilingual("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, bilingual("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
@@ -107,6 +108,7 @@ var Rights = []Right{
 	{OpWorkList, bilingual("Xem việc đang chờ một người", "See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
 	{OpWorkProducts, bilingual("Xem việc một người đã làm", "See a person's completed work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
 	{OpTokenNew, bilingual("Tạo khóa truy cập cho chương trình", "Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpTokenService, bilingual("Cấp, xem, thu hồi khóa truy cập của dịch vụ", "Issue, list and revoke the tokens of services"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpTokenList, bilingual("Xem khóa truy cập", "List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
 	{OpTokenRevoke, bilingual("Thu hồi khóa truy cập", "Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
 	{OpTokenApprove, bilingual("Duyệt lại khóa truy cập sau khi khôi phục dữ liệu", "Approve a token again after a restore"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
@@ -260,6 +262,8 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	switch reach, err := c.reach(ctx, OpCasePersonal, f.District); {
 	case err != nil || reach == ReachNothing:
 		return casefile.NoAccess, err
+	case c.client.who.isOutsider():
+		return c.outsidersAccess(ctx, m, f)
 	case c.actor != "" && m.Confidential:
 		return c.accessOf(ctx, m, f, c.actor)
 	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
@@ -327,6 +331,7 @@ type post struct {
 	org                                           *organisation.View // nil if the officer belongs to another ward
 	isOfficer, isHead, isAuditor, isAdministrator bool
 	keepsLists                                    bool
+	only                                          []Operation // for a service, all that it may do
 }
 
 // post returns the post that the caller has in a district today.
@@ -335,7 +340,11 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 	if known {
 		return p, nil
 	}
-	p, err := c.client.engine.postOf(ctx, c.client.who, district)
+	find := c.client.engine.postOf
+	if c.client.who.Service != nil {
+		find = c.client.engine.servicePost
+	}
+	p, err := find(ctx, c.client.who, district)
 	if errors.Is(err, ErrNotFound) { // nobody has a post in, or from, an unknown district
 		p, err = post{}, nil
 	}
@@ -386,6 +395,9 @@ func (e *Engine) postOf(ctx context.Context, who Identity, district string) (pos
 
 // reach returns the widest reach that r gives to this post.
 func (p *post) reach(r *Right) Reach {
+	if p.only != nil && !slices.Contains(p.only, r.Operation) {
+		return ReachNothing
+	}
 	if p.keepsLists && r.Operation == OpCaseWatch {
 		return ReachDistrict
 	}

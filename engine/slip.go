@@ -92,6 +92,24 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 	return s, err
 }
 
+// ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
+// tells the applicant itself. It needs the right to read the case's personal values.
+func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
+	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
+	if err != nil {
+		return doc, err
+	}
+	d, err := q.findAndRead(ctx, ref, OpCasePersonal)
+	if err == nil {
+		err = q.requirePrivate(ctx, d)
+	}
+	if err != nil {
+		return doc, err
+	}
+	code, err := q.receiptCode(ctx, keyOf(d.File.District, d.File.ID))
+	return view.ReceiptCode{Number: d.Number, Code: code}, err
+}
+
 // Receipt returns, in a language, what anybody may know of a case who has the number and the
 // code on its receipt. An unknown number and a wrong code both give ErrUnauthenticated. A door
 // that is open to the public must limit the attempts for each [ReceiptKey], as package access does.

@@ -33,10 +33,9 @@ type upload struct {
 	charged int64 // bytes
 }
 
-// receiveWithinQuota is receive for an officer.
+// receiveWithinQuota is receive for an officer or a service.
 func (e *Engine) receiveWithinQuota(ctx context.Context, who Identity, r io.Reader) (Paper, error) {
-	who.Channel = ""
-	stored, _ := e.uploads.LoadOrStore(who, new(uploads))
+	stored, _ := e.uploads.LoadOrStore(who.District+"/"+who.key(), new(uploads))
 	own, quota := stored.(*uploads), e.config.UploadQuota
 	if err := e.releaseUploads(ctx, own); err != nil {
 		return Paper{}, err

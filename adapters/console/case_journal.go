@@ -47,6 +47,9 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 		if e.Channel == casefile.ChannelCommandLine {
 			row.Actor += say(lang, " (từ dòng lệnh)", " (from the command line)")
 		}
+		if e.Service != "" {
+			row.Actor += say(lang, " (qua dịch vụ ", " (via the service ") + e.Service + ")"
+		}
 		for _, paper := range e.Brief.Papers {
 			row.Papers = append(row.Papers, paperLink{paper.Title, paperURL(doc.Number, e.Seq, paper)})
 		}

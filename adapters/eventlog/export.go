@@ -247,6 +247,7 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 	}
 	attrs = appendString(attrs, "motcua:by", by)
 	attrs = appendString(attrs, "motcua:channel", string(e.Channel))
+	attrs = appendString(attrs, "motcua:service", e.Service)
 	whom := e.For
 	if whom != casefile.Applicant {
 		whom = qualify(c.District, whom)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -15,10 +16,19 @@ func (c *call) listTokens(in *struct {
 
 func (c *call) createToken(in *struct {
 	Body struct {
-		Days int `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
+		Days     int           `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
+		Service  *view.Service `json:"service,omitempty" doc:"Issue the token to this service, not to the caller; only for administrators"`
+		District string        `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
 	}
 }) (doc view.Token, err error) {
-	return c.Access.As(c.caller, c.lang).NewToken(c.ctx(), "", "", time.Duration(in.Body.Days)*24*time.Hour)
+	account, life := c.Access.As(c.caller, c.lang), time.Duration(in.Body.Days)*24*time.Hour
+	if s := in.Body.Service; s != nil {
+		return account.NewServiceToken(c.ctx(), in.Body.District, engine.Service(*s), life)
+	}
+	if in.Body.District != "" {
+		return doc, c.invalid("body.district", "chỉ dùng cùng với service", "goes only with service")
+	}
+	return account.NewToken(c.ctx(), "", "", life)
 }
 
 func (c *call) revokeToken(in *struct {

@@ -170,12 +170,19 @@ var validationMessages = []struct {
 	{regexp.MustCompile(``), "invalid", text("giá trị không đúng", "the value is not valid")},
 }
 
+// fieldName matches the last step of a place if a programmer wrote it, so that a problem may repeat it.
+var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
+
 // translateValidation puts one of huma's validation errors into the caller's language.
 func (c *call) translateValidation(d *huma.ErrorDetail) InvalidInput {
 	for _, m := range validationMessages {
 		if at := m.pattern.FindStringSubmatchIndex(d.Message); at != nil {
 			detail := m.pattern.ExpandString(nil, m.message.In(c.lang), d.Message, at)
-			return InvalidInput{Place: c.safePlace(d.Location), Code: m.code, Detail: string(detail)}
+			place := c.safePlace(d.Location)
+			if m.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(d.Location, place)) {
+				place = d.Location
+			}
+			return InvalidInput{Place: place, Code: m.code, Detail: string(detail)}
 		}
 	}
 	return InvalidInput{}

@@ -51,6 +51,15 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 	return detail.PersonalValues(), nil
 }
 
+func (c *call) showReceiptCode(in *struct{ CaseParam }) (doc view.ReceiptCode, err error) {
+	return c.client.ReceiptCode(c.ctx(), in.Case)
+}
+
+// lookUp takes the code in the body, so that no proxy logs it.
+func (c *call) lookUp(in *struct{ Body view.ReceiptCode }) (doc view.Progress, err error) {
+	return c.Access.Receipt(c.ctx(), in.Body.Number, in.Body.Code, c.r.RemoteAddr, c.lang)
+}
+
 // ListParams are the filters, order and paging of a list of cases.
 type ListParams struct {
 	AsOfParam

@@ -51,8 +51,7 @@ type callKey struct{}
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
-	var signedIn bool
-	if c.caller, signedIn = Caller(r.Context()); !signedIn && !isPublic(c.operation) {
+	if c.caller = stateOf(r).caller; c.caller.District == "" && !isPublic(c.operation) {
 		s.reject(w, r, web.CodeSignedOut)
 		return
 	}

@@ -45,16 +45,21 @@ func (s *server) protect(next http.Handler) http.Handler {
 			}
 			s.reject(w, r, web.CodeFailed)
 		}()
-		switch {
+		switch isAllowed := s.allowOrigin(w, r); {
 		case !s.servesHost(r.Host):
-			s.reject(w, r, web.CodeHost)
-			s.logRequest(r, stateOf(r), w, 0)
-		case s.origins.Check(r) != nil:
+			p := newProblem(web.CodeHost, Language(r))
+			p.Detail = text("máy chủ không nhận tên ấy; hãy dùng địa chỉ công khai của nó, hoặc nhờ người vận hành cho phép tên ấy",
+				"the server does not answer to that host name; use its public URL, or have its operator allow the name").In(Language(r))
+			s.writeError(w, r, p)
+		case isAllowed && isPreflight(r):
+			answerPreflight(w)
+		case !isAllowed && (isPreflight(r) || s.origins.Check(r) != nil):
 			s.reject(w, r, web.CodeOrigin)
-			s.logRequest(r, stateOf(r), w, 0)
 		default:
 			next.ServeHTTP(w, r)
+			return
 		}
+		s.logRequest(r, stateOf(r), w, 0)
 	})
 }
 
@@ -88,7 +93,8 @@ func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 // servesHost reports whether host, which may include a port, names this server.
 func (s *server) servesHost(host string) bool {
 	u := url.URL{Host: host}
-	return isLoopback(host) || s.host != "" && strings.EqualFold(u.Hostname(), s.host)
+	is := func(name string) bool { return name != "" && strings.EqualFold(u.Hostname(), name) }
+	return isLoopback(host) || is(s.host) || slices.ContainsFunc(s.Hosts, is)
 }
 
 // isLoopback reports whether host, which may include a port, is a loopback name.
@@ -106,7 +112,10 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 		var err error
-		if state.caller, err = s.identify(r); err != nil {
+		if state.caller, err = s.identify(r); err == nil {
+			state.caller, err = addActingFor(r, state.caller)
+		}
+		if err != nil {
 			s.writeError(w, r, err)
 			return
 		}
@@ -131,11 +140,11 @@ func stateOf(r *http.Request) *requestState {
 	return state
 }
 
-// Caller returns the sender of a request that passed through the handler of [New]. It
-// reports false for an anonymous request.
+// Caller returns the officer who sent a request that passed through the handler of [New]. It
+// reports false for an anonymous request, and for a service, which gets no pages.
 func Caller(ctx context.Context) (engine.Identity, bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
-	if !ok || state.caller.Officer == "" {
+	if !ok || state.caller.Officer == "" || state.caller.Service != nil {
 		return engine.Identity{}, false
 	}
 	return state.caller, true
@@ -154,8 +163,11 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 		slog.String("method", r.Method), slog.String("route", r.Pattern),
 		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
 	}
-	if state.caller.Officer != "" {
-		attrs = append(attrs, slog.String("who", state.caller.District+"/"+state.caller.Officer), slog.String("channel", string(state.caller.Channel)))
+	if who := &state.caller; who.District != "" {
+		attrs = append(attrs, slog.String("who", who.District+"/"+who.Officer), slog.String("channel", string(who.Channel)))
+		if who.Service != nil { // never its applicant, whose id is personal
+			attrs = append(attrs, slog.String("service", who.Service.Name))
+		}
 	}
 	s.Log.LogAttrs(r.Context(), slog.LevelInfo, "answered", attrs...)
 }

@@ -150,6 +150,9 @@ func (s *server) serveOpenAPI() error {
 	for i := range operations {
 		o := &operations[i]
 		s.addExample(o, examples[o.id])
+		if op := s.humaOperation(o); engine.IsOpenToServices(o.right) {
+			op.Parameters = append(op.Parameters, actingForParam())
+		}
 	}
 	spec, err := json.Marshal(api)
 	if err != nil {

@@ -31,10 +31,13 @@ var operationDescriptions = map[string]string{
 		"and `Idempotency-Key` so that the request can be sent again. A refusal is a problem that lists the events that are allowed.",
 	"case-reassign": "The caller must head the unit that holds each case, or a unit above it. Each case is decided by itself, and a refusal also gets status 200: " +
 		"read `refused`. The request can be sent again. Cases that are confidential to the caller are neither moved nor listed.",
-	"case-due":    "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
-	"case-values": "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
-	"case-watch":  "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
-	"list-show":   "The list has no applicants. The district's history says who loaded it, and which list it replaced.",
+	"case-due":     "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
+	"case-values":  "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
+	"case-receipt": "Whoever has the number and the code can follow the case without signing in, so give them only to the applicant.",
+	"lookup": "Needs no sign-in, and names no person. An unknown number and a wrong code both get status 401. " +
+		"Failed attempts are limited for each number and each address.",
+	"case-watch": "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
+	"list-show":  "The list has no applicants. The district's history says who loaded it, and which list it replaced.",
 
 	"document-send": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
 	"document-get":  "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",
@@ -46,8 +49,9 @@ var operationDescriptions = map[string]string{
 	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
 		"so a client that comes back with the id of the last event it has handled misses nothing.",
 
-	"token-list":      "Lists the tokens that are still valid or suspended, without their secrets. An officer sees their own, an administrator everyone's.",
-	"token-new":       "A program that sends the secret as a bearer token acts as the caller, with the caller's rights.",
+	"token-list": "Lists the tokens that are still valid or suspended, without their secrets. An officer sees their own, an administrator everyone's and those of services.",
+	"token-new": "A program that sends the secret as a bearer token acts as the caller, with the caller's rights. " +
+		"A service says in the header `Acting-For` for whom it acts. The caller must be signed in, because no token makes another.",
 	"token-revoke":    "The response lists the tokens that remain.",
 	"token-approve":   "After a restore every token is suspended, because it may have been revoked in the lost hours. The response lists the tokens.",
 	"password-change": "Needs the current password, and the second factor if the account has one. Tokens are not revoked.",

@@ -47,6 +47,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-show", "an", http.MethodGet, "/cases/xa-a-261116-0001", ""},
 	{"case-due", "an", http.MethodGet, "/cases/xa-a-261116-0001/due", ""},
 	{"case-values", "an", http.MethodGet, "/cases/xa-a-261116-0001/values", ""},
+	{"case-receipt", "an", http.MethodGet, "/cases/xa-a-261116-0001/receipt", ""},
+	{"lookup", "an", http.MethodPost, "/lookup", "{receipt}"},
 	{"case-list", "an", http.MethodGet, "/cases?open=true", ""},
 	{"case-watch", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "Phòng Kinh tế", "status": "Đang xử lý", "due": "2026-11-13", "procedure": "Đăng ký biến động"}]}]}`},
@@ -93,6 +95,9 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	check(t, err)
 	for _, s := range tour {
 		path := strings.NewReplacer("{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
+		if s.body == "{receipt}" {
+			s.body = string(answers["case-receipt"].Response)
+		}
 		a := w.send(t, "", s.method, "/api/v1"+path, s.body, w.sessionHeader(t, "xa-a", s.who))
 		if a.Code >= 300 {
 			t.Fatalf("%s: %d %s", s.operation, a.Code, a.Body)

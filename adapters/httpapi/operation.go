@@ -72,6 +72,10 @@ var operations = []operation{
 		text("Vì sao đến hạn ngày này", "Explain how the due dates were calculated")},
 	{"case-values", http.MethodGet, "/cases/{case}/values", engine.OpCasePersonal, handle((*call).showValues),
 		text("Dữ liệu cá nhân trong hồ sơ", "Show the personal values of a case")},
+	{"case-receipt", http.MethodGet, "/cases/{case}/receipt", engine.OpCasePersonal, handle((*call).showReceiptCode),
+		text("Mã để người nộp tự tra cứu hồ sơ", "Show the code with which the applicant can look up the case")},
+	{"lookup", http.MethodPost, "/lookup", anybody, handle((*call).lookUp),
+		text("Tra cứu hồ sơ bằng mã trên giấy hẹn", "Look up a case by the number and the code on its receipt")},
 
 	// district.go
 	{"case-watch", http.MethodPost, "/districts/{district}/lists", engine.OpCaseWatch, handle((*call).watchLists),
@@ -105,7 +109,7 @@ var operations = []operation{
 	{"token-list", http.MethodGet, "/tokens", engine.OpTokenList, handle((*call).listTokens),
 		text("Khóa truy cập của các chương trình", "List API tokens")},
 	{"token-new", http.MethodPost, "/tokens", engine.OpTokenNew, handle((*call).createToken),
-		text("Cấp cho mình một khóa truy cập; chỉ hiện một lần", "Create a token for the caller; it is shown only once")},
+		text("Cấp khóa truy cập cho mình hoặc cho một dịch vụ; chỉ hiện một lần", "Create a token for the caller or for a service; it is shown only once")},
 	{"token-revoke", http.MethodDelete, "/tokens/{token}", engine.OpTokenRevoke, handle((*call).revokeToken),
 		text("Thu hồi ngay một khóa truy cập", "Revoke a token immediately")},
 	{"token-approve", http.MethodPost, "/tokens/{token}/approval", engine.OpTokenApprove, handle((*call).approveToken),

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"html/template"
@@ -8,19 +9,21 @@ import (
 
 	"golang.org/x/text/language"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-var languages = language.NewMatcher([]language.Tag{language.Vietnamese, language.English})
-
 // Language returns the language that the Accept-Language header prefers. The default is
-// Vietnamese.
+// Config.Language, or Vietnamese for a request that did not pass through the handler of [New].
 func Language(r *http.Request) i18n.Lang {
-	wanted, _, err := language.ParseAcceptLanguage(r.Header.Get("Accept-Language"))
-	if _, i, _ := languages.Match(wanted...); err == nil && i == 1 {
-		return i18n.EN
+	wanted, _, _ := language.ParseAcceptLanguage(r.Header.Get("Accept-Language")) // the best first; none if it is malformed
+	for _, tag := range wanted {
+		base, _, _ := tag.Raw()
+		if lang := i18n.Lang(base.String()); lang == i18n.VI || lang == i18n.EN {
+			return lang
+		}
 	}
-	return i18n.VI
+	return cmp.Or(web.RequestOf(r.Context()).Language, i18n.VI)
 }
 
 // HashSource returns the Content-Security-Policy source that allows exactly this inline

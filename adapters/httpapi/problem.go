@@ -17,7 +17,7 @@ import (
 )
 
 // Problem is an RFC 9457 error response, extended with the moves that are possible
-// instead. It never echoes input from the URL or the body.
+// instead. It never echoes a value from the URL or the body.
 type Problem struct {
 	Type   string `json:"type" format:"uri-reference" doc:"Where the code is explained"`
 	Title  string `json:"title" doc:"The kind of problem, in the requested language"`

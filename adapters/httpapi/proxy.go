@@ -34,7 +34,7 @@ func (s *server) arrive(r *http.Request) *http.Request {
 	if !s.isProxy(peer.Addr()) || !plainID.MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())
 	}
-	r = r.WithContext(web.WithRequest(r.Context(), web.Request{ID: id, Base: s.base}))
+	r = r.WithContext(web.WithRequest(r.Context(), web.Request{ID: id, Base: s.base, Language: s.Language}))
 	if err == nil {
 		r.RemoteAddr = s.clientAddress(peer.Addr(), r.Header).String()
 	}

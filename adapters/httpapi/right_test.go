@@ -50,6 +50,8 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"case-reassign":       {http.MethodPost, "/cases/reassign", `{"district": "{district}", "from": "{officer}", "to": "{officer}"}`},
 	"case-due":            {http.MethodGet, "/cases/{case}/due", ""},
 	"case-values":         {http.MethodGet, "/cases/{case}/values", ""},
+	"case-receipt":        {http.MethodGet, "/cases/{case}/receipt", ""},
+	"lookup":              {http.MethodPost, "/lookup", "{receipt}"},
 	"document-send":       {http.MethodPost, "/documents", "%PDF-1.7 a scan"},
 	"document-get":        {http.MethodGet, "/cases/{case}/documents/declaration", ""},
 	"mine":                {http.MethodGet, "/mine?district={district}&as={officer}", ""},
@@ -110,6 +112,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	_, err := w.Operator().Within("xa-c").Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
 	check(t, err)
 	digest := w.listDigest(t, "xa-c")
+	receipt := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases/"+elsewhere+"/receipt", "").Body.String()
 	roles := map[string]func(*engine.Right) engine.Reach{
 		"mai":  func(r *engine.Right) engine.Reach { return r.Officer },
 		"lan":  func(r *engine.Right) engine.Reach { return r.Head },
@@ -123,7 +126,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			continue
 		}
 		if right == "anybody" {
-			if a := w.send(t, "", q.method, "/api/v1"+q.path, q.body); a.Code != http.StatusOK {
+			if a := w.send(t, "", q.method, "/api/v1"+q.path, strings.Replace(q.body, "{receipt}", receipt, 1)); a.Code != http.StatusOK {
 				t.Errorf("%s needs a sign-in: %d", id, a.Code)
 			}
 			continue

@@ -1,11 +1,13 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
 	"net/netip"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,11 +30,19 @@ type Config struct {
 	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn" or
 	// "https://example.vn/motcua". Links, redirects and cookies then lie under its path.
 	// Requests for another host, and unsafe cross-origin requests, are rejected. Loopback is
-	// always served; if PublicURL is empty, nothing else is.
+	// always served, and so are Hosts.
 	PublicURL string
+	// Hosts are further host names that are served, such as the one by which programs reach the
+	// server inside a cluster. Links still lead to PublicURL.
+	Hosts []string
+	// Origins are the sites whose pages may call the API from a browser (CORS), such as
+	// "https://portal.example". They must send a token; session cookies are ignored.
+	Origins []string
 	// TrustedProxies are the machines whose X-Forwarded-For and X-Request-Id are believed. If
 	// there are none, that is this machine. Failed sign-ins are counted by the client's address.
 	TrustedProxies []netip.Prefix
+	// Language is that of answers and pages, unless a request asks for the other. The default is the engine's.
+	Language i18n.Lang
 	// Feeds is how many feeds one officer may have open. Zero means DefaultFeeds.
 	Feeds int
 	// Log receives a record for each request and each failure, without personal data. If it
@@ -79,7 +89,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
 	}
-	c.Log = web.Logger(c.Log)
+	c.Log, c.Language = web.Logger(c.Log), cmp.Or(c.Language, e.Language())
 	s := &server{Config: c, engine: e, mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
 	s.tails.all = map[tailKey]*tail{}
 	if c.PublicURL != "" {
@@ -93,6 +103,13 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 		s.host, s.base = u.Hostname(), u.Path
 		if err := s.origins.AddTrustedOrigin(u.Scheme + "://" + u.Host); err != nil {
 			return nil, err
+		}
+	}
+	s.Origins = slices.Clone(c.Origins)
+	for i, address := range c.Origins {
+		var ok bool
+		if s.Origins[i], ok = ParseOrigin(address); !ok {
+			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("mỗi mục của Origins phải có dạng https://tên-máy", "each of Origins must look like https://host")}
 		}
 	}
 	if c.OpenID != nil {

@@ -51,6 +51,10 @@ Access from other machines needs HTTPS. Use --certificate and --key, or a revers
 	f.Add(&s.Key, "--key FILE", "tệp khóa PEM của chứng thư", "Read the certificate's private key from this PEM file")
 	f.Add(&s.TrustedProxies, "--trusted-proxy ADDRESS,...", "địa chỉ hoặc dải (10.0.0.0/24) của máy chủ đứng trước, được tin X-Forwarded-For; mặc định là máy này",
 		"Believe X-Forwarded-For from these addresses or ranges, such as 10.0.0.0/24 (default: this machine)")
+	f.Add(&s.Hosts, "--allow-host NAME,...", "các tên máy khác mà chương trình dùng để gọi máy chủ, như tên trong mạng nội bộ",
+		"Also answer to these host names, such as the one that programs use inside your network")
+	f.Add(&s.Origins, "--allow-origin URL,...", "các trang web được gọi API từ trình duyệt bằng khóa truy cập (CORS), như https://cong.tinh.example",
+		"Let pages of these origins call the API with a token (CORS), such as https://portal.example")
 	f.Add(&s.adoptPapers, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
 		"Make --papers the place of the database's papers, although they were elsewhere before")
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
@@ -105,6 +109,7 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 		return err
 	}
 	defer closeBackend()
+	s.Language = s.Lang
 	srv, err := server.New(ctx, s.Settings, backend, log)
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func tokenCmd(a *app) *cobra.Command {
@@ -21,37 +22,87 @@ func tokenCmd(a *app) *cobra.Command {
 
 func tokenNewCmd(a *app) *cobra.Command {
 	var officer officerFlags
+	var service serviceFlags
 	lifetime := "90d"
 	c := &cobra.Command{
 		Use:   "new",
 		Short: a.Say("Cấp khóa truy cập, chỉ hiện một lần", "Create an API token and print it once"),
 		Long: a.Say(`Cấp khóa để một chương trình hỏi và làm thay công chức này qua máy chủ: Authorization: Bearer KHÓA. Khóa hết hiệu lực khi hết hạn,
-khi bị thu hồi (token revoke), hoặc khi người ấy thôi giữ vị trí.`,
+khi bị thu hồi (token revoke), hoặc khi người ấy thôi giữ vị trí.
+
+Với --service, khóa là của một dịch vụ có người dùng riêng, như cổng dịch vụ công. Mỗi yêu cầu nêu người được làm thay:
+Acting-For: CÔNG-CHỨC hoặc Acting-For: applicant:MÃ. Nhật ký ghi cả hai. Dịch vụ được tin lời: với heads, nó ký thay được
+người đứng đầu và làm được cả hai phần của việc cần hai người.`,
 			`Create a token that lets a program use the API with the rights of an officer. Send it in the header
 Authorization: Bearer TOKEN. It stops working when it expires, when it is revoked with token revoke,
-or when the officer no longer holds a post.`),
-		Example: "  motcua token new --as an --for 90d",
+or when the officer no longer holds a post.
+
+With --service, the token is for a program with users of its own, such as a portal. Each request says
+whom it acts for, as Acting-For: OFFICER or Acting-For: applicant:ID, and the journal names both. The
+service is believed: with heads it can sign as a head, and be both people of a move that needs two.`),
+		Example: "  motcua token new --as an --for 90d\n  motcua token new --service portal --procedure certified-copy --acts-for applicants",
 		Args:    cobra.NoArgs,
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
 			duration, err := parseLifetime(lifetime)
 			if err != nil {
 				return err
 			}
-			if err := officer.resolve(ctx, s); err != nil {
-				return err
+			var doc view.Token
+			if (officer.as == "") == (service.name == "") || service.name == "" && len(service.procedures)+len(service.tasks)+len(service.actsFor) > 0 {
+				return cli.BadInput("nêu --as cho một công chức, hoặc --service và các cờ của nó cho một dịch vụ",
+					"give either --as for an officer, or --service and its flags for a service")
 			}
-			doc, err := auth.NewToken(ctx, officer.district, officer.as, duration)
+			if service.name != "" {
+				doc, err = service.issue(ctx, s, auth, officer.district, duration)
+			} else if err = officer.resolve(ctx, s); err == nil {
+				doc, err = auth.NewToken(ctx, officer.district, officer.as, duration)
+			}
 			if err != nil {
 				return err
 			}
+			holder := doc.Name
+			if doc.Service != nil {
+				holder += " (" + doc.Service.Describe(a.Lang) + ")"
+			}
 			fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
-				"Save this token now; it is never shown again. Anyone who has it can act as ")+doc.Name)
+				"Save this token now; it is never shown again. Anyone who has it can act as ")+holder)
 			return a.Print(doc)
 		}),
 	}
-	officer.add(a, c)
-	a.Flags(c).Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "Make the token expire after this long, such as 90d or 12h")
+	f := a.Flags(c)
+	f.Add(&officer.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
+	f.Add(&officer.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "Select the district; optional if there is only one")
+	f.Add(&service.name, "--service NAME", "cấp cho dịch vụ mang tên này, không cho công chức", "Issue the token to a service of this name, not to an officer")
+	f.Add(&service.procedures, "--procedure NAME,...", "các thủ tục mà dịch vụ được xử lý", "Let the service deal with the cases of these procedures")
+	f.Add(&service.actsFor, "--acts-for applicants,officers,heads", "dịch vụ làm thay ai: applicants (người nộp), officers (công chức), heads (cả người đứng đầu)",
+		"Let the service act for applicants, officers, or heads (officers and their heads)")
+	f.Add(&service.tasks, "--task NAME,...", "các tác vụ mà dịch vụ tự làm", "Let the service do these tasks")
+	f.Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "Make the token expire after this long, such as 90d or 12h")
 	return c
+}
+
+// serviceFlags describe a service. Each element of a slice may be a list with commas.
+type serviceFlags struct {
+	name                       string
+	procedures, tasks, actsFor []string
+}
+
+func (f *serviceFlags) issue(ctx context.Context, s *session, auth *access.Client, district string, life time.Duration) (doc view.Token, err error) {
+	split := func(lists []string) []string {
+		return strings.Fields(strings.ReplaceAll(strings.Join(lists, ","), ",", " "))
+	}
+	service := engine.Service{Name: f.name, Procedures: split(f.procedures), Tasks: split(f.tasks)}
+	grants := map[string]*bool{"applicants": &service.ForApplicants, "officers": &service.ForOfficers, "heads": &service.ForHeads}
+	for _, whom := range split(f.actsFor) {
+		if grants[whom] == nil {
+			return doc, cli.BadInput("--acts-for phải là applicants, officers hoặc heads", "--acts-for must be applicants, officers or heads")
+		}
+		*grants[whom] = true
+	}
+	if district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
+		return doc, err
+	}
+	return auth.NewServiceToken(ctx, district, service, life)
 }
 
 // parseLifetime parses a number of days, such as 90d, or a Go duration.

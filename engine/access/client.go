@@ -50,16 +50,20 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {
 		return view.Token{}, err
 	}
-	if life <= 0 || life > MaxTokenLife {
-		return view.Token{}, &engine.Error{
-			Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
-		}
-	}
 	g := grant{district: district, Officer: officer, By: c.who}
 	if c.who.Officer != "" {
 		needs, err := c.access.needsFactor(ctx, c.who)
 		if g.PasswordOnly = !needs; err != nil {
 			return view.Token{}, err
+		}
+	}
+	return c.issueToken(ctx, g, life)
+}
+
+func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (view.Token, error) {
+	if life <= 0 || life > MaxTokenLife {
+		return view.Token{}, &engine.Error{
+			Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
 	secret, g, err := c.access.issue(ctx, tokenKind, g, life)
@@ -73,9 +77,13 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 }
 
 func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
+	name := cmp.Or(roster.People[g.Officer].Name, g.Officer)
+	if g.Service != nil {
+		name = g.Service.Name
+	}
 	return view.Token{
 		ID: g.name[:idLength], District: g.district, DistrictTitle: roster.Title.In(c.lang),
-		Officer: g.Officer, Name: cmp.Or(roster.People[g.Officer].Name, g.Officer), Made: g.Created, Until: g.Expires,
+		Officer: g.Officer, Service: g.Service, Name: name, Made: g.Created, Until: g.Expires,
 		IsSuspended: g.Epoch != roster.Epoch,
 	}
 }
@@ -97,10 +105,10 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		if err != nil {
 			return doc, err
 		}
-		if err = c.access.checkFactor(ctx, g); err != nil && !errors.Is(err, engine.ErrUnauthenticated) {
+		if err = c.access.checkToken(ctx, g); err != nil && !errors.Is(err, engine.ErrUnauthenticated) {
 			return doc, err
 		}
-		if err == nil && roster.HasServedSince(g.Officer, g.Created) && now.Before(g.Expires) {
+		if err == nil && g.hasHolder(roster) && now.Before(g.Expires) {
 			doc.Tokens = append(doc.Tokens, c.describe(g, roster))
 		}
 	}
@@ -117,7 +125,11 @@ func (c *Client) tokens(ctx context.Context, op engine.Operation, district strin
 	}
 	all, err := c.access.listGrants(ctx, tokenKind, district)
 	for _, g := range all {
-		if err := client.Can(ctx, op, g.Officer); err == nil {
+		needed := op
+		if g.Service != nil { // it is nobody's own
+			needed = engine.OpTokenService
+		}
+		if err := client.Can(ctx, needed, g.Officer); err == nil {
 			allowed = append(allowed, g)
 		} else if !errors.Is(err, engine.ErrDenied) {
 			return nil, err

@@ -23,6 +23,10 @@
 //     [Client.ApproveToken]. It does revive the passwords and posts of the backup's time.
 //   - Access by token ends with the token: a token cannot create another token or an
 //     invitation. A page left open does not keep a session alive.
+//   - A service's token gives no right to audit or administer, no confidential case, and nothing in
+//     another ward. One that an administrator issued never acts for a head, never makes a move that
+//     needs a second person, and ends with that administrator's post. The register says who issued it
+//     and for what, each of its entries names it, and an audit counts those under officers' names.
 //   - An invitation does not reveal the second factor. Each browser that opens the link is
 //     offered a random secret of its own.
 //   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong
@@ -71,5 +75,8 @@
 //   - A stolen session is valid until it ends, in any browser.
 //   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving
 //     officer's id, also in a merger, declares that this is the same person.
+//   - A service is believed when it says for whom it acts. Whoever has its token, and so the
+//     administrator who issued it, can read and move what those people can; the journal and the log
+//     then name the service. With ForHeads it can be both people of a move that needs two.
 //   - Lists from official systems are trusted as their keepers load them. The register records who did.
 package access

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The kinds of notes in the store. A grant is stored under the hash of its secret, and an
@@ -39,8 +40,24 @@ type grant struct {
 	PasswordOnly bool `json:"password_only,omitempty"`
 	// Epoch is the district's epoch when the grant was issued or approved. It is valid in no other.
 	Epoch string `json:"epoch,omitempty"`
+	// Service is set, in place of Officer, for the token of a service.
+	Service *view.Service `json:"service,omitempty"`
 
 	district, name string
+}
+
+// identity returns as whom a grant lets somebody in.
+func (g *grant) identity() engine.Identity {
+	return engine.Identity{District: g.district, Officer: g.Officer, Service: (*engine.Service)(g.Service)}
+}
+
+// hasHolder reports whether the officer of a grant has served since it was issued or, for a service,
+// whether its district still stands alone.
+func (g *grant) hasHolder(roster engine.Roster) bool {
+	if g.Service != nil {
+		return roster.Organisation != nil && roster.Organisation.ContinuedBy() == ""
+	}
+	return roster.HasServedSince(g.Officer, g.Created)
 }
 
 // listGrants returns the grants of a kind in the ward of a district, including expired ones.
@@ -85,7 +102,7 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 	if err != nil {
 		return "", g, err
 	}
-	if !roster.HasServedSince(officer, now) {
+	if g.Service == nil && !roster.HasServedSince(officer, now) {
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", g, &engine.Error{
 			Kind:    engine.ErrNotFound,
@@ -99,7 +116,7 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 	g.name, g.Epoch = hash(secret), roster.Epoch
 	if kind != sessionKind {
 		err = a.engine.RecordCredential(ctx, engine.Credential{
-			IsInvitation: kind == invitationKind, ID: g.name[:idLength], For: engine.Identity{District: district, Officer: officer}, By: g.By, Until: now.Add(life),
+			IsInvitation: kind == invitationKind, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}
 	if err == nil {
@@ -168,7 +185,7 @@ func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, 
 	roster, err := a.roster(ctx, district)
 	switch {
 	case err != nil:
-	case !roster.HasServedSince(g.Officer, g.Created), g.Epoch != roster.Epoch && kind != tokenKind:
+	case !g.hasHolder(roster), g.Epoch != roster.Epoch && kind != tokenKind:
 		err = errUnauthenticated()
 	case g.Epoch != roster.Epoch:
 		err = &engine.Error{
@@ -311,14 +328,25 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 	return a.deleteGrants(ctx, sessionKind, g.district, func(old *grant) bool { return old.name == g.name })
 }
 
-// AuthenticateToken returns the officer of a bearer token, or ErrUnauthenticated.
+// AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated. For
+// a service, the caller adds whom it acts for; the engine checks whether it may.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
 	g, err := a.authenticate(ctx, tokenKind, secret)
 	if err == nil {
-		err = a.checkFactor(ctx, &g)
+		err = a.checkToken(ctx, &g)
 	}
 	if err != nil {
 		return engine.Identity{}, err
 	}
-	return engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.WithToken}, nil
+	who := g.identity()
+	who.Channel = engine.WithToken
+	return who, nil
+}
+
+// checkToken returns ErrUnauthenticated if whoever made a token could not make it today.
+func (a *Access) checkToken(ctx context.Context, g *grant) error {
+	if g.Service != nil {
+		return a.checkIssuer(ctx, g)
+	}
+	return a.checkFactor(ctx, g)
 }

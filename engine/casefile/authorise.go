@@ -108,6 +108,9 @@ func (d *decider) hasRole(officer, role string) bool {
 // checkRestrictions checks the separation of duties (not_by) for the actor and the
 // person they act for, and that the move is not used up (at_most).
 func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
+	if d.cmd.IsUnwitnessed && len(mv.NotBy) > 0 {
+		return d.refuse(CodeSeparation, textUnwitnessed)
+	}
 	for _, a := range d.c.fold.actions {
 		mine := a.person == d.cmd.Actor || whom != "" && a.person == whom
 		if mine && d.waive&WaiveNotBy == 0 && slices.Contains(mv.NotBy, a.event) {
@@ -172,6 +175,9 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	}
 	return require(d.mayNote, textMayNotNote)
 }
+
+var textUnwitnessed = text("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
+	"this move needs a second person, who must sign in themselves; this service may not make it for them")
 
 var byHolder = []string{procedure.ByHolder}
 

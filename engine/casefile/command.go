@@ -43,8 +43,12 @@ type Command struct {
 	// commands have neither.
 	ID     string
 	Digest [32]byte
-	// Channel is recorded in the entry, but no rule reads it.
+	// Channel and Service are recorded in the entry, but no rule reads them.
 	Channel Channel
+	Service string
+	// IsUnwitnessed says that the sender could have named any actor, and is not trusted to name a
+	// second person. Moves with not_by are then refused.
+	IsUnwitnessed bool
 
 	Event string
 	// Actor is an officer's id, Applicant, Parent, or Engine for deliveries.
@@ -102,6 +106,7 @@ type Channel string
 const (
 	ChannelSignIn      Channel = "sign-in"      // a person, at a page of the server
 	ChannelToken       Channel = "token"        // a program, on behalf of a person
+	ChannelService     Channel = "service"      // a program that says for whom it acts
 	ChannelCommandLine Channel = "command line" // anybody who can open the database
 )
 
@@ -170,7 +175,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		return nil // settled by the engine, or the move that a Notified entry called for
 	}
 	cmd := &Command{
-		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Event: e.Event, Actor: e.Actor, For: e.For,
+		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Service: e.Service, Event: e.Event, Actor: e.Actor, For: e.For,
 		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: cmp.Or(e.Officer, e.Holder.Officer), Questions: e.Questions,
 		Answer: e.Answer, Items: e.Items,
 	}

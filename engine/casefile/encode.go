@@ -24,7 +24,8 @@ import (
 //	11 register         23 wait                  35 takes back (seq)
 //	12 calendar         24 child request {} *    36 correction {}
 //	                                             37 gap {}
-//	38 officer          39 answer (seq)
+//	38 officer          39 answer (seq)          40 item {} *
+//	45 service
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the
@@ -135,6 +136,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	str(c, 38, &e.Officer)
 	num(c, 39, &e.Answer)
 	c.documents(40, &e.Items)
+	str(c, 45, &e.Service)
 }
 
 func (c *codec) correction(x *Correction) {

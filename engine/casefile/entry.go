@@ -24,8 +24,10 @@ type Entry struct {
 	// entry.
 	Command string
 	Digest  [32]byte
-	// Channel tells how the command arrived.
+	// Channel tells how the command arrived. With ChannelService, Service is the name of the
+	// program that sent it for the Actor.
 	Channel Channel
+	Service string
 
 	Rules    int    // the RulesEdition that decided
 	Register int64  // last register position recorded strictly before At

@@ -110,7 +110,7 @@ func (d *decider) checkExpect() error {
 // stampCommand copies the command's event, actor and identity into the draft.
 func (d *decider) stampCommand(e *Entry, whom string) {
 	e.Event, e.Actor, e.For = d.cmd.Event, d.cmd.Actor, whom
-	e.Command, e.Digest, e.Channel = d.cmd.ID, d.cmd.Digest, d.cmd.Channel
+	e.Command, e.Digest, e.Channel, e.Service = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, d.cmd.Service
 }
 
 // plan is where the move being drafted leads: its branch, its state and the next holder.

@@ -129,7 +129,12 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 // OptionsFor returns the Options that roles and the separation of duties allow one
 // person, sorted by event. whom is as in Command.For.
 func OptionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, actor, whom string, now time.Time) []Option {
-	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: actor, For: whom}}
+	return optionsFor(m, org, c, Command{Actor: actor, For: whom}, now)
+}
+
+// optionsFor is OptionsFor for the sender of a command.
+func optionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, sender Command, now time.Time) []Option {
+	d := decider{m: m, org: org, c: c, cmd: &sender}
 	d.setView(now)
 	var allowed []Option
 	for _, o := range Options(m, d.view, c, now) {

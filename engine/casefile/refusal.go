@@ -102,7 +102,7 @@ func (d *decider) refuseWithNames(code Code, reason reasonFunc, names ...string)
 // listAllowed adds to a refusal what the actor may do instead. The actor Engine means
 // anybody.
 func (d *decider) listAllowed(r *Refusal, now time.Time) {
-	options := OptionsFor(d.m, d.org, d.c, d.cmd.Actor, d.cmd.For, now)
+	options := optionsFor(d.m, d.org, d.c, Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed}, now)
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
 	}

@@ -1,6 +1,8 @@
 package view
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -12,19 +14,43 @@ type Tokens struct {
 	Tokens []Token `json:"tokens"` // those that are still valid or suspended and that the caller may see, the oldest first
 }
 
-// Token lets a program act as an officer.
+// Token lets a program act as an officer, or as a service.
 type Token struct {
 	ID            string    `json:"id"`               // names the token in order to revoke it; it is no secret
-	District      string    `json:"district"`         // the id of the officer's district
+	District      string    `json:"district"`         // the id of the district that issued it
 	DistrictTitle string    `json:"district_title"`   // the name of that district
-	Officer       string    `json:"officer"`          // the id of the officer as whom the program acts
-	Name          string    `json:"name"`             // the officer's name, or their id if it is unknown
+	Officer       string    `json:"officer"`          // the id of the officer as whom the program acts; empty for a service
+	Name          string    `json:"name"`             // the officer's name, or their id if it is unknown; or the service's name
 	Made          time.Time `json:"made"`             // when the token was created
 	Until         time.Time `json:"until"`            // when it expires
 	Secret        string    `json:"secret,omitempty"` // the bearer token itself; given only once, when it is created
 	// IsSuspended reports that the token does not work until an administrator approves it again,
 	// because the database was restored or moved.
 	IsSuspended bool `json:"suspended,omitempty"`
+	// Service is what the program may do, if it is a service.
+	Service *Service `json:"service,omitempty"`
+}
+
+// Service is a program with users of its own, and what it may do in a district.
+type Service struct {
+	Name          string   `json:"name"`                     // recorded in its entries: up to 40 lower-case letters, digits and hyphens
+	Procedures    []string `json:"procedures"`               // the names of the procedures whose cases it deals with
+	Tasks         []string `json:"tasks,omitempty"`          // the names of the tasks that it does
+	ForOfficers   bool     `json:"for_officers,omitempty"`   // whether it may act for officers who head no unit
+	ForHeads      bool     `json:"for_heads,omitempty"`      // whether it may also act for heads, and as a second person; only the operator grants this
+	ForApplicants bool     `json:"for_applicants,omitempty"` // whether it may act for applicants
+}
+
+// Describe says in a phrase what the service may do.
+func (s *Service) Describe(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	whom := slices.DeleteFunc([]string{
+		textIf(s.ForOfficers || s.ForHeads, p.Say("công chức", "officers")), textIf(s.ForHeads, p.Say("người đứng đầu", "heads")),
+		textIf(s.ForApplicants, p.Say("người nộp", "applicants")),
+	}, func(word string) bool { return word == "" })
+	return p.Say("thủ tục ", "procedures ") + strings.Join(s.Procedures, ", ") +
+		textIf(len(whom) > 0, p.Say("; làm thay ", "; acts for ")+strings.Join(whom, ", ")) +
+		textIf(len(s.Tasks) > 0, p.Say("; tác vụ ", "; tasks ")+strings.Join(s.Tasks, ", "))
 }
 
 // Text returns only the secret, so that a script can use the output as it is.
@@ -42,9 +68,14 @@ func (v Tokens) Text(lang i18n.Lang) string {
 	}}
 	for _, t := range v.Tokens {
 		until := FormatTime(t.Until, calendar.Vietnam.Zone()) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
-		rows.Row(t.ID, t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam.Zone()), until)
+		rows.Row(t.ID, textIf(t.Service != nil, p.Say("dịch vụ ", "service "))+t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam.Zone()), until)
 	}
 	p.Table("", len(rows[0]), rows...)
+	for _, t := range v.Tokens {
+		if t.Service != nil {
+			p.Line("%s (%s): %s", t.Name, t.ID, t.Service.Describe(lang))
+		}
+	}
 	return p.String()
 }
 

@@ -82,6 +82,7 @@ const (
 	CheckLists        Check = "lists"         // lists of official systems have their digests, and replaced none
 	CheckClosure      Check = "closure"       // days were closed before they had passed
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
+	CheckService      Check = "service"       // no service acted under an officer's name
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
 	CheckSealLog      Check = "seal-log"      // the log begins with what each seal covers
 	CheckSealRegister Check = "seal-register" // the register begins with what each seal covers

@@ -228,12 +228,13 @@ type Progress struct {
 	PromisedBefore *time.Time `json:"promised_before"`
 	// IsReady reports that the result waits to be collected.
 	IsReady bool `json:"ready"`
-	// Awaits is what the applicant must do, or "". Lacks are the titles of the papers to bring.
-	Awaits string   `json:"awaits"`
-	Lacks  []string `json:"lacks"`
-	// Why is the reason that the office gave for Lacks, or "". AwaitedBy is the last instant for
-	// Awaits, or null.
-	Why       string     `json:"why"`
+	// Awaits is what the applicant must do, or "".
+	Awaits string `json:"awaits"`
+	// Lacks are the titles of the papers to bring.
+	Lacks []string `json:"lacks"`
+	// Why is the reason that the office gave for Lacks, or "".
+	Why string `json:"why"`
+	// AwaitedBy is the last instant for Awaits, or null.
 	AwaitedBy *time.Time `json:"awaited_by"`
 	// Desk is where to come and whom to call.
 	Desk Desk `json:"desk"`
@@ -254,16 +255,25 @@ type Progress struct {
 	Calendar *calendar.Calendar `json:"-"`
 }
 
-// Desk is the unit that deals with an applicant. Phone and Address are "" if the district gives none.
+// ReceiptCode is what anybody needs to look up the Progress of a case.
+type ReceiptCode struct {
+	Number string `json:"number" maxLength:"128"` // the case number
+	Code   string `json:"code" maxLength:"32"`    // the eight letters that the receipt has beside it
+}
+
+// Text returns the number and the code.
+func (r ReceiptCode) Text(i18n.Lang) string { return r.Number + " " + r.Code + "\n" }
+
+// Desk is the unit that deals with an applicant.
 type Desk struct {
-	Title   string `json:"title"`
-	Phone   string `json:"phone"`
-	Address string `json:"address"`
+	Title   string `json:"title"`   // the name of the unit
+	Phone   string `json:"phone"`   // its telephone number; empty if the district gives none
+	Address string `json:"address"` // its address, likewise
 }
 
 // Stage is one visit of a case to a state.
 type Stage struct {
-	State string    `json:"state"`
-	Title string    `json:"title"`
-	Since time.Time `json:"since"`
+	State string    `json:"state"` // the name of the state
+	Title string    `json:"title"` // its title, in the reader's language
+	Since time.Time `json:"since"` // when the case entered it
 }

@@ -37,6 +37,9 @@ type CaseDetail struct {
 	Numbers map[string]string `json:"numbers"`
 	// Next lists the commands that the caller could send now, each marked as possible or not.
 	Next []Option `json:"next"`
+	// Progress is what the holder of the receipt would see. It is given only to the applicant, for whom
+	// most other fields are empty.
+	Progress *Progress `json:"progress,omitempty"`
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.
 	Pending *PendingCorrection `json:"pending_correction"`

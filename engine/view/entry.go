@@ -21,6 +21,7 @@ type Entry struct {
 	By        string           `json:"by,omitempty"`        // the names of the actor and of whom they acted for
 	For       string           `json:"for,omitempty"`       // whom the actor acted for: an officer's id or "applicant"
 	Channel   casefile.Channel `json:"channel,omitempty"`   // how the command arrived
+	Service   string           `json:"service,omitempty"`   // the name of the service that sent the command for the actor
 	Command   string           `json:"command,omitempty"`   // the id of the command; omitted if only time passed
 	Rules     int              `json:"rules"`               // the edition of the engine's rules that decided it
 	Register  int64            `json:"register"`            // the position of the district's register that it was decided by

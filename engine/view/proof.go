@@ -81,6 +81,7 @@ type VerifiedEntry struct {
 	Event   string            `json:"event,omitempty"`
 	Actor   string            `json:"actor,omitempty"`
 	Channel casefile.Channel  `json:"channel,omitempty"`
+	Service string            `json:"service,omitempty"`
 	State   string            `json:"state"`          // after the entry, like Unit and Due
 	Unit    string            `json:"unit,omitempty"` // that holds the case
 	Due     *time.Time        `json:"due"`            // of the step
@@ -122,6 +123,9 @@ func (e *VerifiedEntry) describe(p *Printer) string {
 	parts := []string{strings.TrimSpace(string(e.Kind)+" "+e.Event) + textIf(e.Actor != "", p.Say(" bởi ", " by ")+e.Actor)}
 	if e.Channel == casefile.ChannelCommandLine {
 		parts = append(parts, p.Say("từ dòng lệnh", "from the command line"))
+	}
+	if e.Service != "" {
+		parts = append(parts, p.Say("qua dịch vụ ", "via the service ")+e.Service)
 	}
 	parts = append(parts, p.Say("bước ", "state ")+e.State+textIf(e.Unit != "", p.Say(" tại ", " at ")+e.Unit))
 	if e.Due != nil {

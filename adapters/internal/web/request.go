@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"regexp"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Request is what the outermost middleware knows of a request.
@@ -13,6 +15,8 @@ type Request struct {
 	// Base is the path under which browsers see the server, such as "/motcua", or "". Handlers and
 	// templates write paths without it.
 	Base string
+	// Language is the server's, for a request that asks for none.
+	Language i18n.Lang
 }
 
 type requestKey struct{}

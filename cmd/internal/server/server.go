@@ -63,6 +63,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, backups: backups, durations: metrics.NewSet()}
 	api := httpapi.Config{
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
+		Hosts: words(settings.Hosts), Origins: words(settings.Origins), Language: settings.Language,
 		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
 	}
 	if api.TrustedProxies, err = settings.proxies(); err != nil {

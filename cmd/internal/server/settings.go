@@ -19,10 +19,12 @@ type Settings struct {
 	ManageListen      string   // the address of health and metrics; "" means Listen, for this machine only
 	Certificate, Key  string   // PEM files; without them the server uses HTTP
 	TrustedProxies    []string // each a list of IP addresses or ranges, with commas between
+	Hosts, Origins    []string // each a list, likewise; see [httpapi.Config]
 	Backups           string   // the folder of nightly backups; "" means none
 	OpenID            httpapi.OpenID
 	OpenIDTitle       string
 	Systems           map[string]string // addresses of official systems, by name
+	Language          i18n.Lang         // of answers to requests that ask for none
 	Demo              bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
 }
 
@@ -45,6 +47,13 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	}
 	if _, err := s.proxies(); err != nil {
 		fault("--trusted-proxy phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
+	}
+	if slices.ContainsFunc(words(s.Hosts), func(name string) bool { return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil }) {
+		fault("--allow-host phải là tên máy, không kèm cổng, như motcua.internal", "--allow-host must be host names without a port, like motcua.internal")
+	}
+	if slices.ContainsFunc(words(s.Origins), func(address string) bool { _, ok := httpapi.ParseOrigin(address); return !ok }) {
+		fault("--allow-origin phải nêu từng địa chỉ, không kèm đường dẫn, như https://cong.tinh.example",
+			"--allow-origin must name each origin, without a path, like https://portal.example")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
 		if parseWebURL(s.Systems[name]) == nil {
@@ -71,9 +80,14 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	return faults
 }
 
+// words returns the items of lists that have commas between them.
+func words(lists []string) []string {
+	return strings.Fields(strings.ReplaceAll(strings.Join(lists, ","), ",", " "))
+}
+
 // proxies parses TrustedProxies.
 func (s *Settings) proxies() (all []netip.Prefix, err error) {
-	for _, word := range strings.Fields(strings.ReplaceAll(strings.Join(s.TrustedProxies, ","), ",", " ")) {
+	for _, word := range words(s.TrustedProxies) {
 		p, err := netip.ParsePrefix(word)
 		if single, notSingle := netip.ParseAddr(word); notSingle == nil {
 			p, err = single.Unmap().Prefix(single.Unmap().BitLen())

@@ -20,6 +20,8 @@ func (c *Case) message(e *casefile.Entry) string {
 	switch e.Channel {
 	case casefile.ChannelToken:
 		parts = append(parts, c.say("qua một chương trình", "via a program"))
+	case casefile.ChannelService:
+		parts = append(parts, c.say("qua dịch vụ ", "via the service ")+e.Service)
 	case casefile.ChannelCommandLine:
 		parts = append(parts, c.say("từ dòng lệnh", "from the command line"))
 	}

@@ -13,16 +13,15 @@ import (
 
 // Progress describes the case to whoever holds its receipt. It names no person.
 func (c *Case) Progress() view.Progress {
-	doc := view.Progress{Case: c.Summary(), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
+	doc := view.Progress{Case: WithoutOfficers(c.Summary()), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
 	doc.Desk, doc.Now = c.desk(), c.Now
-	if doc.Prompts, doc.IsConfidential = nil, c.Machine.Confidential; doc.IsConfidential {
+	if doc.IsConfidential = c.Machine.Confidential; doc.IsConfidential {
 		doc.Subject = ""
 	}
 	if c.File.Ended() {
 		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })
 		return doc
 	}
-	doc.Holder.Officer, doc.Holder.OfficerName, doc.Holder.Back, doc.Inherited = nil, "", nil, nil
 	doc.IsReady = !c.History.Settled.IsZero()
 	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
 		due, _ := promisedDue(c.File.Clocks)

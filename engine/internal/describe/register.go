@@ -138,7 +138,11 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			if ch.Kind == register.InvitationKind {
 				what = r.Say("cấp liên kết đặt mật khẩu", "link to set a password")
 			}
-			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, r.people.Officer(c.Officer), view.FormatTime(c.Until, r.zone))
+			whom := r.people.Officer(c.Officer)
+			if s := new(view.Service); json.Unmarshal(c.Service, s) == nil {
+				whom = r.Say("dịch vụ ", "the service ") + s.Name + " (" + s.Describe(r.Lang) + ")"
+			}
+			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, whom, view.FormatTime(c.Until, r.zone))
 		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {

@@ -49,6 +49,8 @@ type Erasure struct {
 type Credential struct {
 	Officer string    `json:"officer"`
 	Until   time.Time `json:"until"`
+	// Service is set in place of Officer for the token of a service: its name, and what it may do.
+	Service json.RawMessage `json:"service,omitempty"`
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -41,15 +42,21 @@ func (t *tally) list(limit int) string {
 	return " (" + strings.Join(t.cases, ", ") + ")"
 }
 
-// noteFindings counts the case's entries from the command line, and the calendars that took it off
-// the overdue list.
+// noteFindings counts the case's entries from the command line and from services, and the calendars that
+// took it off the overdue list.
 func (ca *caseAudit) noteFindings() {
 	var typed int64
-	var recomputed time.Time // the instant of the last new calendar, until it has lifted something
+	var sent map[string]int64 // by service
+	var recomputed time.Time  // the instant of the last new calendar, until it has lifted something
 	for i := range ca.entries {
 		switch e := &ca.entries[i]; {
 		case e.Channel == casefile.ChannelCommandLine:
 			typed++
+		case e.Service != "" && e.ByOfficer():
+			if sent == nil {
+				sent = map[string]int64{}
+			}
+			sent[e.Service]++
 		case e.Kind == casefile.Recomputed:
 			recomputed = e.At
 		case e.Kind == casefile.Lifted && e.Deadline.Class == casefile.Overdue && e.At.Equal(recomputed):
@@ -60,6 +67,10 @@ func (ca *caseAudit) noteFindings() {
 		}
 	}
 	ca.commandLine.add(ca, typed, maxCases)
+	for _, name := range slices.Sorted(maps.Keys(sent)) {
+		ca.services[name] = cmp.Or(ca.services[name], &tally{})
+		ca.services[name].add(ca, sent[name], maxCases)
+	}
 }
 
 // report adds a finding about the current district to the verdict.
@@ -89,6 +100,13 @@ func (a *audit) reportCases() {
 			"số mục được ghi từ dòng lệnh, nơi ai cũng lấy được tên của bất kỳ công chức nào, là %d%s",
 			"entries made from the command line, where anybody can act under any officer's name: %d%s",
 			t.count, t.list(maxCases))})
+	}
+	for _, name := range slices.Sorted(maps.Keys(a.services)) {
+		t := a.services[name]
+		a.report(view.AuditFinding{Check: view.CheckService, Count: t.count, Cases: t.cases, Message: i18n.Textf(
+			"số mục mà dịch vụ «%s» ghi dưới tên công chức, chỉ theo lời của dịch vụ ấy, là %d%s",
+			"entries that the service «%s» made under officers' names, on its word alone: %d%s",
+			name, t.count, t.list(maxCases))})
 	}
 	if n := a.times.outOfOrder; n > 0 {
 		a.report(view.AuditFinding{Check: view.CheckOrder, Count: n, Message: i18n.Textf(

@@ -108,7 +108,7 @@ func (v *verifier) checkEntries() error {
 		if err := casefile.Apply(&c, &e); err != nil {
 			return fail(journal.Unreadable(err))
 		}
-		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, State: c.State, Unit: c.Holder.Unit}
+		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, Service: e.Service, State: c.State, Unit: c.Holder.Unit}
 		if c.Visit.Active && !c.Visit.Due.IsZero() {
 			shown.Due = new(c.Visit.Due)
 		}

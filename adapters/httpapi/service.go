@@ -1,0 +1,59 @@
+package httpapi
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+)
+
+// actingForHeader says for whom a service acts: an officer's id, or applicantPrefix and an applicant's.
+// No officer's id has a colon.
+const (
+	actingForHeader = "Acting-For"
+	applicantPrefix = engine.Applicant + ":"
+)
+
+// actingForParam describes that header. It is read before an operation begins, so no input has it.
+func actingForParam() *huma.Param {
+	return &huma.Param{
+		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "applicant:u-4711",
+		Description: "Only with the token of a service: the id of the officer for whom it acts, or applicant: and the service's own id " +
+			"for an applicant, percent-encoded. Without it, the service does its own tasks",
+	}
+}
+
+// addActingFor returns the sender of a request with whom they say that they act for. A header that is
+// empty or repeated is refused, so that a program's bug does not make it act as somebody else.
+func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error) {
+	values := r.Header.Values(actingForHeader)
+	if len(values) == 0 || who.District == "" {
+		return who, nil
+	}
+	problem := func(code, vi, en string) error {
+		p := newProblem(code, Language(r))
+		p.Place, p.Detail = "header."+actingForHeader, text(vi, en).In(Language(r))
+		return p
+	}
+	if who.Service == nil {
+		return who, problem(web.CodeDenied, "chỉ khóa của một dịch vụ mới làm thay người khác được", "only the token of a service can act for somebody")
+	}
+	encoded, isApplicant := strings.CutPrefix(values[0], applicantPrefix)
+	id, err := url.PathUnescape(encoded)
+	switch {
+	case len(values) > 1, values[0] == engine.Applicant, encoded == "", len(encoded) > 1000:
+	case !isApplicant:
+		who.Officer = values[0]
+		return who, nil
+	case err == nil && utf8.ValidString(id) && isLegible(id) && strings.TrimSpace(id) != "":
+		who.Applicant = id
+		return who, nil
+	}
+	return who, problem(web.CodeInvalid, "phải là mã của một công chức, hoặc applicant: rồi đến mã của một người nộp",
+		"must be the id of one officer, or applicant: followed by the id of one applicant")
+}

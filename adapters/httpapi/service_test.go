@@ -1,0 +1,166 @@
+package httpapi_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// newService issues the token of a service as the operator, and keeps it under the service's name.
+func (w *fixture) newService(t testing.TB, district string, s engine.Service) view.Token {
+	t.Helper()
+	token, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), district, s, 24*time.Hour)
+	check(t, err)
+	w.tokens[s.Name] = token.Secret
+	return token
+}
+
+// online is extract as a portal has it: applicants open it.
+var online = strings.NewReplacer("procedure: extract", "procedure: online", "by: desk,", "by: [desk, applicant],").Replace(extract)
+
+// A service calls every route: for each kind of person, about its own case, about one of another procedure
+// and about another district. It gets through only where it is listed here, so a new route is closed to it
+// until somebody decides otherwise.
+func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
+	stopped := make(chan struct{})
+	close(stopped) // so that feeds end at once
+	w := newFixture(t, stopped)
+	_, err := w.Operator().Publish(t.Context(), engine.File{Name: "online.yaml", Text: []byte(online)})
+	check(t, err)
+	// Mai and Lan also audit and administer, which no service inherits.
+	w.load(t, strings.NewReplacer("roles: [desk]", "roles: [desk, auditor, administrator]", "procedures: {", "procedures: {online: {version: 1}, ").Replace(posts))
+	portal := engine.Service{Name: "portal", Procedures: []string{"online"}, ForOfficers: true, ForApplicants: true}
+	trusted := engine.Service{Name: "trusted", Procedures: []string{"online"}, ForHeads: true}
+	token := w.newService(t, "xa-c", portal)
+	w.newService(t, "xa-c", trusted)
+	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", w.newService(t, "xa-c", engine.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true}).ID))
+	open := func(who engine.Identity, procedure, unit string) string {
+		paper, err := w.As(who).Receive(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
+		check(t, err)
+		r, err := w.As(who).OpenCase(t.Context(), engine.Opening{Procedure: procedure, Applicant: "pat", Command: engine.Command{
+			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"}, Documents: map[string]string{"declaration": paper.ID},
+		}})
+		check(t, err)
+		return r.Case
+	}
+	own := open(engine.Identity{District: "xa-c", Service: &portal, Applicant: "pat"}, "online", "mot-cua")
+	foreign, elsewhere := open(engine.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(engine.Identity{District: "xa-b", Officer: "an"}, "extract", "")
+
+	forApplicants := []string{
+		"procedure-show", "case-list", "case-open", "case-form", "case-show", "case-options", "case-do", "case-values", "case-receipt", "document-send", "document-get",
+	}
+	forOfficers := append([]string{
+		"district-list", "district-show", "district-calendar", "procedure-list", "coverage", "case-reassign", "case-due", "mine", "find",
+	}, forApplicants...)
+	for _, caller := range []struct {
+		service, whom string
+		routes        []string
+	}{
+		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers}, {"portal", "applicant:pat", forApplicants},
+		{"portal", "lan", nil}, {"trusted", "oanh", nil}, {"trusted", "phuc", nil}, {"trusted", "an", nil}, {"trusted", "xa-b:an", nil},
+		{"trusted", "applicant:pat", nil}, {"portal", "", nil}, {"revoked", "mai", nil}, {"xa-a/an", "binh", nil},
+	} {
+		for id, right := range httpapi.RightsOf() {
+			q, isTried := sampleRequests[id]
+			if !isTried || right == "anybody" { // the test of the table of rights reports the first
+				continue
+			}
+			expect := func(what string, isAllowed bool, district, procedure, ref string) {
+				t.Helper()
+				fill := strings.NewReplacer("{district}", district, "{officer}", cmp.Or(caller.whom, "mai"), "{case}", ref, "{token}", token.ID, "{digest}", "000000000000", `"extract"`, `"`+procedure+`"`)
+				var headers []string
+				if caller.whom != "" {
+					headers = []string{"Acting-For: " + caller.whom}
+				}
+				a := w.send(t, caller.service, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
+				var p httpapi.Problem
+				if a.Code >= http.StatusBadRequest {
+					check(t, json.Unmarshal(a.Body.Bytes(), &p))
+				}
+				isKeptOut := p.Code == "denied" || p.Code == "signed_out" || p.Code == "not_found" && strings.Contains(q.path, "{case}")
+				if isAllowed == isKeptOut || strings.Contains(a.Body.String(), foreign) || strings.Contains(a.Body.String(), elsewhere) {
+					t.Errorf("%s by %s for %q, %s: allowed %t, but %d %.300s", id, caller.service, caller.whom, what, isAllowed, a.Code, a.Body)
+				}
+			}
+			expect("its own", slices.Contains(caller.routes, id), "xa-c", "online", own)
+			if strings.Contains(q.path, "{case}") || strings.Contains(q.body, `"extract"`) {
+				expect("another procedure", false, "xa-c", "extract", foreign)
+			}
+			if strings.Contains(q.path+q.body, "{district}") || strings.Contains(q.path, "{case}") {
+				expect("another district", false, "xa-b", "online", elsewhere)
+			}
+		}
+	}
+}
+
+func TestAnAdministratorIssuesAService(t *testing.T) {
+	w := newFixture(t)
+	chi := w.sessionHeader(t, "xa-a", "chi")
+	issue := func(who, service string, headers ...string) response {
+		return w.send(t, who, http.MethodPost, "/api/v1/tokens", `{"days": 30, "service": {`+service+`}}`, headers...)
+	}
+	const portal = `"name": "portal", "procedures": ["extract"], "for_officers": true`
+	w.newService(t, "xa-a", engine.Service{Name: "national", Procedures: []string{"extract"}, ForApplicants: true})
+	issue("", portal, w.sessionHeader(t, "xa-a", "an")).expect(http.StatusForbidden)
+	issue("xa-a/chi", portal).expect(http.StatusForbidden) // a token shows no second factor
+	issue("", portal+`, "for_heads": true`, chi).expect(http.StatusForbidden)
+	issue("", strings.Replace(portal, "portal", "national", 1), chi).expect(http.StatusForbidden)
+	for _, faulty := range [][2]string{{"portal", "Our Portal"}, {"extract", "nothing"}, {`"extract"`, ""}, {"true", "false"}} {
+		issue("", strings.Replace(portal, faulty[0], faulty[1], 1), chi).expect(http.StatusUnprocessableEntity)
+	}
+	var token view.Token
+	issue("", portal, chi).expect(http.StatusOK, &token)
+	w.tokens["portal"] = token.Secret
+
+	var moved view.Answer
+	w.send(t, "portal", http.MethodPost, "/api/v1/cases/"+w.open(t).Number+"/commands", `{"event": "submit"}`, "Acting-For: binh").expect(http.StatusOK, &moved)
+	if e := moved.Entry; e.Actor != "binh" || e.Service != "portal" || e.Channel != "service" {
+		t.Errorf("the entry: %+v", e)
+	}
+	for _, faulty := range []string{"", "applicant", "applicant:", "applicant:%zz", "applicant:%20", "applicant:%00"} {
+		w.send(t, "portal", http.MethodGet, "/api/v1/cases", "", "Acting-For: "+faulty).expect(http.StatusUnprocessableEntity)
+	}
+	history := w.send(t, "xa-a/binh", http.MethodGet, "/api/v1/districts/xa-a/history", "", "Accept: text/plain").Body.String()
+	if !strings.Contains(history, "issued for the service portal (procedures extract; acts for officers)") {
+		t.Errorf("the register says:\n%s", history)
+	}
+
+	// It is nobody's own token.
+	for who, isListed := range map[string]bool{"xa-a/chi": true, "xa-a/an": false} {
+		if list := w.send(t, who, http.MethodGet, "/api/v1/tokens", "").Body.String(); strings.Contains(list, token.ID) != isListed {
+			t.Errorf("%s lists %s", who, list)
+		}
+	}
+	w.send(t, "xa-a/an", http.MethodDelete, "/api/v1/tokens/"+token.ID, "").expect(http.StatusNotFound)
+
+	// Whoever saw its secret takes it along when they go.
+	w.load(t, strings.Replace(ward("xa-a", "An"), "[signer, administrator]", "[signer]", 1))
+	w.send(t, "portal", http.MethodGet, "/api/v1/cases", "", "Acting-For: binh").expect(http.StatusUnauthorized)
+	w.send(t, "national", http.MethodGet, "/api/v1/cases", "", "Acting-For: applicant:pat").expect(http.StatusOK)
+}
+
+func TestAnybodyLooksUpACaseByItsReceipt(t *testing.T) {
+	w := newFixture(t)
+	receipt := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+w.open(t).Number+"/receipt", "").expect(http.StatusOK).Body.String()
+	var progress view.Progress
+	found := w.send(t, "", http.MethodPost, "/api/v1/lookup", receipt).expect(http.StatusOK, &progress)
+	if progress.State != "examine" || strings.Contains(found.Body.String(), "Minh") {
+		t.Errorf("the public sees %s", found.Body)
+	}
+	status := http.StatusUnauthorized
+	for tries := 0; status == http.StatusUnauthorized && tries < 100; tries++ {
+		status = w.send(t, "", http.MethodPost, "/api/v1/lookup", `{"number": "`+progress.Number+`", "code": "BBBBBBBB"}`).Code
+	}
+	if status != http.StatusTooManyRequests {
+		t.Errorf("guessing ends with %d", status)
+	}
+}

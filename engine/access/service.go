@@ -1,0 +1,112 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// NewServiceToken creates a token with which a program acts as a service in the ward of a district.
+// It is like [Client.NewToken], and is listed and revoked alike. A service that works in several
+// wards has a token from each. To replace a token, issue another under the same name.
+//
+// An administrator must be signed in to issue one, and it ends when they no longer administer the
+// district. Only the operator may grant ForHeads, or use the name of a service that the operator has
+// let in; otherwise the error is ErrDenied. It is ErrInvalid for a faulty name, a procedure that is
+// unknown or confidential, or a service that could do nothing.
+func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.Service, life time.Duration) (view.Token, error) {
+	district = cmp.Or(district, c.who.District)
+	client := c.engine.Within(district)
+	if err := client.Can(ctx, engine.OpTokenService, ""); err != nil {
+		return view.Token{}, err
+	}
+	if err := c.engine.Can(ctx, engine.OpTokenNew, ""); err != nil { // no token makes another
+		return view.Token{}, err
+	}
+	s.Procedures, s.Tasks = slices.Compact(slices.Sorted(slices.Values(s.Procedures))), slices.Compact(slices.Sorted(slices.Values(s.Tasks)))
+	s.ForOfficers = s.ForOfficers || s.ForHeads
+	if err := checkService(ctx, client, &s); err != nil {
+		return view.Token{}, err
+	}
+	if c.who.Officer != "" {
+		if err := c.checkAdministratorsService(ctx, district, &s); err != nil {
+			return view.Token{}, err
+		}
+	}
+	return c.issueToken(ctx, grant{district: district, Service: (*view.Service)(&s), By: c.who}, life)
+}
+
+var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+
+// checkService returns ErrInvalid for a service that makes no sense in the client's district.
+func checkService(ctx context.Context, client *engine.Client, s *engine.Service) error {
+	invalid := func(vi, en string) error { return &engine.Error{Kind: engine.ErrInvalid, Message: text(vi, en)} }
+	switch {
+	case !serviceName.MatchString(s.Name):
+		return invalid("tên dịch vụ gồm đến 40 chữ thường không dấu, chữ số và gạch ngang, như cong-dich-vu",
+			"a service's name has up to 40 lower-case letters, digits and hyphens, such as planning-portal")
+	case len(s.Procedures) == 0:
+		return invalid("hãy nêu các thủ tục mà dịch vụ được xử lý", "name the procedures that the service deals with")
+	case !s.ForOfficers && !s.ForApplicants && len(s.Tasks) == 0:
+		return invalid("hãy nêu dịch vụ làm thay ai, hoặc làm tác vụ nào", "say whom the service acts for, or which tasks it does")
+	}
+	if _, err := client.Calendar(ctx, ""); err != nil { // the district must exist
+		return err
+	}
+	for _, name := range s.Procedures {
+		p, err := client.Procedure(ctx, name, 0)
+		switch {
+		case errors.Is(err, engine.ErrNotFound):
+			return invalid("không có thủ tục «"+name+"»", "there is no procedure «"+name+"»")
+		case err != nil:
+			return err
+		case p.Machine.Confidential:
+			return invalid("thủ tục «"+name+"» thuộc diện bảo mật, nên không dịch vụ nào được tiếp cận",
+				"the procedure «"+name+"» is confidential, so it is closed to all services")
+		}
+	}
+	return nil
+}
+
+// checkAdministratorsService returns ErrDenied for a service that only the operator may let in. An
+// administrator sees no case, and must not come to sign as a head, or to pass for the operator's portal.
+func (c *Client) checkAdministratorsService(ctx context.Context, district string, s *engine.Service) error {
+	denied := &engine.Error{Kind: engine.ErrDenied, Hint: text("đề nghị người vận hành máy chủ", "ask whoever operates the server")}
+	if s.ForHeads {
+		denied.Message = text("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads")
+		return denied
+	}
+	all, err := c.access.listGrants(ctx, tokenKind, district)
+	if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == s.Name && g.By.Officer == "" }) {
+		denied.Message = text("tên ấy là của một dịch vụ do người vận hành cấp khóa", "that name belongs to a service whose token the operator issued")
+		return denied
+	}
+	return err
+}
+
+// checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token has left
+// since, or no longer administers its district. They have seen its secret.
+func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
+	if g.By.Officer == "" {
+		return nil
+	}
+	hasServed, err := a.hasServedSince(ctx, g.By.District, g.By.Officer, g.Created)
+	if err == nil && hasServed {
+		err = a.engine.As(g.By).Within(g.district).Can(ctx, engine.OpTokenService, "")
+	}
+	if err == nil && !hasServed || errors.Is(err, engine.ErrDenied) {
+		return &engine.Error{
+			Kind: engine.ErrUnauthenticated,
+			Message: text("người cấp khóa truy cập này không còn là quản trị viên của địa phương",
+				"whoever issued this token no longer administers the district"),
+			Hint: text("đề nghị cấp khóa mới", "ask for a new token"),
+		}
+	}
+	return err
+}

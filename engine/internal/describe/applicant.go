@@ -1,0 +1,82 @@
+package describe
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// An applicant sees how their case stands, and what they handed in themselves. They see no
+// officer, no finding, and nothing that the office wrote or filed for its own use.
+
+// WithoutOfficers returns a summary that names no person.
+func WithoutOfficers(doc view.Case) view.Case {
+	doc.Prompts, doc.Inherited, doc.Holder = nil, nil, withoutOfficer(doc.Holder)
+	return doc
+}
+
+func withoutOfficer(h *view.Holder) *view.Holder {
+	if h == nil {
+		return nil
+	}
+	return &view.Holder{Unit: h.Unit, UnitTitle: h.UnitTitle, Role: h.Role, RoleTitle: h.RoleTitle, Vacant: h.Vacant}
+}
+
+// ApplicantDetail is Detail for the applicant. The journal has only the entries that they made.
+func (c *Case) ApplicantDetail() view.CaseDetail {
+	doc := emptyDetail(WithoutOfficers(c.Summary()))
+	doc.Identity, doc.IsReadable, doc.Calendar, doc.Progress = c.File.Identity, c.IsReadable, c.Calendar(), new(c.Progress())
+	doc.Values, doc.Stages = c.Values(), doc.Progress.Stages
+	maps.DeleteFunc(doc.Values, func(name, _ string) bool { return !c.isApplicantsValue(name) })
+	doc.Fields = c.fields(doc.Values)
+	for i := range c.Entries {
+		if e := &c.Entries[i]; e.Actor == casefile.Applicant {
+			doc.Journal = append(doc.Journal, c.ApplicantEntry(e))
+		}
+	}
+	return doc
+}
+
+// ApplicantEntry is Entry for the applicant who made it.
+func (c *Case) ApplicantEntry(e *casefile.Entry) view.Entry {
+	doc := c.Entry(e)
+	doc.Holder = withoutOfficer(doc.Holder)
+	return doc
+}
+
+// isFromApplicant reports whether what an entry brought came from the applicant, if only over a desk.
+func isFromApplicant(e *casefile.Entry) bool {
+	return e.Actor == casefile.Applicant || e.For == casefile.Applicant
+}
+
+// isApplicantsValue reports whether the current value of a field is one that the applicant gave.
+func (c *Case) isApplicantsValue(name string) bool {
+	i := slices.IndexFunc(c.File.Data, func(d casefile.Datum) bool { return d.Name == name })
+	return i >= 0 && slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
+		return isFromApplicant(&e) && slices.Contains(e.Data, c.File.Data[i])
+	})
+}
+
+// IsApplicantsPaper reports whether the applicant handed in the current paper of a document.
+func (c *Case) IsApplicantsPaper(name string) bool {
+	i := slices.IndexFunc(c.File.Documents, func(d casefile.Document) bool { return d.Name == name })
+	return i >= 0 && slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
+		return isFromApplicant(&e) && slices.Contains(e.Documents, c.File.Documents[i])
+	})
+}
+
+// ApplicantOptions keeps the options that are meant for the applicant, and names nobody else in them.
+func ApplicantOptions(options []casefile.Option) []casefile.Option {
+	options = slices.DeleteFunc(options, func(o casefile.Option) bool {
+		return o.Refusal != nil && o.Event != casefile.EventOpen && !slices.Contains(o.By, procedure.ByApplicant)
+	})
+	for i := range options {
+		if slices.Contains(options[i].By, procedure.ByApplicant) {
+			options[i].By = []string{procedure.ByApplicant}
+		}
+	}
+	return options
+}

@@ -1,0 +1,251 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Service is a program with users of its own, such as a portal. It acts in one ward, for one of
+// these at a time, and each of its entries names both:
+//
+//   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
+//   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
+//     only the cases that a service of its name opened for that applicant; see [Client.Case].
+//   - For nobody it does its Tasks. It sees only the cases that have come to one of them, and reads
+//     their personal values only while they wait there.
+//
+// No other case exists for it: none of another procedure, no confidential one and no watched
+// dossier. It never audits or administers, whoever its officer is, and gets no report and no feed.
+// It has no rights once another ward continues its district, whose officers nobody entrusted to it.
+type Service struct {
+	// Name is journalled with its commands, so it must not be personal. It must not be empty.
+	Name string
+	// Procedures are the names of those whose cases it deals with. Empty means none.
+	Procedures []string
+	// Tasks are the names of the tasks that it does.
+	Tasks []string
+	// ForOfficers lets it act for the officers who work on cases, except as ForHeads says.
+	ForOfficers bool
+	// ForHeads lets it also act for the heads of units and their substitutes, and make the moves that
+	// need a second person (not_by). Second factors and the separation of duties then rest on its own
+	// sign-in, so give it only to a program that you trust as you would an identity provider.
+	ForHeads bool
+	// ForApplicants lets it act for applicants.
+	ForApplicants bool
+}
+
+// What a service may do. An operation that is not listed here is closed to all services.
+var (
+	opsForOfficers = []Operation{
+		OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo, OpDistrictList, OpDistrictShow, OpWorkList,
+	}
+	opsForApplicants = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo}
+	opsForTasks      = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseDo}
+)
+
+// IsOpenToServices reports whether a service can have the right to an operation.
+func IsOpenToServices(op Operation) bool { return slices.Contains(opsForOfficers, op) }
+
+// isOutsider reports whether the caller is a service that acts for no officer.
+func (who *Identity) isOutsider() bool { return who.Service != nil && who.Officer == "" }
+
+func (who *Identity) isApplicant() bool { return who.isOutsider() && who.Applicant != "" }
+
+// actor returns the actor of the caller's commands.
+func (who *Identity) actor() string {
+	if who.isApplicant() {
+		return Applicant
+	}
+	return who.Officer
+}
+
+// key names the caller within their district. All applicants of a service have the same key, because
+// who they are is personal.
+func (who *Identity) key() string {
+	if who.Service == nil {
+		return who.Officer
+	}
+	return "service:" + who.Service.Name + ":" + who.actor() // no officer's id has a colon
+}
+
+// admitOutsiders returns the client for a method that knows what to show to a service that acts for no
+// officer. Every other method refuses such a caller.
+func (c *Client) admitOutsiders() *Client {
+	if !c.who.isOutsider() {
+		return c
+	}
+	next := *c
+	next.admitsOutsiders = true
+	return &next
+}
+
+// checkService returns ErrDenied unless the caller's service may act for whom it names.
+func (c *call) checkService(ctx context.Context) error {
+	who, s := &c.client.who, c.client.who.Service
+	switch {
+	case who.Officer != "" && who.Applicant != "":
+		return newError(ErrInvalid, "dịch vụ chỉ làm thay một người mỗi lần", "a service acts for one person at a time")
+	case who.Officer != "" && !s.ForOfficers && !s.ForHeads:
+		return newError(ErrDenied, "dịch vụ này không được làm thay công chức", "this service may not act for officers")
+	case who.Officer != "":
+		return c.checkServedOfficer(ctx)
+	case who.Applicant != "" && !s.ForApplicants:
+		return newError(ErrDenied, "dịch vụ này không được làm thay người nộp", "this service may not act for applicants")
+	case who.Applicant == "" && len(s.Tasks) == 0:
+		return newError(ErrDenied, "dịch vụ này không có tác vụ nào của riêng mình", "this service has no task of its own").
+			withHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
+	case !c.client.admitsOutsiders || c.client.isRewound():
+		return newError(ErrDenied, "dịch vụ chỉ làm được việc này khi làm thay một công chức", "a service may do this only for an officer")
+	}
+	return nil
+}
+
+// checkServedOfficer is checkService for an officer.
+func (c *call) checkServedOfficer(ctx context.Context) error {
+	who := &c.client.who
+	p, err := c.post(ctx, who.District)
+	if err != nil {
+		return err
+	}
+	if !p.isOfficer && !p.isHead {
+		return newError(ErrDenied, "không có công chức nào mang mã ấy xử lý hồ sơ ở đây", "no officer with that id works on cases here").
+			withHint("dùng đúng mã công chức của địa phương", "use the officer's id as the district has it")
+	}
+	if who.Service.ForHeads {
+		return nil
+	}
+	now, err := c.Now(ctx)
+	if err == nil && (p.isHead || slices.ContainsFunc(p.org.StandsInFor(who.Officer, now), p.org.HeadsAnyUnit)) {
+		return newError(ErrDenied, "dịch vụ này không được làm thay người đứng đầu đơn vị, hay người đang thay họ",
+			"this service may not act for the head of a unit, or for a head's substitute").
+			withHint("người ấy tự đăng nhập", "they must sign in themselves")
+	}
+	return err
+}
+
+// servicePost is postOf for a service.
+func (e *Engine) servicePost(ctx context.Context, who Identity, district string) (post, error) {
+	home, org, err := e.wardOf(ctx, who.District)
+	switch {
+	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
+		return post{}, err
+	case who.isApplicant():
+		return post{org: org, isOfficer: true, only: opsForApplicants}, nil
+	case who.isOutsider():
+		return post{org: org, isOfficer: true, only: opsForTasks}, nil
+	}
+	p, err := e.postOf(ctx, Identity{District: home, Officer: who.Officer}, district)
+	return post{id: p.id, org: p.org, isOfficer: p.isOfficer, isHead: p.isHead, only: opsForOfficers}, err
+}
+
+// covers reports whether the service deals with the cases of a procedure.
+func (s *Service) covers(m *procedure.Machine) bool {
+	return slices.Contains(s.Procedures, m.Name) && !m.Confidential
+}
+
+// checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
+func (c *call) checkOpening(m *procedure.Machine) error {
+	if s := c.client.who.Service; s != nil && !s.covers(m) {
+		return newError(ErrDenied, "dịch vụ này không được tiếp nhận hồ sơ của thủ tục ấy", "this service may not open cases of that procedure")
+	}
+	return nil
+}
+
+// nameApplicant makes an opening that of the applicant for whom the caller acts, if they act for one.
+func (c *call) nameApplicant(o *Opening) error {
+	o.Applicant = norm.NFC.String(o.Applicant)
+	if !c.client.who.isApplicant() {
+		return nil
+	}
+	own := norm.NFC.String(c.client.who.Applicant)
+	if o.Applicant != "" && o.Applicant != own {
+		return errImpersonation()
+	}
+	o.Applicant = own
+	return nil
+}
+
+// isServed reports whether a case exists for the caller, who is a service.
+func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
+	switch who := &c.client.who; {
+	case !who.Service.covers(m):
+		return false, nil
+	case who.isApplicant():
+		return c.isApplicants(ctx, f)
+	}
+	return true, nil
+}
+
+// outsidersAccess is access for a service that acts for no officer.
+func (c *call) outsidersAccess(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
+	if isServed, err := c.isServed(ctx, m, f); err != nil || !isServed {
+		return casefile.NoAccess, err
+	}
+	return casefile.MemberAccess, nil
+}
+
+// isApplicants reports whether the caller's service opened a case for the caller's applicant. What
+// others have typed as Opening.Applicant proves nothing: it may be a name that many people have.
+func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error) {
+	who, k := &c.client.who, keyOf(f.District, f.ID)
+	for opening, err := range c.journal(ctx, k, 0) {
+		if err != nil || opening.Service != who.Service.Name {
+			return false, err
+		}
+		break
+	}
+	private, err := c.store.Private(ctx, k.District, k.Case)
+	return err == nil && string(record.Find(private, f.Applicant)) == norm.NFC.String(who.Applicant), wrap(err)
+}
+
+// entryToShow returns the entry of the caller's command for its Result.
+func (c *call) entryToShow(e casefile.Entry) casefile.Entry {
+	if c.client.who.isApplicant() {
+		e.Holder.Officer = ""
+	}
+	return e
+}
+
+// maxPortalCases is how many cases of one applicant and procedure are listed.
+const maxPortalCases = 1000
+
+// confineQuery narrows a query to what the caller may list, if that is a service.
+func (c *call) confineQuery(ctx context.Context, q *Query) error {
+	who := &c.client.who
+	if who.Service == nil {
+		return nil
+	}
+	if q.Own = true; !who.isOutsider() {
+		return nil
+	}
+	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || q.isBetween() || q.Sample != nil || q.Circulating || q.Applicants || q.Details {
+		return newError(ErrDenied, "dịch vụ chỉ tra cứu được như vậy khi làm thay một công chức", "a service may search like this only for an officer")
+	}
+	logs, err := c.logs(ctx, who.District)
+	if err != nil {
+		return err
+	}
+	q.IDs = []string{}
+	for _, log := range logs {
+		secret, err := c.secret(ctx, log)
+		if err != nil {
+			return wrap(err)
+		}
+		for _, name := range who.Service.Procedures {
+			ids, err := c.store.CasesByHandle(ctx, log, record.Handle(secret, name, who.Applicant), maxPortalCases)
+			if err != nil {
+				return wrap(err)
+			}
+			for _, id := range ids {
+				q.IDs = append(q.IDs, id.String())
+			}
+		}
+	}
+	return nil
+}

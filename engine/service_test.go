@@ -1,0 +1,222 @@
+package engine_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// portal may act for everybody whom an administrator can grant.
+var portal = engine.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
+
+// through returns the client of a service of the ward that acts for an officer, or for "applicant:ID".
+func (c *city) through(s engine.Service, whom string) *engine.Client {
+	who := engine.Identity{District: "ward", Service: &s, Officer: whom}
+	if id, ok := strings.CutPrefix(whom, "applicant:"); ok {
+		who.Officer, who.Applicant = "", id
+	}
+	return c.As(who).In(i18n.EN)
+}
+
+// apply opens a permit as the caller of a client, now.
+func apply(t *testing.T, client *engine.Client, id string) (engine.Result, error) {
+	o := opening(id)
+	o.Actor, o.At, o.Applicant = "", time.Time{}, ""
+	if paper, err := client.Receive(t.Context(), strings.NewReader("form")); err == nil {
+		o.Documents["form"] = paper.ID
+	}
+	return client.OpenCase(t.Context(), o)
+}
+
+// isAboutPosition reports whether a line tells the length of a log or register, as any seal does.
+func isAboutPosition(line string) bool {
+	return strings.Contains(line, ".Position") || strings.Contains(line, ".UpTo") || strings.Contains(line, "up to record") || strings.HasPrefix(line, "As of")
+}
+
+// Whatever a service asks about cases that are not its own, the answer is the same as if there were none.
+func TestOtherCasesDoNotExistForAService(t *testing.T) {
+	t.Parallel()
+	elsewhere, trusted := portal, portal
+	elsewhere.Procedures, trusted.ForHeads = []string{"certified-copy"}, true
+	for name, c := range map[string]struct {
+		service engine.Service
+		whom    string
+		city    func(*testing.T, bool) *probed
+	}{
+		"an applicant whom the desk has named alike": {service: portal, whom: "applicant:" + markedApplicant},
+		"an officer, for another procedure":          {service: elsewhere, whom: "binh"},
+		"the reader of a confidential case":          {trusted, "an", newConfidential},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if c.city == nil {
+				c.city = func(t *testing.T, withCases bool) *probed { return newProbed(t, binhOfTheWard, withCases) }
+			}
+			full, empty := c.city(t, true), c.city(t, false)
+			ask := func(p *probed) []reply {
+				all := full.copies(p.through(c.service, c.whom))
+				clients := map[string]*engine.Client{"now": all["Within, all"], "then": all["At, in the ward"]}
+				return p.probe(clients, []string{full.id, full.number, full.number + ".1", listedCode}, func(q *question) bool {
+					return q.is(ofCase) || !q.is(changing) && !strings.HasPrefix(q.name, "Coverage")
+				})
+			}
+			before := full.written("ward", "police")
+			sameReplies(t, ask(full), ask(empty), isAboutPosition)
+			if after := full.written("ward", "police"); after != before {
+				t.Errorf("the ward was changed:\n%s\n%s", before, after)
+			}
+		})
+	}
+}
+
+// The officers write markers all over an applicant's own case. No question shows one, or names them.
+func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
+	t.Parallel()
+	p := newProbed(t, binhOfTheWard, false)
+	pat, binh := p.through(portal, "applicant:pat"), p.as("ward", "binh")
+	opened, err := apply(t, pat, "")
+	must(t, err)
+	for _, cmd := range []engine.Command{
+		{Event: engine.Claim},
+		{Event: engine.Note, Values: map[string]string{engine.Reason: markedNote}},
+		{Event: engine.Correct, Values: map[string]string{"name": markedName, engine.Reason: markedReason}, Documents: map[string]string{"form": p.receive(markedPaper).ID}},
+	} {
+		_, err := binh.Do(t.Context(), opened.Case, cmd)
+		must(t, err)
+	}
+	if doc, _ := binh.Case(t.Context(), opened.Case); doc.Pending != nil {
+		_, err := p.as("ward", "an").Do(t.Context(), opened.Case, engine.Command{Event: engine.Confirm})
+		must(t, err)
+	}
+	must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 10))) // so that there are findings
+
+	p.id = opened.Case
+	answered := map[string]bool{}
+	for _, r := range p.probe(p.copies(pat), []string{opened.Number}, always) {
+		text := strings.ReplaceAll(r.text(), markedApplicant, "")
+		if len(markersIn(text)) > 0 || strings.Contains(text, " binh\n") || strings.Contains(text, binhOfTheWard) || strings.Contains(text, ".Findings") {
+			t.Fatalf("%s shows too much:\n%s", r.what, text)
+		}
+		if method, _, _ := strings.Cut(r.name, ","); r.err == nil {
+			answered[method] = true
+		}
+	}
+	for _, method := range []string{"Case", "Cases", "Do", "Options", "Procedure", "ReceiptCode", "Receive"} {
+		if !answered[method] {
+			t.Errorf("%s never succeeds", method)
+		}
+		delete(answered, method)
+	}
+	if len(answered) > 0 {
+		t.Errorf("these succeed too: %v", answered)
+	}
+	doc, err := pat.Case(t.Context(), opened.Number)
+	if must(t, err); len(doc.Values) != 1 || doc.Values["size"] != "3" || doc.Progress == nil || len(doc.Next) != 2 || doc.Next[0].Event != "withdraw" {
+		t.Errorf("their case: %+v", doc)
+	}
+}
+
+func TestApplicantsOfAServiceAreApart(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, false)
+	rival := portal
+	rival.Name = "rival"
+	pat := p.through(portal, "applicant:pat")
+	opened, err := apply(t, pat, "1")
+	must(t, err)
+	if e := opened.Entry; e.Actor != engine.Applicant || e.Service != "portal" || e.Channel != casefile.ChannelService {
+		t.Errorf("the entry: %+v", e)
+	}
+	paper, err := pat.Paper(t.Context(), opened.Case, "form")
+	must(t, err)
+	must(t, paper.Close())
+	for name, other := range map[string]*engine.Client{
+		"another applicant": p.through(portal, "applicant:sam"), "one who is spelt alike": p.through(portal, "applicant:Pat"),
+		"the same id at another service": p.through(rival, "applicant:pat"),
+	} {
+		_, readErr := other.Case(t.Context(), opened.Case)
+		_, moveErr := other.Do(t.Context(), opened.Case, engine.Command{Event: "withdraw"})
+		list, err := other.Cases(t.Context(), engine.Query{})
+		if !errors.Is(readErr, engine.ErrNotFound) || !errors.Is(moveErr, engine.ErrNotFound) || err != nil || len(list.Cases) > 0 {
+			t.Errorf("%s: %v, %v, %v, %d cases", name, readErr, moveErr, err, len(list.Cases))
+		}
+	}
+	if _, err := apply(t, p.through(portal, "applicant:sam"), "1"); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("another applicant repeats the command's id: %v", err)
+	}
+	if _, err := pat.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Applicant: "sam"}); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("in another's name: %v", err)
+	}
+	if _, err := pat.Do(t.Context(), opened.Case, engine.Command{Event: "pass"}); refusal(err) != "not_yours" {
+		t.Errorf("an officer's move: %v", err)
+	}
+	_, err = pat.Do(t.Context(), opened.Number, engine.Command{Event: "withdraw", For: engine.Applicant})
+	must(t, err)
+	if list, err := pat.Cases(t.Context(), engine.Query{Ended: true}); err != nil || len(list.Cases) != 1 {
+		t.Errorf("their list: %+v, %v", list, err)
+	}
+	p.checkAudit()
+}
+
+func TestAServiceCannotSignForItself(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, false)
+	trusted, narrow := portal, portal
+	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false
+	opened, err := apply(t, p.through(portal, "binh"), "1")
+	must(t, err)
+	do := func(s engine.Service, whom, event string) error {
+		_, err := p.through(s, whom).Do(t.Context(), opened.Case, engine.Command{Event: event})
+		return err
+	}
+	must(t, do(portal, "binh", "pass"))
+	for name, err := range map[string]error{
+		"a head": do(portal, "dung", "sign"), "the auditor": do(trusted, "em", "sign"), "the administrator": do(trusted, "gam", "sign"),
+		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.Applicant, "withdraw"),
+		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": do(narrow, "applicant:pat", "withdraw"),
+		"nobody": do(trusted, "", "sign"), "an audit as a head": p.through(trusted, "dung").Can(t.Context(), engine.OpAudit, ""),
+	} {
+		if !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+
+	// Chi is no head, but signing needs a second person.
+	doc, err := p.through(portal, "chi").Case(t.Context(), opened.Case)
+	must(t, err)
+	isOffered := slices.ContainsFunc(doc.Next, func(o view.Option) bool { return o.Event == "sign" && o.Possible })
+	if err := do(portal, "chi", "sign"); refusal(err) != "separation_of_duties" || isOffered {
+		t.Errorf("both pairs of eyes: %v, offered: %t", err, isOffered)
+	}
+	if message := doc.Journal[1].Message; !strings.Contains(message, binhOfTheWard) || !strings.Contains(message, "via the service portal") {
+		t.Errorf("the journal says: %s", message)
+	}
+	p.load(p.file + "leave: [{officer: dung, from: \"2026-03-16\", to: \"2026-03-20\", substitute: chi}]\n")
+	must(t, p.Advance(t.Context(), probeTime.Add(time.Hour)))
+	if err := do(portal, "chi", engine.Claim); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("a head's substitute: %v", err)
+	}
+	must(t, do(trusted, "chi", "sign"))
+
+	audit, err := engine.AuditStore(t.Context(), p.store, nil)
+	must(t, err)
+	if !audit.OK || !slices.ContainsFunc(audit.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckService && f.Count == 3 }) {
+		t.Errorf("the audit: %+v", audit)
+	}
+}
+
+// The officers of a ward that continues the service's district were never entrusted to it.
+func TestAServiceDoesNotFollowAMerger(t *testing.T) {
+	c := staffedCity(t)
+	must(t, c.through(portal, "binh").Can(t.Context(), engine.OpCaseList, ""))
+	c.load(replaced(staffedWard, "district: ward", "district: town\ncontinues: ward"))
+	for _, whom := range []string{"binh", "applicant:pat"} {
+		if _, err := c.through(portal, whom).Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("%s: %v", whom, err)
+		}
+	}
+}
