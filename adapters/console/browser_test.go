@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/internal/browsertest"
 )
 
 // browse runs Chromium on a page and returns what it printed, the messages of
@@ -121,7 +121,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	setTimeout(() => document.body.append(` + "` slid: ${replay.querySelector('mark').textContent}, ${replay.location.search}, ${slider.ariaValueText};`" + `), 1500)
 	const page = document.querySelector("[src^='/editor?']").contentDocument, file = page.querySelector("textarea")
 	file.value = file.value.replace("to: sign}", "to: nowhere}")
-	file.dispatchEvent(new Event("input"))
+	file.dispatchEvent(new Event("input", {bubbles: true}))
 	setTimeout(() => {
 		const led = page.querySelector("#faults a")
 		led.click()

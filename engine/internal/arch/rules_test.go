@@ -9,7 +9,7 @@ const module = "github.com/motcua/motcua/"
 // layers lists groups of packages from the bottom up. A package may import its own group
 // and those of lower layers. It belongs to the longest entry that contains it.
 var layers = [][]string{
-	{"engine/i18n", "internal/browsertest"},
+	{"engine/i18n"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
 	{"engine/organisation", "engine/internal/indicator"},
 	{"engine/procedure"},
@@ -122,7 +122,7 @@ var libraryUsers = map[string][]string{
 	"github.com/pressly/goose/v3":  {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
 	"github.com/minio/minio-go/v7": {"adapters/paperbucket"},
 	"github.com/spf13/cobra":       {"cmd"},
-	"github.com/chromedp":          {"internal/browsertest"},
+	"github.com/chromedp":          {"adapters/console/browsertest"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
