@@ -18,8 +18,8 @@ type Sample struct {
 
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
-	return i18n.Textf("Chọn trong %d hồ sơ bằng chuỗi gieo %q, tính đến mục %s", "Drawn from %d cases with the seed %q, up to entry %s",
-		s.Among, s.Seed, FormatPositions(s.UpTo))
+	return i18n.Textf("Chọn trong %s bằng chuỗi gieo %q, tính đến mục %s", "Drawn from %s with the seed %q, up to entry %s",
+		counted(s.Among, "hồ sơ", "case"), s.Seed, FormatPositions(s.UpTo))
 }
 
 // FormatPositions writes positions in logs as "north:120,south:95".
