@@ -44,8 +44,9 @@ type Procedure struct {
 	// Problems lists what a person should check.
 	Problems []string `json:"problems"`
 
-	name string
-	body string // the file after its name
+	name, title string // as in the file
+	codes       []string
+	body        string // the file after its name
 }
 
 // Step is a row of a table, as written. Time is empty if the row shares the cell above.

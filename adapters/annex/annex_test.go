@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // describe imports a file, runs a case of each procedure, and returns a line for each procedure,
@@ -256,4 +257,32 @@ func FuzzRead(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestDraftsRecogniseWhatIsPublished(t *testing.T) {
+	version := func(name, title, code string) view.CatalogueVersion {
+		return view.CatalogueVersion{VersionRef: view.VersionRef{Procedure: name}, Title: title, Code: code}
+	}
+	other := strings.Replace(plain, "cấp phép", "cấp phép lại", 1)
+	for name, c := range map[string]struct {
+		annex     string
+		published []view.CatalogueVersion
+		want      string
+	}{
+		"by title":                {plain, []view.CatalogueVersion{version("a", "Cấp Phép", ""), version("a", "Cấp phép", "")}, "cap-phep-1-000001>a "},
+		"by code":                 {plain, []view.CatalogueVersion{version("a", "Khác", "2.000002, 1.000001")}, "cap-phep-1-000001>a "},
+		"one title, another code": {plain, []view.CatalogueVersion{version("cap-phep-1-000001", "Cấp phép", "2.000002")}, "cap-phep-1-000001-2> "},
+		"two of theirs":           {plain, []view.CatalogueVersion{version("a", "A", "1.000001"), version("b", "B", "1.000001")}, "cap-phep-1-000001> "},
+		"two of ours":             {plain + other, []view.CatalogueVersion{version("a", "A", "1.000001")}, "cap-phep-1-000001> cap-phep-lai-1-000001> "},
+	} {
+		r, err := Read("annex", []byte(c.annex), i18n.EN)
+		must(t, err)
+		got := ""
+		for _, d := range r.Drafts(c.published) {
+			got += source.Read(d.Text).Definition.Name + ">" + d.Replaces + " "
+		}
+		if got != c.want {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
 }

@@ -136,7 +136,7 @@ func (t *table) setLimits(steps []step) {
 				t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.amount)
 			}
 			continue
-		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || roleOf(s.Role) == "one_stop"):
+		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || RoleOf(s.Role) == "one_stop"):
 			s.name = "collect"
 			if !isFree && !isUncounted {
 				t.note("dòng %d: «%s» được hiểu là lúc trả kết quả, không tính thời gian", "line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))
@@ -172,7 +172,7 @@ func (t *table) setOwners(steps []step) (own []role) {
 		if s.section != "" {
 			clear(here)
 		}
-		kind, text := roleOf(s.Role), words(s.Role)
+		kind, text := RoleOf(s.Role), words(s.Role)
 		if kind == "one_stop" || kind == "" && s.Role == "" && s.name == "collect" {
 			s.owner = "one_stop"
 			continue

@@ -100,8 +100,9 @@ var deskWords = []string{
 	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so",
 }
 
-// roleOf returns the template's role for the text of a role, or "" if its words name none.
-func roleOf(text string) string {
+// RoleOf returns the role of the template one-stop-1, such as "officer", that the words of a table
+// mean, or "" if they name none.
+func RoleOf(text string) string {
 	w := " " + words(text) + " "
 	role, first := "", len(w)
 	for _, r := range roleWords {

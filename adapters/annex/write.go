@@ -66,7 +66,7 @@ func (t *table) procedure(from origin) (Procedure, error) {
 	if t.parent != "" {
 		t.note("được hiểu là một trường hợp của «%s»", "it was read as a case of «%s»", shorten(plainTitle(t.parent), 120))
 	}
-	p.name, p.body = t.name(), t.format(from, steps, roles, total)
+	p.name, p.title, p.codes, p.body = t.name(), t.fullTitle(), t.codes(), t.format(from, steps, roles, total)
 	machine, _, faults := source.Procedure("", p.Source(p.name), nil)
 	for _, f := range faults {
 		if machine == nil && !f.Warning {
@@ -147,10 +147,11 @@ func (t *table) codes() []string {
 	return slices.Compact(codes)
 }
 
-// name returns the first words of the title, and the code if there is one.
-func (t *table) name() string {
+// NameOf returns a name for a procedure from the first words of its title, such as "cap-phep", or ""
+// if no word is in Latin letters.
+func NameOf(title string) string {
 	var name string
-	for w := range strings.FieldsSeq(words(t.fullTitle())) {
+	for w := range strings.FieldsSeq(words(title)) {
 		if len(name)+len(w) > 44 {
 			break
 		}
@@ -158,7 +159,12 @@ func (t *table) name() string {
 			name += "-" + w
 		}
 	}
-	name = cmp.Or(strings.TrimPrefix(name, "-"), "thu-tuc")
+	return strings.TrimPrefix(name, "-")
+}
+
+// name returns the first words of the title, and the code if there is one.
+func (t *table) name() string {
+	name := cmp.Or(NameOf(t.fullTitle()), "thu-tuc")
 	if codes := t.codes(); len(codes) > 0 {
 		name += "-" + strings.Replace(codes[0], ".", "-", 1)
 	}
@@ -181,7 +187,7 @@ func (t *table) format(from origin, steps []step, roles []role, total amount) st
 	line("legal:\n  basis: [%s]\n  unverified:", quote(cmp.Or(from.decision, from.file)))
 	line("    - %s", quote(say("Nhập từ %s, dòng %d; chưa ai đối chiếu vai trò và thời hạn", "Imported from %s, line %d; nobody has checked the roles and limits", from.file, t.line)))
 	if from.decision == "" {
-		line("    - %s", quote(say("Tệp không nêu quyết định; hãy ghi vào basis", "The file does not name its decision; write it under basis")))
+		line("    - %s", quote(say("Phụ lục không nêu số quyết định; hãy ghi vào căn cứ", "The annex does not name its decision; add it to the legal basis")))
 	}
 	for _, problem := range t.problems {
 		line("    - %s", quote(problem.In(from.lang)))

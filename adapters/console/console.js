@@ -37,9 +37,9 @@ for (const button of document.querySelectorAll("[data-print]")) {
 
 // Edits to a procedure file exist only in the page until its form is submitted, so warn
 // before the user leaves in any other way.
-const file = document.querySelector("[data-check]");
+const draft = document.querySelector("[data-check]"), file = draft?.querySelector(".sheet textarea");
 let dirty = false, submitting = false;
-const noteSubmit = (form) => (submitting = form.contains(file));
+const noteSubmit = (form) => (submitting = form === draft);
 addEventListener("beforeunload", (e) => {
   if (dirty && !submitting) e.preventDefault();
   submitting = false; // a download leaves the page where it is
@@ -68,12 +68,14 @@ const refresh = async (address, request) => {
 // Lint while the user types, and move the cursor to a fault on a click. Without this, a
 // button runs the linter, and the line numbers show the place.
 let lintTimer;
-file?.addEventListener("input", () => {
+draft?.addEventListener("input", (e) => {
+  if (e.target.form !== draft) return;
+  e.target.ariaInvalid = null;
   dirty = true;
   clearTimeout(lintTimer);
   lintTimer = setTimeout(async () => {
-    const page = await refresh(file.dataset.check, { method: "POST", body: new FormData(file.form) });
-    if (page) file.rows = page.querySelector("[data-check]").rows;
+    const page = await refresh(draft.dataset.check, { method: "POST", body: new FormData(draft) });
+    if (page && file) file.rows = page.querySelector(".sheet textarea").rows;
   }, 400);
 });
 document.querySelector("#faults")?.addEventListener("click", (e) => {

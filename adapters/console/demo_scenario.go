@@ -96,14 +96,14 @@ var scenarios = []scenario{
 				"Vạch đậm đi thẳng đến kết quả, bên cạnh là thời hạn của từng bước. Bấm “Sửa trên một bản sao”.",
 				"The thick line leads to the result, with each step's time limit beside it. Click “Edit a copy”.")},
 			{"/editor", (*request).editorURL, text(
-				"Đổi một con số sau “within:”, rồi bấm “Mở thử một hồ sơ”. Viết sai thì trang nói ngay ở dòng nào.",
-				"Change a number after “within:”, then click “Try a case”. If there is a mistake, the page shows its line.")},
+				"Đổi một thời hạn, rồi bấm “Mở thử một hồ sơ”. Viết sai thì trang nói ngay ở dòng nào.",
+				"Change a time limit, then click “Try a case”. If there is a mistake, the page shows its line.")},
 			{"/editor/walk", (*request).trialURL, text(
 				"Bấm “Xác nhận” để tiếp nhận hồ sơ thử, rồi đi từng bước đến kết quả; không có gì được lưu. Xong thì bấm “Sửa thủ tục”.",
 				"Click “Confirm” to open a trial case, then step through to its result; nothing is saved. Then click “Edit the procedure”.")},
 			{"/editor", (*request).editorURL, text(
-				"“Tải tệp về” giữ lại bản vừa viết. “Công bố” đưa nó vào danh mục chung; nơi nào nêu nó trong tệp của mình mới áp dụng.",
-				"“Download the file” saves your work. “Publish” adds it to the shared catalogue; it applies only in districts whose own file names it.")},
+				"“Tải tệp về” giữ lại bản vừa viết. “Công bố” đưa nó vào danh mục chung, rồi hỏi áp dụng từ ngày nào, ở đâu.",
+				"“Download the file” saves your work. “Publish” adds it to the shared catalogue, and then asks from when and where it is in force.")},
 		}},
 }
 

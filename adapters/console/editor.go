@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
@@ -25,15 +26,18 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// editorPage shows a procedure file being edited, with the linter's faults and the
-// diagram. The server keeps no state: everything travels in the form or the URL.
+// editorPage shows a procedure being edited, as a table or as its file, with the linter's faults and
+// the diagram. The server keeps no state: the file travels in the form or the URL.
 type editorPage struct {
 	layout
 	editorState
+	Table            *editorTable // nil if the file is shown
+	CanShowTable     bool
 	Lines            []int // line numbers
 	Faults           []faultLine
 	Errors, Warnings int
 	Diagram          *procedureSteps // nil while there are errors
+	Since            *sinceLast      // nil while there are errors, and for a first version
 	Notice           *banner
 	CanPublish       bool
 	Confirming       bool          // Notice asks for confirmation before publishing
@@ -41,51 +45,71 @@ type editorPage struct {
 	From             string        // the one that was copied
 }
 
+// sinceLast compares a draft with the latest published version.
+type sinceLast struct {
+	Version int
+	Changes []view.Difference
+	// The look back, if it was asked for. Headline may also say why there is none.
+	Headline, Period string
+	IsWorse          bool
+	Notes            []string
+}
+
 // editorState is the state that the editor and the trial run pass to each other.
 type editorState struct {
 	Text  string
+	View  string   // fileView, or else the table if the file fits one
 	Steps []string // the steps of the trial run so far
 }
 
-// newEditorState returns the state for f, with the steps of the submitted form.
+const fileView = "file"
+
+// newEditorState returns the state for f, with the view and the steps of the submitted form.
 func (req *request) newEditorState(f engine.File) editorState {
-	return editorState{string(f.Text), req.r.PostForm["step"]}
+	form := req.r.PostForm
+	return editorState{string(f.Text), cmp.Or(form.Get("show"), form.Get("view")), form["step"]}
 }
 
 // faultLine is a linter fault at a position in the file.
 type faultLine struct {
-	Line, Col  int
-	Code, Path string
-	Message    string
-	Warning    bool
+	Line, Col   int
+	Code, Path  string
+	Message     string
+	Warning     bool
+	Cell, Place string // the id and the name of its cell in the table, if it has one
 }
 
 // placeholderName is the initial name of a new procedure.
 const placeholderName = "thu-tuc-moi"
 
-// editedFile returns the file being edited: the submitted
-// text, or a copy of a published procedure (?from) as its next version, or a skeleton.
+// editedFile returns the file being edited: the submitted text with the changes of its table, or
+// a copy of a published procedure (?from) as its next version, or a skeleton.
 // It unpacks a form in the URL into req.r.PostForm.
-func (req *request) editedFile() (engine.File, error) {
-	if req.r.Method == http.MethodPost {
-		err := req.parseForm()
-		return newProcedureFile([]byte(req.r.PostFormValue("text"))), err
-	}
-	q := req.r.URL.Query()
-	if q.Has(formParam) {
-		var err error
+func (req *request) editedFile() (_ engine.File, err error) {
+	switch q := req.r.URL.Query(); {
+	case req.r.Method == http.MethodPost:
+		err = req.parseForm()
+	case q.Has(formParam):
 		req.r.PostForm, err = unpackForm(q.Get(formParam))
-		return newProcedureFile([]byte(req.r.PostFormValue("text"))), err
-	}
-	if q.Get("from") == "" {
+	case q.Get("from") != "":
+		version, _ := strconv.Atoi(q.Get("version")) // 0 means the latest
+		return req.nextVersion(q.Get("from"), version)
+	default:
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
-	version, _ := strconv.Atoi(q.Get("version")) // 0 means the latest
-	copied, err := req.client.Procedure(req.ctx(), q.Get("from"), version)
+	if err == nil {
+		err = req.applyCells(req.r.PostForm)
+	}
+	return newProcedureFile([]byte(req.r.PostForm.Get("text"))), err
+}
+
+// nextVersion returns a copy of a published version, with the first number that is free.
+func (req *request) nextVersion(name string, version int) (engine.File, error) {
+	copied, err := req.client.Procedure(req.ctx(), name, version)
 	if err != nil {
 		return engine.File{}, err
 	}
-	last, err := req.client.Procedure(req.ctx(), q.Get("from"), 0)
+	last, err := req.client.Procedure(req.ctx(), name, 0)
 	if err != nil {
 		return engine.File{}, err
 	}
@@ -114,12 +138,16 @@ func (req *request) redirectToGet() bool {
 	if req.r.Method != http.MethodPost {
 		return false
 	}
-	to := buildURL(req.r.URL.Path, url.Values{formParam: {packForm(req.r.PostForm)}})
+	to := packedURL(req.r.URL.Path, req.r.PostForm)
 	if len(to) > maxURLLength {
 		return false
 	}
 	http.Redirect(req.w, req.r, to, http.StatusSeeOther)
 	return true
+}
+
+func packedURL(path string, form url.Values) string {
+	return buildURL(path, url.Values{formParam: {packForm(form)}})
 }
 
 // packForm compresses a form for use in a URL.
@@ -164,28 +192,35 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	if err != nil {
 		return err
 	}
-	compiled := doc.Files[0].Compiled
-	if len(found) > 0 {
-		doc = view.NewLint(&source.Error{Faults: found})
-	}
 	p := editorPage{
 		layout:      req.newLayout(req.say("Soạn thủ tục", "Write a procedure"), "/editor"),
 		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
+		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(engine.OpProcedurePublish, ""),
 	}
 	req.dropSelfLinks(&p.layout)
-	for i := range strings.Count(p.Text, "\n") + 1 {
-		p.Lines = append(p.Lines, i+1)
-	}
-	for _, file := range doc.Files {
-		for _, fault := range file.Faults {
-			p.Faults = append(p.Faults, faultLine{fault.Line, fault.Col, fault.Code, fault.Path, sentence(fault.Text.In(req.lang)), fault.Warning})
+	if draft := doc.Files[0].Compiled; draft != nil {
+		p.Diagram = new(req.describeSteps(draft))
+		if p.Since, err = req.compareWithLast(f, draft); err != nil {
+			return err
 		}
 	}
-	p.Confirming = notice != nil && !notice.IsError
-	p.Notice, p.CanPublish = notice, req.can(engine.OpProcedurePublish, "")
+	if len(found) > 0 {
+		doc = view.NewLint(&source.Error{Faults: found})
+	}
 	p.Errors, p.Warnings = doc.Errors, doc.Warnings
-	if compiled != nil {
-		p.Diagram = new(req.describeSteps(compiled))
+	for _, file := range doc.Files {
+		for _, x := range file.Faults {
+			p.Faults = append(p.Faults, faultLine{Line: x.Line, Col: x.Col, Code: x.Code, Path: x.Path, Message: sentence(x.Text.In(req.lang)), Warning: x.Warning})
+		}
+	}
+	table := source.ReadTable(f.Text, req.lang)
+	if p.CanShowTable = table != nil; p.CanShowTable && p.View != fileView {
+		req.addTable(&p, table)
+	} else {
+		p.View = fileView // so that a mended file does not turn into a table while somebody types
+		for i := range strings.Count(p.Text, "\n") + 1 {
+			p.Lines = append(p.Lines, i+1)
+		}
 	}
 	if p.Templates, err = req.publishedProcedures(); err != nil {
 		return err
@@ -196,6 +231,36 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 		p.Notice = &banner{IsError: true, Text: req.explain(req.withheld)}
 	}
 	return req.render(status, "editor.html", p)
+}
+
+// compareWithLast returns nil if no version of the draft's procedure is published. The look back reads
+// many journals, so it is made only for a form that asks for it.
+func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinceLast, error) {
+	last, err := req.client.Procedure(req.ctx(), draft.Procedure, 0)
+	if errors.Is(err, engine.ErrNotFound) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	since := &sinceLast{Version: last.Version, Changes: view.NewProcedureDiff(last, *draft, req.lang).Differences}
+	if !req.r.PostForm.Has("look") {
+		return since, nil
+	}
+	doc, err := req.client.Within("").LookBack(req.ctx(), f, engine.LookBackOptions{})
+	switch {
+	case isRefusal(err) || errors.Is(err, engine.ErrDenied):
+		since.Headline = req.explain(err)
+	case err != nil:
+		return nil, err
+	default:
+		since.Headline, since.Period = doc.Headline(req.lang), doc.Period(req.lang)
+		for _, m := range doc.RemovedMoves {
+			since.Notes = append(since.Notes, req.say("%d hồ sơ đã dùng “%s” ở bước “%s”; việc này không còn.", "%d case(s) used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
+		}
+		since.Notes = append(append(since.Notes, doc.Unknown...), doc.Missing.Text(req.lang))
+		since.IsWorse = doc.WouldBeLate > doc.WereLate
+	}
+	return since, nil
 }
 
 // dropSelfLinks removes the language and help links from a page rendered for a POST,
@@ -218,12 +283,21 @@ func (req *request) publishedProcedures() (list []view.Choice, err error) {
 	return list, err
 }
 
+// placeholders returns the skeleton, whose texts must be replaced.
+var placeholders = sync.OnceValue(func() *procedure.Definition {
+	return source.Read(procedures.Skeleton(placeholderName, i18n.VI)).Definition
+})
+
+func isPlaceholderTitle(title string) bool {
+	return title == placeholders().Title.VI || title == placeholders().Title.EN
+}
+
 // placeholderFaults reports the parts of a file that still match the skeleton. The
 // linter allows them, so that an unfinished file can be tried, but they must not be
 // published.
 func placeholderFaults(f engine.File) (faults []source.Fault) {
 	d, positions, _ := source.Parse(f.Name, f.Text)
-	skeleton, _, _ := source.Parse("", procedures.Skeleton(placeholderName, i18n.VI))
+	skeleton := placeholders()
 	add := func(path string, same bool) {
 		if same {
 			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
@@ -232,7 +306,7 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 		}
 	}
 	add("procedure", d.Name == skeleton.Name)
-	add("title", d.Title == skeleton.Title)
+	add("title", isPlaceholderTitle(d.Title.VI))
 	add("legal.basis", slices.Equal(d.Legal.Basis, skeleton.Legal.Basis))
 	for _, k := range d.Clocks {
 		_, isWritten := positions["clocks."+k.Name] // and not added by a template
@@ -241,8 +315,8 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	return faults
 }
 
-// publishFile publishes the file to the shared catalogue after asking for confirmation.
-// A district runs it only once its own file names that version.
+// publishFile publishes the file to the shared catalogue after asking for confirmation, and leads
+// to the page that puts it in force.
 func (req *request) publishFile() error {
 	f, err := req.editedFile()
 	if err != nil {
@@ -260,8 +334,8 @@ func (req *request) publishFile() error {
 		return req.renderEditor(f, nil, faults...)
 	}
 	if !req.r.PostForm.Has("sure") {
-		return req.renderEditor(f, &banner{Text: req.say("Công bố “%s”, bản %d, cho mọi địa phương? Bản đã công bố không sửa, không gỡ được nữa. Mỗi nơi chỉ áp dụng khi tệp của nơi ấy nêu bản này.",
-			"Publish “%s”, version %d, to every district? A published version cannot be changed or withdrawn. A district uses it only once its own file names this version.", m.Title.In(req.lang), m.Version)})
+		return req.renderEditor(f, &banner{Text: req.say("Công bố “%s”, bản %d, cho mọi địa phương? Bản đã công bố không sửa được nữa. Trang sau sẽ hỏi áp dụng từ ngày nào, ở đâu.",
+			"Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.", m.Title.In(req.lang), m.Version)})
 	}
 	_, err = req.client.Publish(req.ctx(), f)
 	var sourceErr *source.Error

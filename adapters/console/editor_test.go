@@ -47,7 +47,7 @@ func (act *fixture) submit(officer, address string, form url.Values) response {
 // Linter faults link to their lines, and a copy becomes the next version.
 func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	p := newFixture(t)
-	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "<b>Tên thủ tục</b> phải xong trong")
+	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "Tên thủ tục, dự thảo bản 1")
 	page := p.get("an", "/editor?from=permit")
 	p.expect(page, 200, "version: 2", "<b>Cấp giấy phép</b> phải xong trong <b>5 ngày làm việc</b>, qua 2 bước")
 	broken := formOf(page, nil)
@@ -115,7 +115,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	p.load(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile))
 	page = p.get("chi", "/editor?from=permit")
 	p.expect(page, 200, `formaction="/editor/publish"`)
-	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "3 lỗi phải sửa", "còn như trong mẫu", "procedure</small>", "title</small>", "legal.basis</small>")
+	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "3 lỗi phải sửa", "còn như trong mẫu", `href="#c-procedure"`, `href="#c-title"`, `href="#c-legal"`)
 	p.expect(p.post("chi", "/editor/publish", formOf(page, nil)), 200, "Công bố “Cấp giấy phép”, bản 2, cho mọi địa phương?", `name="sure"`)
 	p.expect(p.get("an", "/procedures/permit?version=2"), http.StatusNotFound)
 	sure := url.Values{"sure": {"1"}}

@@ -57,8 +57,8 @@ var tabs = []struct {
 		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
 		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
 	{"/editor", i18n.Text{}, text(
-		"Viết thủ tục vào tệp: trang vẽ ngay con đường của nó và chỉ ra chỗ sai. Chưa công bố thì chưa ràng buộc ai.",
-		"Write the procedure in the file: the page draws its route at once and points out mistakes. It binds nobody until it is published.")},
+		"Sửa thủ tục ở bảng hoặc ở tệp: trang vẽ ngay con đường của nó và chỉ ra chỗ sai. Chưa công bố thì chưa ràng buộc ai.",
+		"Edit the procedure as a table or as a file: the page draws its route at once and points out mistakes. It binds nobody until it is published.")},
 	{"/editor/walk", i18n.Text{}, text(
 		"Chọn ai làm và lúc nào, rồi bấm một bước: hồ sơ thử đi tiếp như thật, thời hạn cũng tính như thật.",
 		"Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},

@@ -152,7 +152,7 @@ type procedureSteps struct {
 // stateRow is a state with its rules and its slice of the diagram.
 type stateRow struct {
 	Name                       string // as written in the procedure's file
-	Number, Title              string
+	Number, Title, ShortTitle  string
 	Owner, Limit               string
 	LimitInMargin              bool     // Limit is short enough to be shown in the diagram
 	Tightened                  []string // shorter limits that districts have set
@@ -182,6 +182,7 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 		s := g.state(i)
 		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}
 		at := slices.IndexFunc(doc.States, func(o view.State) bool { return o.Name == s.Name })
+		row.ShortTitle = cmp.Or(s.Title, s.Duty).In(req.lang)
 		if a := doc.States[at].Allowance; a != nil {
 			row.Limit = a.In(req.lang)
 			row.LimitInMargin = g.rows[i].onMainPath && utf8.RuneCountInString(row.Limit) <= 18

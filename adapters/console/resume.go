@@ -33,6 +33,7 @@ var resumers = map[string]func(*request) error{
 	"POST /cases/{case}/correct": (*request).postCorrect,
 	"POST /many":                 (*request).postBulk,
 	"/editor":                    (*request).checkFile,
+	"/editor/annex":              (*request).showAnnex,
 	"/editor/walk":               (*request).checkFile,
 	"POST /editor/publish":       (*request).checkFile,
 	"POST /editor/file":          (*request).checkFile,

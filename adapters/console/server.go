@@ -91,6 +91,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("POST /editor/check", s.handle((*request).checkFile))           // editor.go
 	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))       // editor.go
 	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))         // editor.go
+	mux.Handle("/editor/annex", s.handle((*request).showAnnex))                // editor_annex.go
 	mux.Handle("/editor/walk", s.handle((*request).runTrial))                  // editor_trial.go
 	if c.Demo {                                                                // demo_scenario.go
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))

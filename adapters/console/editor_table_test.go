@@ -1,0 +1,104 @@
+package console_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/html"
+)
+
+// treeAnnex is pasted from Word. The times of its table add up to 4 days, not to its total.
+const treeAnnex = "1. Thủ tục cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)\n" +
+	"TT\tNội dung công việc\tTrách nhiệm\tThời gian\n" +
+	"B1\tTiếp nhận, kiểm tra hồ sơ, chuyển phòng chuyên môn\tCông chức Trung tâm Phục vụ hành chính công\t0,5 ngày\n" +
+	"B2\tThẩm định hồ sơ, kiểm tra thực địa, dự thảo giấy phép\tChuyên viên Phòng Kinh tế\t2 ngày\n" +
+	"B3\tCho ý kiến về cây cần bảo tồn\tHội đồng tư vấn\t1 ngày\n" +
+	"B4\tKý duyệt\tChủ tịch UBND xã\t04 giờ\n" +
+	"B5\tTrả kết quả\tBộ phận Một cửa\tGiờ hành chính\n" +
+	"Tổng thời gian\t\t\t05 ngày làm việc\n"
+
+// untimedTable cannot become a procedure.
+const untimedTable = "\n2. Thủ tục xét tuyển\nTT\tNội dung công việc\tTrách nhiệm\tThời gian\nB1\tNhận\tMột cửa\tKhông quy định\n"
+
+// sent returns what a browser would send of the form that has a field, without any button.
+func sent(on response, field string) url.Values {
+	for form := range parsePage(on).Descendants() {
+		values := url.Values{}
+		if form.Data != "form" {
+			continue
+		}
+		for e := range form.Descendants() {
+			has := func(e *html.Node, key string) bool {
+				return slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return a.Key == key })
+			}
+			switch name := attribute(e, "name"); {
+			case e.Data == "textarea" && e.FirstChild != nil:
+				values.Add(name, strings.ReplaceAll(e.FirstChild.Data, "\n", "\r\n"))
+			case e.Data == "textarea", e.Data == "input" && (attribute(e, "type") != "checkbox" || has(e, "checked")):
+				values.Add(name, attribute(e, "value"))
+			case e.Data == "option" && has(e, "selected") && !has(e.Parent, "form"):
+				values.Add(attribute(e.Parent, "name"), attribute(e, "value"))
+			}
+		}
+		if values.Has(field) {
+			return values
+		}
+	}
+	return nil
+}
+
+// The table and the file are two views of one draft. Neither loses a mistake, or what the other shows.
+func TestProcedureIsMendedAsATable(t *testing.T) {
+	p := newFixture(t)
+	page := p.submit("an", "/editor/annex", url.Values{"pasted": {treeAnnex}})
+	press := func(button, value string, edit func(url.Values), words ...string) {
+		t.Helper()
+		form := sent(page, "text")
+		if form.Set(button, value); edit != nil {
+			edit(form)
+		}
+		page = p.submit("an", "/editor", form)
+		p.expect(page, 200, words...)
+	}
+	p.expect(page, 200, `cộng lại <b class="late">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "B3 · Hội đồng tư vấn · 1 ngày", "Nghị định …")
+	before := sent(page, "text").Get("text")
+	if press("", "", nil); sent(page, "text").Get("text") != before {
+		t.Errorf("an untouched table has changed the file:\n%s", page.text)
+	}
+	press("", "", func(f url.Values) { f["cell.steps.within"][1] = `ba "ngay": #` },
+		"1 lỗi phải sửa", `<a href="#c-within2">Thời gian, bước 2</a>`, `value="ba "ngay": #"`, `bước 2" aria-invalid="true"`)
+	press("add", "2", func(f url.Values) { f["cell.steps.within"][1] = "2,5 ngày" }, "Người làm, bước mới")
+	press("cell.up", "3", func(f url.Values) {
+		f["cell.steps.owner"][2], f["cell.steps.within"][2], f["cell.steps.duty"][2] = "Trưởng phòng Kinh tế", "1/2 ngày", "Xem xét"
+		f["cell.documents.title"][0], f["cell.data.title"][0] = "Ảnh chụp cây", "Số cây"
+		f["cell.data.type"][0], f["cell.data.personal"], f["cell.documents.optional"] = "integer", nil, []string{"0"}
+		f.Set("cell.fee", "50000")
+	}, "<b>6 bước</b> cộng lại <b>5 ngày làm việc</b>, khớp")
+	if got := fmt.Sprint(sent(page, "text")["cell.steps"]); got != "[step_1 step_2 step_3 step_6 step_4 collect]" {
+		t.Errorf("the steps are %s", got)
+	}
+	press("show", "file", nil, `<li id="L1">`, "head: Trưởng phòng Kinh tế", "fee: 50000", `needs: ["anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
+	press("show", "table", func(f url.Values) { f.Set("text", f.Get("text")+"warn_at: never\n") }, "Tệp YAML, dòng ")
+	press("cell.remove", "2", nil, "warn_at: never")
+	if strings.Contains(page.text, "Hội đồng tư vấn:") || strings.Contains(page.text, "step_3") {
+		t.Errorf("the step is still there:\n%s", page.text)
+	}
+	p.expect(p.post("an", "/editor", url.Values{"text": {permit}, "cell.title": {"x"}}), http.StatusUnprocessableEntity)
+}
+
+// Every table of an annex is accounted for, and a refused annex keeps its text.
+func TestAnnexAccountsForEveryTable(t *testing.T) {
+	p := newFixture(t)
+	post := func(annex string) response { return p.post("an", "/editor/annex", url.Values{"pasted": {annex}}) }
+	page := post(strings.Repeat(treeAnnex, 12) + untimedTable + strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1))
+	p.expect(page, 200, "<b>13 thủ tục</b>", "bỏ qua 1 phần", "Dòng 98", "không bước nào có thời hạn", "các bước cộng lại là 4 ngày",
+		"procedure: cap-phep-chat-ha-cay-xanh-1-002693-12\n", "procedure: permit\nversion: 2\n", "bản 1 đã công bố")
+	p.expect(post("%PDF-1.7 Quyết định"), http.StatusUnprocessableEntity, "hãy lưu thành .docx", "%PDF-1.7 Quyết định</textarea>")
+	p.expect(post(" "), http.StatusUnprocessableEntity, "Hãy dán bảng")
+	p.expect(post("Kính gửi"), 200, "<b>0 thủ tục</b>", "không thấy bảng nào", "Kính gửi</textarea>")
+	p.expect(p.get("an", p.sendSignedOut(p.upload("/editor/annex", url.Values{"pasted": {untimedTable}}, scan()), p.cookiesOf("an")...)), 200, "xét tuyển")
+}

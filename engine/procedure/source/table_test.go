@@ -1,0 +1,150 @@
+package source_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures"
+)
+
+func shortFiles(t testing.TB) [][]byte {
+	everyKey, err := os.ReadFile("../../../procedures/testdata/short/every-key.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	shipped, _ := procedures.Load("alcohol-retail-licence")
+	return [][]byte{everyKey, shipped, procedures.Skeleton("starter", i18n.VI)}
+}
+
+func sortRole(who string) string {
+	return map[string]string{"Trưởng phòng": "head", "Chủ tịch": "signer"}[who]
+}
+
+// A table changes only what was changed in it: no rule, no wording and no comment.
+func TestTableKeepsWhatItDoesNotShow(t *testing.T) {
+	for _, file := range shortFiles(t) {
+		table := source.ReadTable(file, i18n.EN)
+		if got := table.File(sortRole); !bytes.Equal(got, file) {
+			t.Errorf("an untouched table gives\n%s", got)
+		}
+		table.Version = "7"
+		got, want := table.File(sortRole), source.Read(file).Definition
+		if want.Version = 7; !bytes.Equal(source.Format(source.Read(got).Definition), source.Format(want)) {
+			t.Errorf("more than the version has changed:\n%s", got)
+		}
+		for line := range strings.Lines(string(file)) {
+			if _, comment, _ := strings.Cut(line, "# "); !bytes.Contains(got, []byte(comment)) {
+				t.Errorf("the comment %q is lost:\n%s", comment, got)
+			}
+		}
+	}
+}
+
+func TestTableEdits(t *testing.T) {
+	files := shortFiles(t)
+	for name, c := range map[string]struct {
+		file       int
+		edit       func(*source.Table)
+		has, lacks string // parts of the file, separated by semicolons
+	}{
+		"a removed step":              {0, func(x *source.Table) { x.Steps[6] = source.TableStep{} }, "not_by: submit", "review;back_"},
+		"the step that must not sign": {1, func(x *source.Table) { x.Steps = x.Steps[1:] }, "economy_head:", "not_by;economy:"},
+		"a shared limit follows its step": {0, func(x *source.Table) {
+			x.Steps[1], x.Steps[2] = x.Steps[2], x.Steps[1]
+			x.Steps[3].Within = "Như bước 3"
+		},
+			"within: as ask;within: as appraise", "bước 3"},
+		"a free role takes the title": {2, func(x *source.Table) {
+			x.Steps = append(x.Steps, source.TableStep{Who: "Trưởng phòng", Duty: "Xem"}, source.TableStep{Who: "Chủ tịch", Duty: "Duyệt"})
+		}, "head: Trưởng phòng;chu_tich: Chủ tịch;step_4:;owner: signer", "signer: Chủ tịch"},
+		"a known role": {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
+		"papers and fields": {2, func(x *source.Table) {
+			x.Papers = append(x.Papers[:1], source.TableItem{Title: "Ảnh", IsOptional: true})
+			x.Fields = append(x.Fields, source.TableItem{Title: "Diện tích (m²)", Type: "decimal"})
+		}, `needs: [application, "anh_1?", applicant_name, dien_tich];type: decimal`, "draft:;[draft]"},
+		"a paper joins the list": {1, func(x *source.Table) {
+			x.Papers[1].IsOptional, x.Papers[2] = false, source.TableItem{Title: "Bản vẽ"}
+		},
+			"needs: [application, registration, supply_contract, shop_name, ban_ve];result_of", "premises"},
+		"the top": {2, func(x *source.Table) {
+			x.Fee, x.Codes, x.Unverified, x.Online = "50000", []string{"1.000001", ""}, nil, true
+		},
+			`fee: 50000;code: ["1.000001"];online: true`, "unverified:"},
+	} {
+		table := source.ReadTable(files[c.file], i18n.VI)
+		c.edit(table)
+		got := string(table.File(sortRole))
+		contains := func(part string) bool { return strings.Contains(got, part) }
+		m, _, faults := source.Procedure("", []byte(got), procedures.Load)
+		if m == nil || slices.ContainsFunc(strings.Split(c.lacks, ";"), contains) ||
+			slices.ContainsFunc(strings.Split(c.has, ";"), func(part string) bool { return !contains(part) }) {
+			t.Errorf("%s: %v\n%s", name, faults, got)
+		}
+	}
+}
+
+func TestTableSum(t *testing.T) {
+	for _, c := range []struct {
+		total, steps, sum string
+		order             int
+	}{
+		{"3 ngày làm việc", "0,5 ngày;04 giờ;2 ngày;Không tính thời gian;như bước 1;", "3 ngày làm việc", 0},
+		{"3 ngày", "1,5 ngày;1/4 ngày", "1,75 ngày", -1},
+		{"16 giờ làm việc", "2 working days;30 phút", "16,5 giờ làm việc", 1},
+		{"3 tháng", "90 ngày", "", 0},
+		{"3 ngày", "trong ngày;2 ngày", "", 0},
+	} {
+		table := source.Table{Total: c.total}
+		for within := range strings.SplitSeq(c.steps, ";") {
+			table.Steps = append(table.Steps, source.TableStep{Within: within})
+		}
+		if sum, order, ok := table.Sum(); sum.VI != c.sum || order != c.order || ok != (c.sum != "") {
+			t.Errorf("%s of %s: %v, %d, %v", c.steps, c.total, sum, order, ok)
+		}
+	}
+}
+
+// FuzzTable checks that whatever is typed into a table comes back as a table that shows it.
+func FuzzTable(f *testing.F) {
+	for i, file := range shortFiles(f) {
+		f.Add(file, []string{`a: "b" #c`, "no", "{[1, 2"}[i])
+	}
+	f.Fuzz(func(t *testing.T, file []byte, typed string) {
+		table := source.ReadTable(file, i18n.VI)
+		if table == nil || len(file)+len(typed) > 8000 {
+			return
+		}
+		table.Title, table.Total, table.Basis = typed, typed, []string{typed}
+		table.Steps = append(table.Steps, source.TableStep{Who: typed, Within: typed, Duty: "a"})
+		table.Papers = append(table.Papers, source.TableItem{Title: typed, IsOptional: true})
+		written := table.File(sortRole)
+		again := source.ReadTable(written, i18n.VI)
+		isPlain := strings.Trim(typed, "abcdefghijklmnopqrstuvwxyz0123456789:\"#{[,' ") == "" && strings.Join(strings.Fields(typed), " ") == typed
+		if again == nil || isPlain && again.Steps[len(again.Steps)-1].Within != typed && !strings.HasPrefix(typed, "as ") {
+			t.Fatalf("%q gives\n%s", typed, written)
+		}
+	})
+}
+
+func TestNextVersionKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
+	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
+	for want, published := range map[string][]byte{
+		"every-key 2 [application proposal] 1.200.000 đồng false": shortFiles(t)[0],
+		"long 5 [application]  true":                              []byte("procedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A}\nopen: {to: a}\n"),
+	} {
+		_, d, faults := source.Procedure("", source.NextVersion([]byte(draft), published), nil)
+		var papers []string
+		for _, p := range d.Documents {
+			papers = append(papers, p.Name)
+		}
+		if got := fmt.Sprintf("%s %d %v %s %v", d.Name, d.Version, papers, d.Fee.VI, d.Confidential); got != want || faults.ErrorCount() > 0 {
+			t.Errorf("got %s, want %s: %v", got, want, faults)
+		}
+	}
+}

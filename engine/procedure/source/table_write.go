@@ -1,0 +1,374 @@
+package source
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// File returns the file of a table that came from [ReadTable]. If no cell has changed, it is the
+// file that was read, byte for byte. Otherwise its other keys and its comments are kept, but not
+// its spacing.
+//
+// A changed text replaces both languages; "Việt | English" gives two. Whatever is removed also
+// leaves the keys that name it: back_to, not_by, needs and roles. A Who that is no role's title
+// becomes one. sort returns the template's role that its words mean, or ""; if that role is still
+// free it takes the title, and otherwise a role is added.
+func (t *Table) File(sort func(who string) (role string)) []byte {
+	r, root := parseYAML("", t.text)
+	notes := commentsOf(root, r.lines)
+	before := notes.file(root)
+
+	putText(root, "procedure", t.Name)
+	putAmount(root, "version", t.Version)
+	putText(root, "title", t.Title)
+	putAmount(root, "within", t.Total)
+	putAmount(root, "fee", t.Fee)
+	root.putFlag("online", t.Online)
+	putLines(root, "code", t.Codes, true)
+	legal := cmp.Or(root.get("legal"), &node{kind: mapNode})
+	putLines(legal, "basis", t.Basis, false)
+	putLines(legal, "unverified", t.Unverified, false)
+	root.putMap("legal", legal)
+	t.putSteps(root, sort)
+	t.putItems(root)
+
+	if after := notes.file(root); after != before {
+		return []byte(after)
+	}
+	return t.text
+}
+
+// tidy returns what was typed or pasted on one line, without what cannot be seen.
+func tidy(cell string) string {
+	visible := strings.Map(func(c rune) rune {
+		if isInvisible(c) && !unicode.IsSpace(c) {
+			return -1
+		}
+		return c
+	}, cell)
+	return norm.NFC.String(strings.Join(strings.Fields(visible), " "))
+}
+
+// says reports whether a cell shows a text, in either language.
+func says(cell string, text i18n.Text) bool {
+	return slices.Contains([]string{tidy(text.VI), tidy(text.EN), tidy(text.String())}, tidy(cell))
+}
+
+// putText sets a key to the text of a cell, and reports whether that changed it.
+func putText(n *node, key, cell string) bool {
+	if says(cell, wording(n.get(key))) {
+		return false
+	}
+	n.put(key, textOf(tidy(cell)))
+	return true
+}
+
+// putAmount is like putText, but writes digits as a number.
+func putAmount(n *node, key, cell string) {
+	if putText(n, key, cell) && isDecimal(tidy(cell)) {
+		n.get(key).kind = intNode
+	}
+}
+
+func putLines(n *node, key string, cells []string, flow bool) {
+	clean := func(list []string) (out []string) {
+		for _, s := range list {
+			if s = tidy(s); s != "" {
+				out = append(out, s)
+			}
+		}
+		return out
+	}
+	if lines := clean(cells); !slices.Equal(lines, clean(n.get(key).texts())) {
+		n.putList(key, lines, flow)
+	}
+}
+
+// putMap sets a key to a map, or removes the key if the map is empty.
+func (n *node) putMap(key string, m *node) {
+	if len(m.pairs) == 0 {
+		m = nil
+	}
+	n.put(key, m)
+}
+
+// take returns the entry of a map that has a name, and removes it. If there is none, it returns a
+// new entry without a name.
+func (n *node) take(name string) pair {
+	i := slices.IndexFunc(n.pairs, func(p pair) bool { return p.key.text == name })
+	if i < 0 {
+		return pair{&node{}, &node{kind: mapNode}}
+	}
+	p := n.pairs[i]
+	n.pairs = slices.Delete(n.pairs, i, i+1)
+	return p
+}
+
+func (t *Table) putSteps(root *node, sort func(string) string) {
+	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
+	steps, ownersBefore := &node{kind: mapNode, flow: old.flow}, ownersOf(old)
+	read, rows := slices.Clone(old.pairs), make([]pair, len(t.Steps))
+	taken := slices.Clone(read)
+	for i, s := range t.Steps {
+		if tidy(s.Who+s.Within+s.Duty) == "" {
+			continue
+		}
+		// A new step never gets the name of a removed one, because versions are compared by name.
+		if rows[i] = old.take(s.Name); rows[i].key.text == "" {
+			rows[i].key.text = freeName("step", len(taken)+1, (&node{pairs: taken}).hasKey)
+			taken = append(taken, rows[i])
+		}
+		steps.pairs = append(steps.pairs, rows[i])
+	}
+	for i, s := range t.Steps {
+		if rows[i].key == nil {
+			continue
+		}
+		step := rows[i].value
+		for j, other := range read {
+			if says(strings.ToLower(s.Within), asStep(j)) {
+				s.Within = "as " + other.key.text
+			}
+		}
+		putAmount(step, "within", s.Within)
+		duty, title := step.get("duty").String(), strings.TrimSuffix(step.get("title").String(), "…")
+		if putText(step, "duty", s.Duty) && strings.Contains(duty, title) { // the title was cut from the duty
+			step.put("title", nil)
+		}
+	}
+	t.putOwners(root, rows, sort)
+	for _, role := range ownersBefore {
+		if roles := root.get("roles"); roles != nil && !slices.Contains(ownersOf(steps), role) {
+			roles.put(role, nil)
+			root.putMap("roles", roles)
+		}
+	}
+	dropReferences(steps, old.pairs)
+	root.putMap("steps", steps)
+}
+
+func ownersOf(steps *node) (roles []string) {
+	for _, p := range steps.pairs {
+		roles = append(roles, p.value.get("owner").String())
+	}
+	return roles
+}
+
+// putOwners gives each row the role that its Who names. New titles come last, when it is known which
+// roles are free.
+func (t *Table) putOwners(root *node, rows []pair, sort func(string) string) {
+	used := map[string]bool{}
+	for _, mayAdd := range []bool{false, true} {
+		for i, s := range t.Steps {
+			if rows[i].key == nil {
+				continue
+			}
+			who := tidy(s.Who)
+			role := findRole(rolesOf(root), who, rows[i].value.get("owner").String())
+			if role == "" && who != "" {
+				if !mayAdd {
+					continue
+				}
+				roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
+				if role = sort(who); role == "" || used[role] && role != deskRole {
+					role = nameFor(who, "role", roles.hasKey)
+				}
+				roles.put(role, textOf(who))
+				root.put("roles", roles)
+			}
+			used[role] = true
+			putText(rows[i].value, "owner", role)
+		}
+	}
+}
+
+// findRole returns the role with a title or a name, or "". Of several it prefers the present one.
+func findRole(roles []procedure.Named, who, present string) (name string) {
+	if who == present {
+		return present
+	}
+	for _, r := range slices.Backward(roles) {
+		if who != "" && (says(who, r.Title) || strings.EqualFold(who, r.Title.VI) || who == r.Name) {
+			if name = r.Name; name == present {
+				break
+			}
+		}
+	}
+	return name
+}
+
+// dropReferences removes the returns to steps that are no longer earlier, and the removed steps from not_by.
+func dropReferences(steps *node, removed []pair) {
+	for i, p := range steps.pairs {
+		to := p.value.get("back_to").String()
+		if (&node{pairs: slices.Concat(removed, steps.pairs[i+1:])}).hasKey(to) {
+			p.value.put("back_to", nil)
+			p.value.put("back_at_most", nil)
+		}
+		p.value.putList("not_by", slices.DeleteFunc(p.value.get("not_by").texts(), func(event string) bool {
+			return slices.ContainsFunc(removed, func(r pair) bool {
+				return event == cmp.Or(r.value.get("event").String(), r.key.text) || event == r.key.text+"_done"
+			})
+		}), true)
+	}
+}
+
+// putItems writes the papers and fields, and whether each is needed.
+func (t *Table) putItems(root *node) {
+	isTaken := func(names ...string) bool {
+		return root.get("documents").get(names[0]) != nil || root.get("data").get(names[0]) != nil
+	}
+	var all []string             // in the order of the file
+	needs := map[string]string{} // how each that is new or changed is now needed; "" if it was removed
+	for _, section := range []struct {
+		key, noun string
+		items     []TableItem
+	}{{"documents", "paper", t.Papers}, {"data", "field", t.Fields}} {
+		before := t.items(root, section.key)
+		m := cmp.Or(root.get(section.key), &node{kind: mapNode})
+		root.put(section.key, m)
+		var kept []string
+		for _, x := range section.items {
+			if tidy(x.Title) == "" {
+				continue
+			}
+			i := slices.IndexFunc(before, func(b TableItem) bool { return b.Name == x.Name })
+			if i < 0 {
+				x.Name = nameFor(x.Title, section.noun, isTaken)
+			}
+			if i < 0 || before[i].IsOptional != x.IsOptional {
+				needs[x.Name] = x.Name + strings.Repeat("?", int(oneIf(x.IsOptional)))
+			}
+			putItem(m, x, section.key == "data")
+			kept = append(kept, x.Name)
+		}
+		for _, b := range before {
+			if !slices.Contains(kept, b.Name) {
+				m.put(b.Name, nil)
+				needs[b.Name] = ""
+			}
+		}
+		root.putMap(section.key, m)
+		all = append(all, kept...)
+	}
+	putNeeds(root, all, needs)
+}
+
+func putItem(section *node, x TableItem, isField bool) {
+	if isField && section.get(x.Name) == nil {
+		section.put(x.Name, &node{kind: mapNode, flow: true})
+	}
+	entry := section.get(x.Name)
+	switch {
+	case entry == nil || entry.kind != mapNode:
+		putText(section, x.Name, x.Title)
+	case entry.get("title") != nil || x.Title != x.Name:
+		putText(entry, "title", x.Title)
+	}
+	if isField {
+		putText(entry, "type", x.Type)
+		entry.putFlag("personal", x.IsPersonal)
+	}
+}
+
+// putNeeds applies changes, by name, to every list of needs. What no list names is needed at the
+// opening, whose list is written only if its default will not do.
+func putNeeds(root *node, all []string, changes map[string]string) {
+	isListed, hasList := map[string]bool{}, root.hasKey("needs")
+	for _, n := range needers(root) {
+		var list []string
+		for _, need := range n.get("needs").texts() {
+			name := strings.TrimSuffix(need, "?")
+			if changed, ok := changes[name]; ok {
+				need = changed
+			}
+			if isListed[name] = true; need != "" {
+				list = append(list, need)
+			}
+		}
+		n.putList("needs", list, true)
+	}
+	opening := root.get("needs").texts()
+	for _, name := range all {
+		if need, isChanged := changes[name]; !isListed[name] && (isChanged || !hasList) {
+			opening = append(opening, cmp.Or(need, name))
+		}
+	}
+	if hasList || slices.ContainsFunc(opening, func(need string) bool { return strings.HasSuffix(need, "?") }) {
+		root.putList("needs", opening, true)
+	}
+}
+
+// nameFor makes a name of the first words of a title, or else of the noun. It has at least two parts,
+// which no reserved word has.
+func nameFor(title, noun string, isTaken func(...string) bool) string {
+	var parts []string
+	vi, _, _ := strings.Cut(title, "|")
+	for word := range strings.FieldsSeq(vi) {
+		word = i18n.Fold(word)
+		if len(parts) < 5 && len(word) < 10 && strings.Trim(word, "abcdefghijklmnopqrstuvwxyz") == "" && word != "" {
+			parts = append(parts, word)
+		}
+	}
+	if name := strings.Join(parts, "_"); len(parts) > 1 && !isTaken(name) {
+		return name
+	}
+	return freeName(cmp.Or(strings.Join(parts, "_"), noun), 1, isTaken)
+}
+
+// freeName returns the stem with the first number from n on that is not taken.
+func freeName(stem string, n int, isTaken func(...string) bool) string {
+	for isTaken(fmt.Sprint(stem, "_", n)) {
+		n++
+	}
+	return fmt.Sprint(stem, "_", n)
+}
+
+// NextVersion makes a draft in the short form the next version of a published file. The draft gets
+// its name and the next number, and what an annex does not say: its fee, its secrecy and, if that file is
+// short too, its filing online and the papers and fields of its opening. If either file cannot be
+// read, the draft is returned as it is.
+func NextVersion(draft, published []byte) []byte {
+	r, root := parseYAML("", draft)
+	_, old := parseYAML("", published)
+	if root == nil || old == nil || !fitsTable(root) {
+		return draft
+	}
+	notes, keys := commentsOf(root, r.lines), []string{"fee", "confidential"}
+	version, _ := strconv.Atoi(old.get("version").String()) // a published file has one
+	root.put("procedure", old.get("procedure"))
+	putAmount(root, "version", strconv.Itoa(version+1))
+	if fitsTable(old) {
+		keys = append(keys, "online", "documents", "data", "needs")
+		dropNeedsOfSteps(old)
+	}
+	for _, key := range keys {
+		root.put(key, cmp.Or(root.get(key), old.get(key)))
+	}
+	return []byte(notes.file(root))
+}
+
+// dropNeedsOfSteps removes the papers and fields that only steps need.
+func dropNeedsOfSteps(root *node) {
+	atOpening := root.get("needs").texts()
+	for _, step := range root.get("steps").entries() {
+		for _, need := range step.value.get("needs").texts() {
+			name := strings.TrimSuffix(need, "?")
+			for _, section := range []string{"documents", "data"} {
+				if m := root.get(section); m != nil && !slices.Contains(atOpening, name) && !slices.Contains(atOpening, name+"?") {
+					m.put(name, nil)
+					root.putMap(section, m)
+				}
+			}
+		}
+	}
+}
