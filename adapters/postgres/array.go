@@ -1,9 +1,13 @@
 package postgres
 
 import (
+	"database/sql/driver"
 	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"math"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -26,7 +30,7 @@ type array struct {
 const headerSize = 5 * 4
 
 // bytes returns the encoded array.
-func (a *array) bytes() []byte {
+func (a *array) bytes() encodedArray {
 	if a.body == nil {
 		a.body = make([]byte, headerSize)
 	}
@@ -34,6 +38,50 @@ func (a *array) bytes() []byte {
 		binary.BigEndian.PutUint32(a.body[4*i:], v)
 	}
 	return a.body
+}
+
+// encodedArray is an array as the argument of a statement.
+type encodedArray []byte
+
+// Value implements [driver.Valuer].
+func (a encodedArray) Value() (driver.Value, error) { return []byte(a), nil }
+
+// text returns the array in the text format, for a connection that cannot send the binary one.
+func (a encodedArray) text() string {
+	elem, literal := oid.Oid(binary.BigEndian.Uint32(a[8:])), []byte{'{'}
+	for rest := a[headerSize:]; len(rest) > 0; {
+		n := int32(binary.BigEndian.Uint32(rest))
+		if rest = rest[4:]; len(literal) > 1 {
+			literal = append(literal, ',')
+		}
+		if n < 0 {
+			literal = append(literal, "NULL"...)
+			continue
+		}
+		literal, rest = fmt.Appendf(literal, `"%s"`, escapeElement.Replace(elementText(elem, rest[:n]))), rest[n:]
+	}
+	return string(append(literal, '}'))
+}
+
+var escapeElement = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
+func elementText(elem oid.Oid, b []byte) string {
+	switch elem {
+	case oid.T_bool:
+		return strconv.FormatBool(b[0] == 1)
+	case oid.T_bytea:
+		return `\x` + hex.EncodeToString(b)
+	case oid.T_uuid:
+		return hex.EncodeToString(b)
+	case oid.T_int8:
+		return strconv.FormatInt(int64(binary.BigEndian.Uint64(b)), 10)
+	case oid.T_timestamptz:
+		if micros := int64(binary.BigEndian.Uint64(b)); micros != math.MinInt64 {
+			return time.UnixMicro(micros + epoch).UTC().Format(time.RFC3339Nano)
+		}
+		return "-infinity"
+	}
+	return string(b)
 }
 
 func (a *array) beginElement(n int) {

@@ -51,7 +51,7 @@ func prepareCitus(ctx context.Context, c Config, db *sqlx.DB, owner, created boo
 // distribute spreads the tables of districts over the workers, with their rows, and lets Citus send
 // each function's calls to the worker of its district. Citus allows no transaction that does both.
 func distribute(ctx context.Context, c Config) error {
-	conn, err := newConnector(c.URL, distributionTimeout, "")
+	conn, err := c.connector(distributionTimeout)
 	if err != nil {
 		return err
 	}

@@ -38,10 +38,19 @@ const (
 // if the statement had not been sent, so database/sql executes it a second time. And it waits for
 // ever on a network that drops packets.
 type connector struct {
-	inner *pq.Connector
+	inner driver.Connector
 	setup string // sent once on every new connection
 	// check, if not nil, vets each new connection.
 	check func(ctx context.Context, c driver.QueryerContext) error
+}
+
+// connector returns a connector for the pool or the URL of a configuration. timeout is as for
+// newConnector, and applies only to a URL.
+func (c Config) connector(timeout time.Duration) (*connector, error) {
+	if c.DB != nil {
+		return &connector{inner: lender{c.DB}}, c.checkPool()
+	}
+	return newConnector(c.URL, timeout, "")
 }
 
 // newConnector returns a connector whose reads time out after timeout.

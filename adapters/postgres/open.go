@@ -34,11 +34,16 @@ const (
 	Migrate
 )
 
-// Config says which database to open and how. Only URL is required.
+// Config says which database to open and how. It needs either URL or DB.
 type Config struct {
 	// URL begins with postgres://, and names the owner or a member of the application role. See the
 	// package comment.
-	URL  string
+	URL string
+	// DB is a program's own pool, opened with lib/pq for such a role, which allows at least four
+	// connections. The store takes up to Conns of them, by default at most half, and closes each when
+	// it is done, so that none of its settings reach the program. It does not close the pool, and
+	// shares no transaction with it. A URL is faster, and also notices a network that has gone silent.
+	DB   *sql.DB
 	Mode Mode
 	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database
 	// already has districts on a real clock. A database keeps its virtual clock even if this is
@@ -57,6 +62,9 @@ type Config struct {
 func (c Config) withDefaults() Config {
 	if c.Conns <= 0 {
 		c.Conns = 16
+		if c.DB != nil && c.DB.Stats().MaxOpenConnections > 0 {
+			c.Conns = min(c.Conns, c.DB.Stats().MaxOpenConnections/2)
+		}
 	}
 	if c.Now == nil {
 		c.Now = time.Now
@@ -150,7 +158,7 @@ func createSchema(ctx context.Context, c Config, db *sqlx.DB) error {
 }
 
 func open(ctx context.Context, c Config) (_ *Store, err error) {
-	conn, err := newConnector(c.URL, readTimeout, "")
+	conn, err := c.connector(readTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -304,7 +312,7 @@ func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bo
 
 // migrate applies the pending migrations. A lock lets only one node do so at a time.
 func migrate(ctx context.Context, c Config) error {
-	conn, err := newConnector(c.URL, migrationTimeout, "") // a migration may be silent for long
+	conn, err := c.connector(migrationTimeout) // a migration may be silent for long
 	if err != nil {
 		return err
 	}

@@ -71,11 +71,11 @@ type share struct {
 // districtIDs is a parameter that lists districts. The engine names only those of one host together.
 type districtIDs struct {
 	first   int64
-	encoded []byte
+	encoded encodedArray
 }
 
 // Value implements [driver.Valuer].
-func (d districtIDs) Value() (driver.Value, error) { return d.encoded, nil }
+func (d districtIDs) Value() (driver.Value, error) { return d.encoded.Value() }
 
 // place records the directory of a Citus cluster.
 func (s *shares) place(all []store.Listing) {

@@ -113,7 +113,7 @@ func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if err := store.CheckLimit(q.Limit); err != nil {
 		return nil, err
 	}
-	statement, args := sqlCases, []any{DistrictID(q.District), q.After[:], q.Limit, int(q.Status)}
+	statement, args := sqlCases, []any{DistrictID(q.District), UUID(q.After), q.Limit, int(q.Status)}
 	if q.Unit != "" {
 		statement, args = sqlCasesOfUnit, append(args, q.Unit)
 	}
@@ -146,7 +146,7 @@ func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, 
 		return nil, after, false, err
 	}
 	var rows, passed []SweptRow
-	if err := r.db.Select(ctx, &rows, sqlDue, DistrictID(district), r.db.Instant(after.At), after.Case[:], r.db.Instant(now), limit); err != nil {
+	if err := r.db.Select(ctx, &rows, sqlDue, DistrictID(district), r.db.Instant(after.At), UUID(after.Case), r.db.Instant(now), limit); err != nil {
 		return nil, after, false, err
 	}
 	for i := range rows {
@@ -173,7 +173,7 @@ func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, 
 
 // Followers implements [store.Cases].
 func (r *Reader) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
-	return r.caseIDs(ctx, district, sqlFollowers, id[:])
+	return r.caseIDs(ctx, district, sqlFollowers, UUID(id))
 }
 
 // CaseByNumber implements [store.Cases].
@@ -212,7 +212,7 @@ func (r *Reader) caseIDs(ctx context.Context, district, statement string, args .
 // Journal implements [store.Cases].
 func (r *Reader) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
-		return r.db.Select(ctx, rows, sqlJournal, DistrictID(district), id[:], last.Seq, PageSize)
+		return r.db.Select(ctx, rows, sqlJournal, DistrictID(district), UUID(id), last.Seq, PageSize)
 	})
 }
 
@@ -258,7 +258,7 @@ func pages[R, T any](district string, last T, value func(*R, string) (T, error),
 // Command implements [store.Cases].
 func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	var e JournalRow
-	if err := r.db.Get(ctx, &e, SQLCommand, DistrictID(district), command[:]); err != nil {
+	if err := r.db.Get(ctx, &e, SQLCommand, DistrictID(district), UUID(command)); err != nil {
 		return store.Record{}, fmt.Errorf("command %s in district %q: %w", command, district, err)
 	}
 	return e.Record(district)
@@ -293,7 +293,7 @@ func (r *Reader) Cursors(ctx context.Context, districts ...string) (map[string]m
 
 // Private implements [store.PrivateValues].
 func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) (values []store.PrivateValue, err error) {
-	if err := r.db.Select(ctx, &values, sqlPrivate, DistrictID(district), id[:]); err != nil {
+	if err := r.db.Select(ctx, &values, sqlPrivate, DistrictID(district), UUID(id)); err != nil {
 		return nil, err
 	}
 	return values, nil

@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"crypto/sha256"
+	"database/sql/driver"
 	"encoding/binary"
 	"encoding/hex"
 	"time"
@@ -41,6 +42,12 @@ func (id *ID) Scan(value any) error {
 	id.Invalid = err != nil || id.UUID == uuid.Nil
 	return nil
 }
+
+// UUID is an id as the argument of a statement.
+type UUID uuid.UUID
+
+// Value implements [driver.Valuer]. It returns the 16 bytes.
+func (id UUID) Value() (driver.Value, error) { return id[:], nil }
 
 // Instant scans a timestamp, or microseconds since 1970; NULL becomes the zero time. As with [ID],
 // a bad value such as infinity sets Invalid.

@@ -79,7 +79,7 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 		late = r.db.Instant(q.Late)
 	}
 	args := []any{
-		DistrictID(q.District), r.db.Instant(after.At), after.Case[:], q.Limit,
+		DistrictID(q.District), r.db.Instant(after.At), UUID(after.Case), q.Limit,
 		q.Officer, int(q.Status), q.Unit, q.Procedure, q.State, q.Outcome, late,
 	}
 	for _, by := range []store.Order{store.ByDue, store.ByOpening, store.ByChange} {
