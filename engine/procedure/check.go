@@ -243,7 +243,7 @@ func (c *compiler) checkEventTitles() {
 // The functions below report a name that is not declared (C03).
 
 func (c *compiler) checkStateName(path, name string) {
-	if c.def.state(name) == nil {
+	if c.def.State(name) == nil {
 		c.fault("C03 state", path, name)
 	}
 }

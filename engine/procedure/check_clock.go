@@ -227,7 +227,7 @@ func (w *pathSearch) lengthOf(l Limit) int64 {
 // stated wait, and for a state that shares a limit which is counted elsewhere.
 func (w *pathSearch) stateLimit(s int) (most Limit) {
 	state := w.g.states[s]
-	if slices.Contains(w.clock.PausedIn, state.Name) || w.def.state(state.Name).Within.As != "" {
+	if slices.Contains(w.clock.PausedIn, state.Name) || w.def.State(state.Name).Within.As != "" {
 		return most
 	}
 	for _, l := range w.compatibleLimits(state.Within.Limits) {
@@ -406,7 +406,7 @@ func (c *compiler) checkClocks() {
 		c.checkSet(path+".stops", k.Stops, c.checkStateName)
 		c.checkSet(path+".paused_in", k.PausedIn, func(at, name string) {
 			c.checkStateName(at, name)
-			if s := c.def.state(name); k.Within.hasUntil() || s != nil && s.WaitsFor == "" {
+			if s := c.def.State(name); k.Within.hasUntil() || s != nil && s.WaitsFor == "" {
 				c.fault("C25", at, name)
 			}
 		})

@@ -229,7 +229,7 @@ func (c *compiler) checkParentMoves(s *State) {
 			continue
 		}
 		n++
-		to := c.def.state(m.Branches[0].To)
+		to := c.def.State(m.Branches[0].To)
 		final := to != nil && to.Outcome != ""
 		if n > 1 || len(m.Branches) > 1 || !final || len(m.Needs)+len(m.NotBy)+m.AtMost > 0 || m.When != nil {
 			c.fault("C32", m.path)

@@ -92,6 +92,11 @@ type AllowanceDef struct {
 	As string
 }
 
+// Within returns the allowance of n units, such as 5 working days.
+func Within(n int64, unit calendar.Unit) AllowanceDef {
+	return AllowanceDef{Limits: []LimitDef{{Limit: Limit{Limit: calendar.Limit{N: n, Unit: unit}}}}}
+}
+
 // LimitDef is one item of within. When is the source of its guard, or "".
 type LimitDef struct {
 	When  string
@@ -183,7 +188,8 @@ func (d *Definition) moves() iter.Seq2[string, *MoveDef] {
 	}
 }
 
-func (d *Definition) state(name string) *StateDef {
+// State returns the state with a name, or nil. Changing it changes the definition.
+func (d *Definition) State(name string) *StateDef {
 	return find(d.States, func(s StateDef) bool { return s.Name == name })
 }
 

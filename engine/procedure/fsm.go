@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/looplab/fsm"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // initialState is the FSM's state before a case is opened. It is not a valid state name.
@@ -40,6 +41,33 @@ func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 // events e, e/2, e/3 and so on, without those that refuse. A stay is a self-transition. There
 // are no callbacks: guards, clocks and effects are data that package casefile evaluates.
 func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
+
+// FromEvents begins a definition from the events of a looplab/fsm machine. The opening leads to
+// initial, each event becomes a move of its sources, and a state that no event leaves is final, with
+// the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis
+// and roles; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
+func FromEvents(initial string, events fsm.Events) *Definition {
+	d := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.Text{VI: "Tiếp nhận", EN: "Receive"}, To: initial}}
+	state := func(name string) *StateDef {
+		if d.State(name) == nil {
+			d.States = append(d.States, StateDef{Name: name, Title: i18n.Verbatim(name), Outcome: Done})
+		}
+		return d.State(name)
+	}
+	state(initial)
+	for _, e := range events {
+		for _, from := range e.Src {
+			move := MoveDef{Event: e.Name, Title: i18n.Verbatim(e.Name)}
+			if e.Dst != from {
+				move.To = e.Dst
+			}
+			s := state(from)
+			s.Moves, s.Outcome = append(s.Moves, move), ""
+		}
+		state(e.Dst)
+	}
+	return d
+}
 
 // eventName returns the FSM's name for a branch of an event.
 func eventName(event string, branch int) string {

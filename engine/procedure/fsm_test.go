@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/looplab/fsm"
+	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
 )
 
@@ -152,5 +153,27 @@ func TestLookUpDoesNotAllocate(t *testing.T) {
 	})
 	if n != 0 {
 		t.Errorf("%v allocations", n)
+	}
+}
+
+func TestADefinitionBeginsFromEvents(t *testing.T) {
+	d := FromEvents("check", fsm.Events{
+		{Name: "approve", Src: []string{"check"}, Dst: "granted"},
+		{Name: "visit", Src: []string{"check"}, Dst: "check"},
+	})
+	if m, faults := Compile(d, nil); m != nil || len(faults) == 0 {
+		t.Fatal("it compiles without holders and limits")
+	}
+	d.Name, d.Title, d.Legal.Basis, d.Roles = "permit", t2("Permit"), []string{"An act"}, []Named{{"clerk", t2("Clerk")}}
+	s := d.State("check")
+	d.Open.By, s.Owner, s.Duty, s.Within = []string{"clerk"}, "clerk", t2("Check"), Within(5, calendar.WorkingDay)
+	m, faults := Compile(d, nil)
+	if m == nil {
+		t.Fatal(faults)
+	}
+	for event, want := range map[string]string{"approve": "granted", "visit": ""} {
+		if to, ok := m.Next("check", event, 0); !ok || to != want {
+			t.Errorf("%s leads to %q", event, to)
+		}
 	}
 }

@@ -11,7 +11,8 @@ import (
 )
 
 // Format writes a definition without errors as a file in the long form, which compiles to the
-// same machine. The comments of the file that it was read from are lost.
+// same machine. The comments of the file that it was read from are lost. If the definition has
+// errors, so has the file.
 func Format(d *procedure.Definition) []byte {
 	var top form
 	top.set("language", number(d.Language))
@@ -47,7 +48,9 @@ func Format(d *procedure.Definition) []byte {
 	top.nest("documents", documents)
 	top.nest("data", data)
 	top.nest("clocks", clocks)
-	top.set("open", formatMove(*d.Open))
+	if d.Open != nil {
+		top.set("open", formatMove(*d.Open))
+	}
 	top.nest("everywhere", formatMoves(d.Everywhere))
 	if p := d.LoopPolicy; p != nil {
 		top.set("loop_policy", form{"at_most: " + number(p.AtMost), "refuse: " + phrase(p.Refuse)}.flow())

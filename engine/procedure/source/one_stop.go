@@ -154,7 +154,7 @@ func (s *shortForm) addOpening() {
 	}
 	d.Open = &procedure.MoveDef{Title: i18n.Text{VI: "Nộp hồ sơ", EN: "File"}, By: deskOrApplicant, Needs: s.needs, To: arrivedState}
 	d.States = append(d.States, procedure.StateDef{
-		Name: arrivedState, NationalStatus: 1, Owner: deskRole, Within: counted(8*60, calendar.WorkingMinute),
+		Name: arrivedState, NationalStatus: 1, Owner: deskRole, Within: procedure.Within(8*60, calendar.WorkingMinute),
 		Duty: i18n.Text{VI: "Kiểm tra, tiếp nhận hoặc nêu lý do không tiếp nhận", EN: "Check it, receive it or say why not"},
 		Moves: []procedure.MoveDef{
 			{Event: "accept", Title: i18n.Text{VI: "Tiếp nhận", EN: "Accept"}, Issues: receipt, To: first},
@@ -162,10 +162,6 @@ func (s *shortForm) addOpening() {
 				Issues: []procedure.IssuedDocument{procedure.Refusal}, To: "declined"},
 		},
 	})
-}
-
-func counted(n int64, unit calendar.Unit) procedure.AllowanceDef {
-	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: procedure.Limit{Limit: calendar.Limit{N: n, Unit: unit}}}}}
 }
 
 // addSteps makes a state of each step.
@@ -241,7 +237,7 @@ func (s *shortForm) addEndings(last step, examiner string) {
 	}
 	d.States = append(d.States,
 		procedure.StateDef{
-			Name: supplementState, NationalStatus: 5, Owner: deskRole, WaitsFor: procedure.WaitsForApplicant, Within: counted(30, calendar.Day),
+			Name: supplementState, NationalStatus: 5, Owner: deskRole, WaitsFor: procedure.WaitsForApplicant, Within: procedure.Within(30, calendar.Day),
 			Duty: i18n.Text{VI: "Theo dõi việc bổ sung hồ sơ", EN: "Follow up what is missing"},
 			Moves: []procedure.MoveDef{
 				{Event: "supplied", Title: i18n.Text{VI: "Đã bổ sung", EN: "Supplied"}, By: deskOrApplicant, Needs: papers,
