@@ -147,7 +147,9 @@ type Command struct {
 	// their cases are found. For Extend it is the clock, "visit" for the limit of the step.
 	Field string
 	// Amounts says how much an extension adds, such as "5 working days", by clock ("visit"
-	// for the visit). The default is the most that the procedure allows.
+	// for the visit). The default is the most that the procedure allows. A date, such as
+	// "2026-04-30", stands for the amount that makes it the last day; if there is none, the
+	// refusal names the nearest date that is possible.
 	Amounts map[string]string
 	// At is the instant of the decision; zero means now. Only a store with a virtual clock
 	// accepts another value.

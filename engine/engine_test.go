@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,6 +193,28 @@ func TestExtend(t *testing.T) {
 	if a, err := extend("legal", "2 working days"); err != nil || !a.Replayed {
 		t.Errorf("again, from another state: %+v, %v", a, err)
 	}
+}
+
+func TestExtendToADate(t *testing.T) {
+	c := virtualCity(t)
+	id := c.open("").Case // due on Monday 9 March; three working days may be added
+	for date, nearest := range map[string]string{"2026-03-09": "2026-03-10", "2026-01-01": "2026-03-10", "2026-03-13": "2026-03-12"} {
+		if _, err := c.Do(t.Context(), id, extension("legal", date)); refusal(err) != "clock" || !strings.Contains(err.Error(), "is "+nearest) {
+			t.Errorf("to %s: %v", date, err)
+		}
+	}
+	if _, err := c.Do(t.Context(), id, extension("legal", "11/3/2026")); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("a program writes the day first: %v", err)
+	}
+	typed := extension("legal", "11/3/2026")
+	typed.Typed = true
+	r, err := c.Do(t.Context(), id, typed)
+	must(t, err)
+	want := time.Date(2026, 3, 11, 10, 0, 0, 0, time.UTC)
+	if due := c.caseOf("ward", id).Clocks[0].Due; !due.Equal(want) || r.Entry.TimerChanges[0].Added.N != 2 {
+		t.Errorf("due %s after %+v", due, r.Entry.TimerChanges)
+	}
+	c.checkAudit()
 }
 
 func TestAnInstantNeedsAVirtualClock(t *testing.T) {

@@ -83,7 +83,7 @@ func caseForwardCmd(a *app) *cobra.Command {
 }
 
 func caseExtendCmd(a *app) *cobra.Command {
-	var add string
+	var add, to string
 	f := newCommandFlags(engine.Extend)
 	c := &cobra.Command{
 		Use:     "extend CASE CLOCK",
@@ -91,13 +91,17 @@ func caseExtendCmd(a *app) *cobra.Command {
 		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --set reason="Cần xác minh"`,
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if f.Field = args[1]; add != "" {
-				f.Amounts = map[string]string{f.Field: add}
+			if add != "" && to != "" {
+				return cli.BadInput("chỉ dùng một trong --add và --to", "use either --add or --to")
+			}
+			if f.Field = args[1]; add+to != "" {
+				f.Amounts = map[string]string{f.Field: add + to}
 			}
 			return f.do(ctx, s, args)
 		}),
 	}
 	f.add(a, c)
 	a.Flags(c).Add(&add, "--add DURATION", `thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `Extend by this much, such as "5 working days" (default: the most allowed)`)
+	a.Flags(c).Add(&to, "--to DATE", "gia hạn đến hết ngày này", "Extend to this date, which becomes the last day")
 	return c
 }

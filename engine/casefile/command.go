@@ -126,6 +126,9 @@ type Input struct {
 type Amount struct {
 	Clock string // or procedure.VisitClock
 	Limit calendar.Limit
+	// Until, if set, replaces Limit: the amount is the most with which the clock is due on that date.
+	// The entry records the amount.
+	Until calendar.Date
 }
 
 // ChildUnit names the unit that first holds a child case.
@@ -193,7 +196,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	}
 	for i := range e.TimerChanges {
 		if change := &e.TimerChanges[i]; change.Kind == TimerExtend {
-			cmd.Amounts = append(cmd.Amounts, Amount{change.Timer, change.Added})
+			cmd.Amounts = append(cmd.Amounts, Amount{Clock: change.Timer, Limit: change.Added})
 		}
 	}
 	for i := range e.ChildRequests {

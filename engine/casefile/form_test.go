@@ -144,7 +144,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 			r.Fatalf("%s: %v", f.Name, err)
 		}
 		l.N = rapid.Int64Range(min(1, l.N), l.N).Draw(r, f.Name)
-		cmd.Amounts = append(cmd.Amounts, Amount{f.Name, l})
+		cmd.Amounts = append(cmd.Amounts, Amount{Clock: f.Name, Limit: l})
 	case UnitField:
 		cmd.Unit = text
 	case ChildUnitField:

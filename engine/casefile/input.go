@@ -269,6 +269,9 @@ func (d *decider) checkFutureDates(e *Entry) error {
 func (d *decider) checkAmounts(mv *procedure.Move) error {
 	for _, a := range d.cmd.Amounts {
 		x := findExtension(mv, a.Clock)
+		if x != nil && a.Until != 0 {
+			continue // see amountUntil
+		}
 		if x == nil || a.Limit.Check() != nil || a.Limit.CutOff != 0 ||
 			a.Limit.Unit.Kind() != x.Limit.Unit.Kind() || a.Limit.N > x.Limit.N {
 			return d.refuse(CodeClock, textBadAmount(d.titleOf(a.Clock), x), a.Clock)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -207,6 +208,16 @@ func textBadAmount(clock i18n.Text, x *procedure.Extension) i18n.Text {
 	}
 	t := x.Limit.Text()
 	return i18n.Textf("«%s» chỉ được gia hạn nhiều nhất %s", "«%s» may be extended by at most %s", clock, t)
+}
+
+func textBadDate(clock i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
+	return i18n.Textf("«%s» không gia hạn được đến %s; ngày gần nhất có thể là %s (thêm nhiều nhất %s)",
+		"«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", clock, asked, nearest, x.Limit.Text())
+}
+
+func textNoDueToExtend(clock i18n.Text) i18n.Text {
+	return i18n.Textf("«%s» đang tạm dừng hoặc vượt quá lịch nên chưa có ngày đến hạn; nêu thời gian thêm thay vì ngày",
+		"«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", clock)
 }
 
 func textClockInactive(clock i18n.Text) i18n.Text {

@@ -3,8 +3,10 @@ package casefile
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -130,16 +132,21 @@ func (d *decider) addTimerChange(e *Entry, t *Timer, change TimerChange, state s
 
 // extendTimers raises the limits that the move extends. They are counted from the same
 // start with the same pauses, no matter when the extension is granted.
-func (d *decider) extendTimers(e *Entry) error {
+func (d *decider) extendTimers(e *Entry) (err error) {
 	for i := range d.plan.move.Extends {
 		x := &d.plan.move.Extends[i]
-		added := x.Limit.Limit
+		added, t := x.Limit.Limit, d.draftTimer(e, x.Clock)
 		for _, a := range d.cmd.Amounts {
-			if a.Clock == x.Clock {
+			switch {
+			case a.Clock != x.Clock:
+			case a.Until == 0:
 				added = a.Limit
+			default:
+				if added, err = d.amountUntil(t, x, a.Until); err != nil {
+					return err
+				}
 			}
 		}
-		t := d.draftTimer(e, x.Clock)
 		change := TimerChange{Kind: TimerExtend, Added: added, OldDue: t.Due}
 		t.Limit.N = max(t.Limit.N, 1) + max(added.N, 1)
 		change.Limit = t.Limit
@@ -149,6 +156,31 @@ func (d *decider) extendTimers(e *Entry) error {
 		e.TimerChanges[len(e.TimerChanges)-1].setDueAhead(e)
 	}
 	return nil
+}
+
+// amountUntil returns the largest amount, within what an extension allows, with which a timer is due
+// on a date. If there is none it refuses, and names the nearest date that is possible.
+func (d *decider) amountUntil(t *Timer, x *procedure.Extension, until calendar.Date) (added calendar.Limit, err error) {
+	lastDay := func(n int) calendar.Date { // 0 while the timer is paused, or beyond the calendar
+		l := t.Limit
+		l.N = max(l.N, 1) + int64(n)
+		due, dueErr := d.limitDue(l, t.Started, t.Pauses)
+		if err = cmp.Or(err, dueErr); due.IsZero() {
+			return 0
+		}
+		return d.cal.DateOf(due.Add(-calendar.Tick)) // midnight belongs to the day it ends
+	}
+	n := sort.Search(int(max(x.Limit.N, 1)), func(i int) bool { day := lastDay(i + 1); return day == 0 || day > until })
+	switch nearest := lastDay(max(n, 1)); {
+	case err != nil:
+		return added, err
+	case nearest == 0:
+		return added, d.refuse(CodeClock, textNoDueToExtend(d.titleOf(x.Clock)), x.Clock)
+	case nearest != until:
+		return added, d.refuse(CodeClock, textBadDate(d.titleOf(x.Clock), x, until, nearest), x.Clock)
+	}
+	added = calendar.Limit{N: int64(n), Unit: x.Limit.Unit}
+	return added, nil
 }
 
 func (tc *TimerChange) setDueAhead(e *Entry) { tc.DueAhead = tc.Due.After(e.At) }
