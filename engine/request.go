@@ -72,7 +72,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	case c.client.isOperator:
 		r.id = node.ParseID(cmd.ID)
 	default:
-		r.id = node.ParseID(who.District + "/" + who.key() + "/" + cmd.ID)
+		r.id = node.ParseID(who.District + "/" + node.Segment(who.key()) + "/" + cmd.ID)
 	}
 	return r, err
 }

@@ -71,7 +71,7 @@ func (c *call) updatePassword(in *struct {
 
 func (c *call) createInvitation(in *struct {
 	Body struct {
-		Officer  string `json:"officer" minLength:"1" maxLength:"64" doc:"The id of the officer" example:"binh"`
+		Officer  string `json:"officer" minLength:"1" maxLength:"128" doc:"The id of the officer" example:"binh"`
 		District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
 	}
 }) (doc view.Invitation, err error) {

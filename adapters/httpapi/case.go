@@ -68,7 +68,7 @@ type ListParams struct {
 	State        string `query:"state" maxLength:"64" doc:"Only cases in this state"`
 	Outcome      string `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
 	Unit         string `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
-	Officer      string `query:"officer" maxLength:"64" doc:"Only cases claimed by this officer"`
+	Officer      string `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
 	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date" doc:"Only cases waiting for this"`
 	Open         bool   `query:"open" doc:"Only open cases"`
 	Ended        bool   `query:"ended" doc:"Only ended cases"`
@@ -128,7 +128,7 @@ func (c *call) searchCases(in *struct {
 
 func (c *call) listWork(in *struct {
 	ListParams
-	As string `query:"as" maxLength:"64" doc:"The officer whose work to list; defaults to the caller"`
+	As string `query:"as" maxLength:"128" doc:"The officer whose work to list; defaults to the caller"`
 }) (doc view.Cases, err error) {
 	return c.queryCases(&in.ListParams, engine.Query{Mine: cmp.Or(in.As, c.caller.Officer)})
 }

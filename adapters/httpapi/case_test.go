@@ -3,8 +3,10 @@ package httpapi_test
 import (
 	"maps"
 	"net/http"
+	"net/url"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -119,5 +121,30 @@ func TestACaseIsOpenedAndNamedByItsKey(t *testing.T) {
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/26%2F%2F001%2FFUL/commands", `{"event": "claim"}`).expect(http.StatusOK, &claimed)
 	if !again.Replayed || again.ID != first.ID || claimed.ID != first.ID || claimed.Key != "26//001/FUL" {
 		t.Errorf("opened %s, then %+v, and claimed %+v", first.ID, again, claimed)
+	}
+}
+
+func TestAnOfficerMayHaveAnyID(t *testing.T) {
+	w := newFixture(t)
+	ids := []string{"Alice.Smith+planning@council.gov.uk", "an/x", "DOMAIN\\bình?#%", strings.Repeat("x", 128)}
+	var officers string
+	for _, id := range ids {
+		officers += strconv.Quote(id) + ": {name: Alice, roles: [desk]}, "
+	}
+	w.load(t, strings.Replace(ward("xa-a", "An"), "officers: {an:", "officers: {"+officers+"an:", 1))
+	const opening = `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: x/1").expect(http.StatusCreated)
+	for _, id := range ids {
+		w.tokens[id] = w.newToken(t, "xa-a", id, time.Hour).Secret
+		var opened, assigned view.Answer
+		w.send(t, id, http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+opened.Number+"/commands",
+			`{"event": "assign", "officer": `+strconv.Quote(id)+`}`).expect(http.StatusOK, &assigned)
+		var held view.Cases
+		w.send(t, id, http.MethodGet, "/api/v1/cases?officer="+url.QueryEscape(id), "").expect(http.StatusOK, &held)
+		if len(held.Cases) != 1 || *held.Cases[0].Holder.Officer != id || opened.Replayed {
+			t.Errorf("%s holds %+v", id, held.Cases)
+		}
+		w.send(t, "xa-a/chi", http.MethodDelete, "/api/v1/districts/xa-a/names/"+url.PathEscape(id), "").expect(http.StatusOK)
 	}
 }

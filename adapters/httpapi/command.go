@@ -11,15 +11,15 @@ import (
 // Form is the payload of a command. The options of a case list the fields that a move
 // takes; the kind of a field says which member of Form carries it.
 type Form struct {
-	For        string            `json:"for,omitempty" maxLength:"64" doc:"Who the caller acts for: an officer on leave, or applicant"`
+	For        string            `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
 	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
 	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /documents returned, several ids in order with commas between them, or on_paper for a document that was received on paper" example:"{\"original\": \"…\"}"`
 	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
 	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Further papers requested from the applicant, each in free words; the case calls them item-1, item-2 and so on"`
-	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name" example:"{\"visit\": \"2 working days\"}"`
+	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new last day, such as 2026-04-30" example:"{\"visit\": \"2 working days\"}"`
 	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
 	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
-	Officer    string            `json:"officer,omitempty" maxLength:"64" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for exclude_officer: who is excluded"`
+	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for exclude_officer: who is excluded"`
 	Answer     int64             `json:"answer,omitempty" minimum:"1" doc:"For accept_answer and return_answer: the sequence number of the answer's entry"`
 	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
 }
@@ -50,8 +50,8 @@ type Draft struct {
 
 // Takeover is the request body that reassigns all of an officer's open cases.
 type Takeover struct {
-	From     string `json:"from" minLength:"1" maxLength:"64" doc:"The officer who holds the cases"`
-	To       string `json:"to" minLength:"1" maxLength:"64" doc:"The officer who gets them"`
+	From     string `json:"from" minLength:"1" maxLength:"128" doc:"The officer who holds the cases"`
+	To       string `json:"to" minLength:"1" maxLength:"128" doc:"The officer who gets them"`
 	District string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	DryRun   bool   `json:"dry_run,omitempty" doc:"Only say what would move"`
 }

@@ -64,7 +64,7 @@ func (c *call) loadDistrict(in *struct {
 
 func (c *call) eraseOfficer(in *struct {
 	DistrictParam
-	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
+	Officer string `path:"officer" maxLength:"128" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
 	if err := c.within(in.District).ForgetOfficer(c.ctx(), in.Officer); err != nil {
 		return doc, err

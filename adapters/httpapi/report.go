@@ -9,7 +9,7 @@ import (
 func (c *call) showProducts(in *struct {
 	AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-	As       string `query:"as" maxLength:"64" doc:"The officer; defaults to the caller"`
+	As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
 }) (doc view.Products, err error) {
 	return c.within(in.District).Products(c.ctx(), in.As, in.Month)
@@ -22,7 +22,7 @@ func (c *call) showReport(in *struct {
 	Procedure string `query:"procedure" maxLength:"64" doc:"Only this procedure"`
 	From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
 	To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`
-	Owner     string `query:"not_mine" maxLength:"64" doc:"A unit or an officer: show how long each case was with them and how long with others"`
+	Owner     string `query:"not_mine" maxLength:"128" doc:"A unit or an officer: show how long each case was with them and how long with others"`
 	Network   bool   `query:"network" doc:"Include the handovers between units"`
 	Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
 	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`

@@ -3,6 +3,10 @@ package organisation
 import (
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -150,10 +154,23 @@ const ListKeeper = "list_keeper"
 // Officer is a person in a unit, with the roles they have there. A person may be in
 // several units.
 type Officer struct {
+	// ID names the officer in journals, which nobody can erase; see [IsOfficerID].
 	ID    string   `json:"id"`
 	Roles []string `json:"roles,omitempty"`
 	// Person is not part of the fact, so that it can be erased.
 	Person `json:"-"`
+}
+
+// MaxOfficerID is the most bytes of an officer's id.
+const MaxOfficerID = 128
+
+// IsOfficerID reports whether a text has the form of an officer's id: printable text in Unicode's
+// composed form, with a letter or digit and without a space or colon. So an e-mail address will do.
+// Ids are compared exactly.
+func IsOfficerID(id string) bool {
+	return len(id) <= MaxOfficerID && utf8.ValidString(id) && norm.NFC.IsNormalString(id) &&
+		!strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' || r == ':' }) &&
+		strings.ContainsFunc(id, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
 }
 
 // Person is an officer's display name and login.

@@ -59,8 +59,12 @@ const DraftKind = "draft"
 
 // DraftName returns the name of such a note.
 func DraftName(id uuid.UUID, officer, event string) string {
-	return id.String() + "/" + officer + "/" + event
+	return id.String() + "/" + Segment(officer) + "/" + event
 }
+
+// Segment writes an officer's id for a name whose parts are joined by slashes, so that no officer
+// can spell a name of another. An id has no space.
+func Segment(officer string) string { return strings.ReplaceAll(officer, "/", " ") }
 
 // eraseDrafts removes all drafts of a case, because any of them may quote what is erased.
 func (n *Node) eraseDrafts(ctx context.Context, k store.Key) error {

@@ -75,7 +75,7 @@ func unitKeys(u *organisation.Unit) mapping {
 		key("parent", id(&u.Parent)),
 		key("level", word(&u.Level)),
 		key("division", word(&u.Division)),
-		key("head", id(&u.Head)),
+		key("head", officerID(&u.Head)),
 		key("phone", str(&u.Phone)),
 		key("address", str(&u.Address)),
 		key("officers", entries(&u.Officers, officer)),
@@ -86,20 +86,20 @@ func unitKeys(u *organisation.Unit) mapping {
 // officer decodes either an officer's roles or a map with the keys of officerKeys.
 func officer(o *organisation.Officer, name string) decoder {
 	o.ID = name
-	return withID(name, decodeFunc(func(r *reader, n *node, path string) {
+	return decodeFunc(func(r *reader, n *node, path string) {
 		if n.kind == mapNode {
 			officerKeys(o).decode(r, n, path)
 		} else {
 			o.Roles = r.names(n, path)
 		}
-	}))
+	})
 }
 
 func officerKeys(o *organisation.Officer) mapping {
 	return mapping{key("name", str(&o.Name)), key("login", str(&o.Login)), key("roles", words(&o.Roles))}
 }
 
-// withID checks that name, the key of a unit or a person, is a valid ID, and decodes its
+// withID checks that name, the key of a unit, is a valid ID, and decodes its
 // value.
 func withID(name string, value decoder) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
@@ -110,11 +110,11 @@ func withID(name string, value decoder) decoder {
 
 func leaveKeys(l *organisation.Leave) mapping {
 	return mapping{
-		required("officer", id(&l.Officer)),
+		required("officer", officerID(&l.Officer)),
 		required("from", date(&l.From)),
 		required("to", date(&l.To)),
 		key("hours", with(&l.Hours, (*reader).hours)),
-		key("substitute", id(&l.Substitute)),
+		key("substitute", officerID(&l.Substitute)),
 	}
 }
 

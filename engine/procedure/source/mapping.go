@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -146,7 +147,17 @@ func word[S ~string](s *S) decoder {
 // words decodes a set: one name or a list of names.
 func words(s *[]string) decoder { return with(s, (*reader).names) }
 
-// id decodes the ID of a district, a unit or a person.
+// officerID decodes a reference to an officer. Whether they are declared is checked later.
+func officerID(s *string) decoder {
+	return decodeFunc(func(r *reader, n *node, path string) {
+		if *s = r.str(n, path, wantWord); len(*s) > organisation.MaxOfficerID {
+			r.fault("C03", path, excerpt(*s))
+			*s = ""
+		}
+	})
+}
+
+// id decodes the ID of a district or a unit.
 func id(s *string) decoder { return with(s, (*reader).id) }
 
 func positiveInt[I ~int](i *I) decoder {

@@ -265,7 +265,7 @@ func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshale
 	return true
 }
 
-// id reads the ID of a district, a unit or a person.
+// id reads the ID of a district or a unit.
 func (r *reader) id(n *node, path string) string {
 	s := r.name(n, path)
 	if s != "" {

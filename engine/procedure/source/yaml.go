@@ -17,6 +17,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -298,7 +299,8 @@ func (r *reader) buildPair(n *node, v *ast.MappingValueNode, path string) {
 		return
 	}
 	name := keyToken.Value
-	if utf8.RuneCountInString(name) > maxName {
+	isOfficer := strings.HasSuffix(path, ".officers") && len(name) <= organisation.MaxOfficerID
+	if utf8.RuneCountInString(name) > maxName && !isOfficer {
 		name = excerpt(string([]rune(name)[:maxName]))
 		r.faultAt(position(keyToken), "C04", joinPath(path, name), name, wantName)
 	}

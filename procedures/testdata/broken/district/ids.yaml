@@ -8,7 +8,7 @@ closures:
   - {date: "2026-12-24", title: Mất điện | Power cut, basis: [Thông báo 12]}
 units:
   ubnd: {title: Uỷ ban nhân dân | People's Committee, level: commune, head: lan, officers: {lan: signer}}
-  mot-cua: {title: Một cửa | One-stop desk, parent: ubnd, head: an, officers: {an: [one_stop], Bình: [one_stop, clerk]}}
+  mot-cua: {title: Một cửa | One-stop desk, parent: ubnd, head: an, officers: {an: [one_stop], Lê Bình: [one_stop, clerk]}}
 leave:
   - {officer: an, from: "2026-12-01", to: "2026-12-05", substitute: lan}
 roles:
