@@ -5,9 +5,9 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // actAs makes the operator meet confidential cases as the officer whom they name would.
@@ -73,16 +73,9 @@ func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) 
 	return shown, nil
 }
 
-// withoutHiddenMoves is withoutHidden for the cases that a change of a ward moved, in any of its logs.
-func (c *call) withoutHiddenMoves(ctx context.Context, ward string, moved []view.ReorganisedCase) ([]view.ReorganisedCase, error) {
-	if len(moved) == 0 {
-		return moved, nil
-	}
-	logs, err := c.logs(ctx, ward)
-	for i := 0; err == nil && i < len(logs); i++ {
-		moved, err = withoutHidden(ctx, c, moved, func(r *view.ReorganisedCase) store.Key { return keyOf(logs[i], r.Case) })
-	}
-	return moved, err
+// withoutHiddenMoves is withoutHidden for the cases that a change of a ward touches.
+func (c *call) withoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error) {
+	return withoutHidden(ctx, c, moved, func(a *node.Adjustment) store.Key { return keyOf(a.District, a.Case) })
 }
 
 // unlessHidden returns the error of a command, unless that would tell the caller of a case that

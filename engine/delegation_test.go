@@ -107,23 +107,22 @@ func TestAWardKeepsItsOwnAffairs(t *testing.T) {
 	}
 }
 
-// The file changes no delegate when Ich plans it, but would bring back Khue on its date.
+// The file changes no delegate when Ich plans it, but would make Oanh one on its date.
 func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
-	for by, returns := range map[string]bool{"ich": false, "linh": true} {
+	for by, isAllowed := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
-		c.load(replaced(annex, "login: khue, ", "")) // or it would keep her login
-		_, err := c.tryLoad(host, engine.LoadOptions{On: april, By: by})
+		c.load(replaced(guest, "host:unborn", "host:inspectors"))
+		_, err := c.tryLoad(replaced(host, "units:\n", "units:\n  unborn: {title: Mới | New, officers: {oanh: [auditor]}}\n"), engine.LoadOptions{On: april, By: by})
 		must(t, err)
-		l, err := c.tryLoad(replaced(host, "khue: {name: Khuê, login: khue,", "mai: {"), engine.LoadOptions{By: "linh"})
-		must(t, err)
-		if warned := len(l.Warnings) > 0; warned == returns {
+		c.load(guest)
+		if l := c.load(host); (len(l.Warnings) > 0) == isAllowed {
 			t.Errorf("planned by %s: warnings %v", by, l.Warnings)
 		}
-		if err := c.Advance(t.Context(), monday.AddDate(0, 2, 0)); errors.Is(err, engine.ErrDenied) == returns {
+		if err := c.Advance(t.Context(), monday.AddDate(0, 2, 0)); errors.Is(err, engine.ErrDenied) == isAllowed {
 			t.Errorf("planned by %s: %v", by, err)
 		}
-		if c.auditsGuest("khue") != returns || c.auditsGuest("mai") == returns {
-			t.Errorf("planned by %s: Khue audits %v, Mai %v", by, c.auditsGuest("khue"), c.auditsGuest("mai"))
+		if c.auditsGuest("oanh") != isAllowed {
+			t.Errorf("planned by %s: Oanh audits %v", by, !isAllowed)
 		}
 	}
 }

@@ -193,7 +193,7 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 }
 
 // DistrictHistory returns every change in the register of the client's district, in order, each
-// with its author and the value that it replaced.
+// with its author and the value that it replaced, and those that are planned.
 func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err != nil {
@@ -215,11 +215,19 @@ func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory,
 	if err != nil {
 		return doc, err
 	}
+	if doc, err = q.history(ctx, d, changes, runs); err == nil && !c.isRewound() {
+		doc.Plans, err = c.engine.describePlans(ctx, d)
+	}
+	return doc, err
+}
+
+// history describes the changes of a register. runs are the procedures whose titles it may need.
+func (c *call) history(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
 	districts, units, err := describe.Elsewhere(changes)
 	if err != nil {
 		return doc, wrap(err)
 	}
-	titles, err := q.titlesElsewhere(ctx, districts, units)
+	titles, err := c.titlesElsewhere(ctx, districts, units)
 	if err != nil {
 		return doc, err
 	}

@@ -38,8 +38,9 @@
 //     [Client.Options] says what can be done, and [Client.Answer] what was done.
 //   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.ReceiptCode], [Client.Paper], [Client.Journal].
 //   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
-//   - Districts: [Client.LoadDistrict], [Client.District], [Client.Districts], [Client.DistrictHistory],
-//     [Client.Calendar], [Client.ForgetOfficer], [Client.Watch].
+//   - Districts: [Client.District], [Client.Districts], [Client.DistrictHistory], [Client.Calendar],
+//     [Client.ForgetOfficer], [Client.Watch]. To change one, edit its [Client.DistrictFile] and call
+//     [Client.LoadDistrict]; [Client.CancelPlan] drops what waits for a date.
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Coverage].
 //   - Turn what people type into ids: [Client.Resolve].

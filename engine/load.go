@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -42,15 +43,25 @@ type loaded struct {
 	Adjusted []node.Adjustment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
+	// Changes describes the differences, and foreseen is the district with them, without a language.
+	// Both are set only if the file was not recorded.
+	Changes  []i18n.Text
+	foreseen *describe.District
 }
 
 // LoadOptions says how a district file is loaded.
 type LoadOptions struct {
 	// On is the date on which the file takes effect, or 0 for now. Register records cannot have
-	// a future date, so the file is checked at once and stored, in place of any other for that
-	// date. Run records it in the first minute of the date; without Run, the next command does.
+	// a future date, so the file is checked at once and stored, in place of one with the same name,
+	// author and date. Run records it in the first minute of the date; without Run, the next command
+	// does. Only what it changes today is changed then, so it undoes nothing that was done in between.
 	// It is discarded if its author loses the right to load it before then.
 	On calendar.Date
+	// DryRun checks the file, and tells what it changes and which open cases it touches. Nothing is written.
+	DryRun bool
+	// Position, unless 0, is that of the [Client.DistrictFile] from which the file was made. If the
+	// district has changed since, the error is ErrConflict.
+	Position int64
 	// By is the author whom the register names: someone who serves in the ward before the change,
 	// or "district:officer" of another district. The first file of a ward may name any of its
 	// officers. Only the operator may set it, and is otherwise recorded as the command line. Any
@@ -68,7 +79,8 @@ type LoadOptions struct {
 //
 // The caller needs the right in the file's district, in every district that it continues, and in
 // every district whose auditors or administrators it changes. A client that was confined to a
-// district by [Client.Within] loads only that district's file.
+// district by [Client.Within] loads only that district's file. No file may take the administration
+// of its district from its own author.
 //
 // A change takes effect no earlier than it is recorded, and reaches each open case that it
 // concerns as one entry. If that is interrupted, Run or Settle completes it.
@@ -84,19 +96,23 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 		f.Beside = onlyCalendars(f.Beside)
 	}
 	var l loaded
-	if o.On != 0 {
-		l, err = q.planFile(ctx, o.On, o.By, &f)
-	} else {
-		l, err = q.loadNow(ctx, o.By, &f)
+	switch opts := (loadOptions{by: o.By, on: o.On, dryRun: o.DryRun, position: o.Position}); {
+	case o.On != 0:
+		l, err = q.planFile(ctx, opts, &f)
+	case o.DryRun:
+		l, err = q.load(ctx, opts, f.Name, f.Text, node.Lookup(f.Beside))
+	default:
+		l, err = q.loadNow(ctx, opts, &f)
+	}
+	if err == nil {
+		l.Adjusted, err = q.withoutHiddenMoves(ctx, l.Adjusted)
 	}
 	if err != nil {
 		return view.LoadResult{}, err
 	}
 	l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return slices.Contains(o.Alongside, w.MissingDistrict()) })
 	doc, err := q.describeLoad(ctx, &l, o.On)
-	if err == nil {
-		doc.Reorganised, err = q.withoutHiddenMoves(ctx, doc.District, doc.Reorganised)
-	}
+	doc.DryRun = o.DryRun
 	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
 }
 
@@ -152,13 +168,13 @@ func (c *call) authorIn(ctx context.Context, district string) (string, error) {
 }
 
 // loadNow records a file, after the planned ones whose date has come.
-func (e *Engine) loadNow(ctx context.Context, by string, f *File) (loaded, error) {
+func (e *Engine) loadNow(ctx context.Context, opts loadOptions, f *File) (loaded, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
 		return loaded{}, err
 	}
 	e.tryApplyPlans(ctx, now)
-	l, err := e.load(ctx, loadOptions{by: by}, f.Name, f.Text, node.Lookup(f.Beside))
+	l, err := e.load(ctx, opts, f.Name, f.Text, node.Lookup(f.Beside))
 	if err == nil {
 		err = e.reviewPlans(ctx, &l, now)
 	}
@@ -175,6 +191,15 @@ func (c *call) describeLoad(ctx context.Context, l *loaded, on calendar.Date) (d
 	if on != 0 {
 		doc.On = &on
 	}
+	for _, change := range l.Changes {
+		doc.Changes = append(doc.Changes, change.In(lang))
+	}
+	for _, w := range l.Warnings {
+		doc.Cautions = append(doc.Cautions, w.Text().In(lang))
+	}
+	if l.foreseen != nil {
+		l.foreseen.Lang, c.described[l.District] = lang, l.foreseen
+	}
 	for _, r := range l.Continued {
 		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
 			District: r.District, Title: c.districtTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
@@ -187,6 +212,9 @@ func (c *call) describeLoad(ctx context.Context, l *loaded, on calendar.Date) (d
 		}
 		if r.From != r.To {
 			doc.Reorganised = append(doc.Reorganised, view.ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
+		}
+		if r.Leave != nil || r.IsVacant {
+			doc.Unattended = append(doc.Unattended, d.Unattended(r.Case, r.Number, r.To, r.Due, r.Leave))
 		}
 		for _, due := range r.Dues {
 			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
@@ -212,8 +240,11 @@ type loadOptions struct {
 	planned bool
 	// on is the date on which the file takes effect, or 0 for today.
 	on calendar.Date
+	// dryRun and position are those of [LoadOptions].
+	dryRun   bool
+	position int64
 	// instead, if set, is called for a valid file, which is then not recorded.
-	instead func(district, by string, cal *calendar.Calendar) error
+	instead func(l *loaded, by string) error
 }
 
 // load checks a district file, publishes its procedures, and records it in the registers
@@ -257,7 +288,10 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err := orgs.checkLogins(f, opts.by); err != nil {
 		return loaded{}, err
 	}
-	cal, err := e.loadCalendar(f, local)
+	if err := orgs.checkKeepsRight(f, opts.by); err != nil {
+		return loaded{}, err
+	}
+	cal, kept, err := e.loadCalendar(ctx, f, local)
 	if err != nil {
 		return loaded{}, err
 	}
@@ -282,19 +316,24 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 			return loaded{}, publishError(err)
 		}
 	}
-	if err := publish(ctx); err != nil {
-		return loaded{}, publishError(err)
+	if !opts.dryRun {
+		if err := publish(ctx); err != nil {
+			return loaded{}, publishError(err)
+		}
 	}
 	out := loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
-	if opts.instead != nil {
-		return out, opts.instead(f.District, opts.by, cal)
-	}
 	f.Continues = orgs.allContinued(f)
-	if out.registerUpdate, err = e.recordFile(ctx, f, cal, framework, opts.by); err != nil {
-		return out, err
-	}
 	stranded, err := orgs.strandedCaseWarnings(name, f, older)
 	if out.Warnings = append(out.Warnings, stranded...); err != nil {
+		return out, err
+	}
+	if opts.dryRun || opts.instead != nil {
+		if err = e.preview(ctx, &out, checkedFile{f, cal, framework, machines}, opts); err == nil && opts.instead != nil {
+			err = opts.instead(&out, opts.by)
+		}
+		return out, err
+	}
+	if out.registerUpdate, err = e.recordFile(ctx, f, cal, framework, opts.by, opts.position); err != nil {
 		return out, err
 	}
 	for _, name := range f.Continues { // if this is interrupted, the next load writes the rest
@@ -302,12 +341,12 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		if orgs.err != nil {
 			return out, wrap(orgs.err)
 		}
-		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, framework, opts.by)
+		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, framework, opts.by, 0)
 		if out.Continued = append(out.Continued, r); err != nil {
 			return out, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveTitle(ctx, f)); err != nil {
+	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveTitle(ctx, f), e.keepOverlay(ctx, f.District, kept)); err != nil {
 		return out, err
 	}
 	return out, e.correctOpenCases(ctx, &out)
@@ -414,27 +453,39 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) 
 	return node.File{}, nil
 }
 
-// loadCalendar returns the calendar that a district file names, from local or
-// Config.Calendars, with the file's overlay applied.
-func (e *Engine) loadCalendar(f *organisation.File, local node.Lookup) (*calendar.Calendar, error) {
-	find := e.config.Calendars
+// loadCalendar returns the calendar of a district file, and what it is made of. The base is the one
+// beside the file, else one of that name that was beside an earlier file, else that of Config.Calendars.
+func (e *Engine) loadCalendar(ctx context.Context, f *organisation.File, local node.Lookup) (_ *calendar.Calendar, kept keptOverlay, err error) {
+	if state := e.node.Districts.Cached(f.District); state != nil && state.LatestCalendar() != nil {
+		if kept, err = e.overlayOf(ctx, state); err != nil {
+			return nil, kept, err
+		}
+	}
+	find, isOwn := e.config.Calendars, kept.Base != nil && kept.Name == f.Calendar
+	if isOwn {
+		find = func(string) (*calendar.Calendar, error) { return calendar.New(*kept.Base) }
+	}
 	if local != nil {
 		if b, err := local(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
-			find = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }
+			find, isOwn = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }, true
 		}
 	}
 	if find == nil {
-		return nil, newError(ErrInvalid, "không có bộ lịch nào", "no calendars are configured").
+		return nil, kept, newError(ErrInvalid, "không có bộ lịch nào", "no calendars are configured").
 			withHint("đặt Config.Calendars", "set Config.Calendars")
 	}
 	base, err := find(f.Calendar)
-	if err == nil {
-		base, err = base.Overlay(f.Overlay())
-	}
 	if err != nil {
-		return nil, invalid(err)
+		return nil, kept, invalid(err)
 	}
-	return base, nil
+	cal, err := base.Overlay(f.Overlay())
+	if err != nil {
+		return nil, kept, invalid(err)
+	}
+	if kept = (keptOverlay{Version: cal.Version(), Name: f.Calendar, Overlay: f.Overlay()}); isOwn {
+		kept.Base = new(base.Data())
+	}
+	return cal, kept, nil
 }
 
 func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error) {
@@ -452,9 +503,12 @@ var virtualEpoch = time.Unix(0, 0).UTC()
 // recordFile appends the differences between a file and its district's register. It stores the
 // names that the file gives, and erases those that it no longer gives to officers it lists.
 func (e *Engine) recordFile(
-	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string,
+	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, position int64,
 ) (registerUpdate, error) {
 	return e.appendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
+		if err := checkPosition(position, s.Changed, s.Position); err != nil {
+			return nil, err
+		}
 		return s.RecordsForFile(f, cal, framework, by, now)
 	})
 }

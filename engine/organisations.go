@@ -127,12 +127,12 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 	return list, errors.Join(err, o.err)
 }
 
-// strandedCaseWarnings warns of open cases that nobody can continue after a file was recorded:
+// strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded:
 // their procedure was dropped, or their version has a role that nobody has any more.
 func (o *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
-	org := o.find(file.District)
-	if org == nil {
-		return nil, wrap(o.err)
+	org, err := (*organisation.Timeline)(nil).Preview(file)
+	if err != nil {
+		return nil, invalid(err)
 	}
 	var faults source.Faults
 	for _, m := range older {

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
+	"path"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -15,14 +17,17 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// planKind is the kind of the notes that hold planned district files, each under its date.
+// planKind is the kind of the notes that hold planned district files, each under its id.
 const planKind = "plan"
 
 // planPollInterval is how often an engine checks for plans, so that one stored by another
@@ -36,6 +41,10 @@ type plan struct {
 	Name  string            `json:"name"`
 	File  []byte            `json:"file"`
 	Local map[string][]byte `json:"beside,omitempty"`
+	// Base is the district's file when this one was planned, or nil if there was no district. Only
+	// their differences are recorded, which Changes describes.
+	Base    []byte      `json:"base,omitempty"`
+	Changes []i18n.Text `json:"changes,omitempty"`
 	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
 	Author Identity `json:"author,omitzero"`
 	Rights []string `json:"rights,omitempty"`
@@ -44,7 +53,7 @@ type plan struct {
 }
 
 // planFile checks a district file, and stores it for a future date.
-func (e *Engine) planFile(ctx context.Context, on calendar.Date, by string, f *File) (loaded, error) {
+func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loaded, error) {
 	p := plan{Name: f.Name, File: f.Text, Local: map[string][]byte{}}
 	var mu sync.Mutex // files are compiled in parallel
 	recording := func(name string) ([]byte, error) {
@@ -63,22 +72,98 @@ func (e *Engine) planFile(ctx context.Context, on calendar.Date, by string, f *F
 	if err != nil {
 		return loaded{}, err
 	}
-	return e.load(ctx, loadOptions{by: by, on: on, instead: func(district, by string, cal *calendar.Calendar) error {
-		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
-			return newError(ErrInvalid, "ngày "+on.String()+" đã đến", on.String()+" has already begun").
+	opts.instead = func(l *loaded, by string) error {
+		if p.By, p.At, p.Changes = by, l.foreseen.Calendar().Midnight(opts.on), l.Changes; !p.At.After(now) {
+			return newError(ErrInvalid, "ngày "+opts.on.String()+" đã đến", opts.on.String()+" has already begun").
 				withHint("nạp mà không nêu ngày", "load the file without a date")
+		}
+		if opts.dryRun {
+			return nil
+		}
+		if l.Records = 0; l.Position > 0 {
+			base, position, err := e.currentFile(ctx, l.District)
+			if err != nil {
+				return err
+			}
+			if err := checkPosition(l.Position, e.node.Districts.Cached(l.District).Changed, position); err != nil {
+				return err
+			}
+			p.Base = source.FormatDistrict(base)
 		}
 		if err := e.noteRights(ctx, &p); err != nil {
 			return err
 		}
-		value, err := json.Marshal(&p)
-		if err == nil {
-			err = e.store.PutNotes(ctx, district, []store.Note{{Kind: planKind, Name: on.String(), Value: value}})
+		sum := sha256.Sum256([]byte(by + "\n" + path.Base(f.Name)))
+		return e.putPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.on, sum[:4]), &p)
+	}
+	return e.load(ctx, opts, f.Name, f.Text, recording)
+}
+
+// putPlan stores a plan of a district under an id that begins with its date, or removes it for nil.
+func (e *Engine) putPlan(ctx context.Context, district, id string, p *plan) (err error) {
+	note := store.Note{Kind: planKind, Name: id}
+	if p != nil {
+		note.Value, err = json.Marshal(p)
+	}
+	if err == nil {
+		err = e.store.PutNotes(ctx, district, []store.Note{note})
+	}
+	e.plans.known.Store(nil)
+	e.plans.next.Store(math.MinInt64) // check at the next opportunity
+	return wrap(err)
+}
+
+// dateOfPlan returns the date with which the id of a plan begins.
+func dateOfPlan(id string) (calendar.Date, bool) {
+	return calendar.ParseDate(id[:min(len(id), len(time.DateOnly))])
+}
+
+func (p *plan) date() calendar.Date {
+	on, _ := dateOfPlan(p.note.Name)
+	return on
+}
+
+// describePlans describes the planned files of a district.
+func (e *Engine) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
+	plans, err := e.loadPlans(ctx, d.Register.District)
+	for _, p := range plans {
+		doc := view.Plan{ID: p.note.Name, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
+		for _, change := range p.Changes {
+			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
-		e.plans.known.Store(nil)
-		e.plans.next.Store(math.MinInt64) // check at the next opportunity
-		return wrap(err)
-	}}, f.Name, f.Text, recording)
+		if p.File != nil {
+			docs = append(docs, doc)
+		}
+	}
+	return docs, err
+}
+
+// CancelPlan discards a file that waits for its date in the client's district. id is that of a
+// [view.Plan] in [Client.DistrictHistory]; any other is ErrNotFound. The caller needs the right to
+// load files in every district in which its author needed it.
+func (c *Client) CancelPlan(ctx context.Context, id string) error {
+	ctx, q, err := c.beginChange(ctx)
+	if err != nil {
+		return err
+	}
+	district, err := q.districtFor(ctx, OpDistrictLoad)
+	if err != nil {
+		return err
+	}
+	plans, err := q.loadPlans(ctx, district)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(plans, func(p plan) bool { return p.note.Name == id && p.File != nil })
+	if i < 0 {
+		return newError(ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
+	}
+	for _, other := range plans[i].Rights {
+		if err := q.check(ctx, OpDistrictLoad, other, ""); err != nil {
+			return err
+		}
+	}
+	return q.putPlan(ctx, district, id, nil)
 }
 
 // noteRights sets the author of a plan, and the districts of its file that they administer. The
@@ -109,7 +194,7 @@ func (e *Engine) dropIfLapsed(ctx context.Context, p *plan) (bool, error) {
 
 func (p *plan) lapsedText() i18n.Text {
 	return i18n.Textf("tệp chờ ngày %s bị bỏ vì «%s» không còn quyền nạp tệp; nếu vẫn cần, hãy nạp lại cho ngày đó",
-		"the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.note.Name, p.By)
+		"the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.date(), p.By)
 }
 
 // plannedDates returns the dates of a district's planned files.
@@ -117,7 +202,7 @@ func (e *Engine) plannedDates(ctx context.Context, district string) ([]calendar.
 	notes, err := e.store.Notes(ctx, planKind, district)
 	dates := []calendar.Date{}
 	for _, n := range notes {
-		if d, ok := calendar.ParseDate(n.Name); ok {
+		if d, ok := dateOfPlan(n.Name); ok && !slices.Contains(dates, d) {
 			dates = append(dates, d)
 		}
 	}
@@ -218,18 +303,42 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 	if lapsed, err := e.dropIfLapsed(ctx, p); err != nil || lapsed {
 		return cmp.Or[error](err, &Error{Kind: ErrDenied, Message: p.lapsedText()})
 	}
-	l, err := e.load(ctx, loadOptions{by: p.By, planned: true}, p.Name, p.File, p.lookup)
+	l, err := e.loadPlan(ctx, p, loadOptions{})
+	for try := 0; errors.Is(err, ErrConflict) && try < 3; try++ { // an administrator was faster
+		l, err = e.loadPlan(ctx, p, loadOptions{})
+	}
 	if err == nil {
-		_, err = e.dropSuperseded(ctx, &l, p.At)
+		err = wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+	}
+	if err == nil {
+		_, err = e.dropSuperseded(ctx, &l, time.Time{})
 	}
 	return err
+}
+
+// loadPlan loads the district's current file with the changes of a plan.
+func (e *Engine) loadPlan(ctx context.Context, p *plan, opts loadOptions) (loaded, error) {
+	file := p.File
+	if opts.by, opts.planned = p.By, true; p.Base != nil {
+		current, position, err := e.currentFile(ctx, p.note.District)
+		if err != nil {
+			return loaded{}, err
+		}
+		read := func(text []byte) *organisation.File { return source.District(p.Name, text).File }
+		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // read alike, to be compared
+		if err != nil {
+			return loaded{}, invalid(err)
+		}
+		file, opts.position = source.FormatDistrict(merged), position
+	}
+	return e.load(ctx, opts, p.Name, file, p.lookup)
 }
 
 func (p *plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
 
 // dropSuperseded removes and returns the plans that a recorded file supersedes: those of
 // its district up to an instant, and all plans of the districts that it continues. They
-// could otherwise undo later records one day.
+// have failed, and must not come true some day by surprise.
 func (e *Engine) dropSuperseded(ctx context.Context, l *loaded, until time.Time) (dropped []plan, err error) {
 	for _, log := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
 		plans, err := e.loadPlans(ctx, log.District)
@@ -263,7 +372,7 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 	}
 	for _, p := range dropped {
 		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
-			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.note.Name))
+			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.date()))
 	}
 	plans, err := e.loadPlans(ctx, l.District)
 	if err != nil {
@@ -283,13 +392,12 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 	if p == nil {
 		return nil
 	}
-	checkOnly := func(string, string, *calendar.Calendar) error { return nil }
-	_, err = e.load(ctx, loadOptions{by: p.By, planned: true, instead: checkOnly}, p.Name, p.File, p.lookup)
+	_, err = e.loadPlan(ctx, p, loadOptions{instead: func(*loaded, string) error { return nil }})
 	if !errors.Is(err, ErrInvalid) && !errors.Is(err, ErrDenied) {
 		return err
 	}
 	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
-		"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.note.Name, i18n.ErrorText(err)))
+		"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.date(), i18n.ErrorText(err)))
 	return nil
 }
 

@@ -63,12 +63,11 @@ func TestAPlanThatFailsStopsNobody(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
 	tuesday := calendar.DateOf(monday.AddDate(0, 0, 1).Date())
-	if _, err := c.tryLoad(ward, engine.LoadOptions{On: tuesday, By: "an"}); err != nil {
+	if _, err := c.tryLoad(replaced(ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',"), engine.LoadOptions{On: tuesday, By: "an"}); err != nil {
 		t.Fatal(err)
 	}
-	// Meanwhile a unit is created that the planned file neither lists nor gives a successor.
-	more := strings.Replace(ward, "roles:\n", "  annex: {title: Chi nhánh | Annex, head: an, officers: {an: [desk]}}\nroles:\n", 1)
-	c.load(more)
+	// Meanwhile the unit that the plan changes is dissolved.
+	c.load(strings.NewReplacer("  office: {", "  annex: {succeeds: [office], ", "[office]\n", "[annex]\n").Replace(ward))
 	wednesday := monday.AddDate(0, 0, 2)
 	if err := c.Advance(t.Context(), wednesday); err == nil || !strings.Contains(err.Error(), "annex") {
 		t.Errorf("advance: %v", err)

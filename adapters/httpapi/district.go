@@ -49,10 +49,12 @@ func (c *call) showCalendar(in *struct {
 
 func (c *call) loadDistrict(in *struct {
 	DistrictParam
-	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
-	RawBody []byte `contentType:"application/yaml"`
+	On       string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
+	DryRun   bool   `query:"dry_run" doc:"Only tell what the file changes, and which open cases it touches"`
+	Position int64  `query:"position" minimum:"0" doc:"The position of the file that was edited; if the district has changed since, nothing is recorded"`
+	RawBody  []byte `contentType:"application/yaml"`
 }) (doc view.LoadResult, err error) {
-	var o engine.LoadOptions
+	o := engine.LoadOptions{DryRun: in.DryRun, Position: in.Position}
 	if in.On != "" {
 		var ok bool
 		if o.On, ok = calendar.ParseDate(in.On); !ok {
@@ -60,6 +62,20 @@ func (c *call) loadDistrict(in *struct {
 		}
 	}
 	return c.within(in.District).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)
+}
+
+func (c *call) showDistrictFile(in *struct{ DistrictParam }) (view.DistrictFile, error) {
+	return c.within(in.District).DistrictFile(c.ctx())
+}
+
+func (c *call) cancelPlan(in *struct {
+	DistrictParam
+	Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
+}) (doc view.RegisterHistory, err error) {
+	if err := c.within(in.District).CancelPlan(c.ctx(), in.Plan); err != nil {
+		return doc, err
+	}
+	return c.within(in.District).DistrictHistory(c.ctx())
 }
 
 func (c *call) eraseOfficer(in *struct {

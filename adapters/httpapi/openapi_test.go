@@ -63,6 +63,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"district-seal", "an", http.MethodGet, "/districts/xa-a/seal?since=1", ""},
 	{"coverage", "an", http.MethodGet, "/coverage", ""},
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", ward("xa-a", "Nguyễn An")},
+	{"district-export", "chi", http.MethodGet, "/districts/xa-a/file", ""},
+	{"district-cancel", "chi", http.MethodDelete, "/districts/xa-a/plans/{plan}", ""},
 	{"token-new", "an", http.MethodPost, "/tokens", `{"days": 90}`},
 	{"token-list", "an", http.MethodGet, "/tokens", ""},
 	{"password-change", "binh", http.MethodPut, "/password", `{"current_password": "ngựa đúng pin ghim", "new_password": "chín con trâu vàng"}`},
@@ -94,7 +96,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
-		path := strings.NewReplacer("{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
+		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
 		if s.body == "{receipt}" {
 			s.body = string(answers["case-receipt"].Response)
 		}

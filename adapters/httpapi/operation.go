@@ -36,6 +36,10 @@ var operations = []operation{
 		text("Một năm làm việc: giờ mở cửa, ngày nghỉ và căn cứ", "A year's calendar: opening hours, closures and their sources")},
 	{"district-load", http.MethodPut, "/districts/{district}", engine.OpDistrictLoad, handle((*call).loadDistrict),
 		text("Nạp tệp của địa phương", "Load a district file")},
+	{"district-export", http.MethodGet, "/districts/{district}/file", engine.OpDistrictLoad, handle((*call).showDistrictFile),
+		text("Tệp của địa phương như hiện nay, để sửa rồi nạp lại", "Get the district's current file, to edit it and load it again")},
+	{"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", engine.OpDistrictLoad, handle((*call).cancelPlan),
+		text("Hủy một thay đổi đang chờ đến ngày", "Cancel a change that waits for its date")},
 	{"district-erase", http.MethodDelete, "/districts/{district}/names/{officer}", engine.OpDistrictErase, handle((*call).eraseOfficer),
 		text("Xóa họ tên và tên đăng nhập của một người", "Erase a person's name and login")},
 

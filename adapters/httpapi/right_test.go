@@ -35,6 +35,8 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"district-show":       {http.MethodGet, "/districts/{district}", ""},
 	"district-history":    {http.MethodGet, "/districts/{district}/history", ""},
 	"district-load":       {http.MethodPut, "/districts/{district}", "language: 2"},
+	"district-export":     {http.MethodGet, "/districts/{district}/file", ""},
+	"district-cancel":     {http.MethodDelete, "/districts/{district}/plans/{plan}", ""},
 	"district-erase":      {http.MethodDelete, "/districts/{district}/names/{officer}", ""},
 	"district-calendar":   {http.MethodGet, "/districts/{district}/calendar", ""},
 	"procedure-list":      {http.MethodGet, "/procedures", ""},
@@ -133,7 +135,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		}
 		row := &engine.Rights[slices.IndexFunc(engine.Rights, func(r engine.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
-			fill := strings.NewReplacer("{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
+			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
 			var p httpapi.Problem
 			if a.Code >= 400 {
@@ -170,4 +172,19 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			}
 		}
 	}
+}
+
+// planIn returns the id of a change that waits in a district, if a path needs one.
+func (w *fixture) planIn(t *testing.T, path, district string) string {
+	if !strings.Contains(path, "{plan}") {
+		return ""
+	}
+	operator := w.Operator().Within(district)
+	current, err := operator.DistrictFile(t.Context())
+	check(t, err)
+	_, err = operator.LoadDistrict(t.Context(), engine.File{Text: []byte(current.File)}, engine.LoadOptions{On: calendar.DateOf(2027, 1, 1)})
+	check(t, err)
+	history, err := operator.DistrictHistory(t.Context())
+	check(t, err)
+	return history.Plans[0].ID
 }

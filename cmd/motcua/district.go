@@ -11,7 +11,7 @@ import (
 
 func districtCmd(a *app) *cobra.Command {
 	return cli.Group("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and inspect districts: units, officers, roles and calendars"),
-		districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))
+		districtLoadCmd(a), districtExportCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtCancelCmd(a), districtEraseCmd(a), districtNewCmd(a))
 }
 
 func districtShowCmd(a *app) *cobra.Command {
@@ -53,6 +53,38 @@ func districtHistoryCmd(a *app) *cobra.Command {
 	}
 	addAsOfFlag(a.Flags(c), &at)
 	return c
+}
+
+func districtExportCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:     "export DISTRICT",
+		Short:   a.Say("In tệp của địa phương như hiện nay, để sửa rồi nạp lại", "Print a district's current file, to edit it and load it again"),
+		Example: "  motcua district export phuong-hoan-kiem > ward.yaml",
+		Args:    cobra.ExactArgs(1),
+		RunE: a.query(new(string), func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &args[0]); err != nil {
+				return err
+			}
+			return a.PrintResult(s.DistrictFile(ctx))
+		}),
+	}
+}
+
+func districtCancelCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "cancel DISTRICT ID",
+		Short: a.Say("Hủy một thay đổi đang chờ đến ngày; mã của nó có trong district history", "Cancel a scheduled change; district history shows its id"),
+		Args:  cobra.ExactArgs(2),
+		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &args[0]); err != nil {
+				return err
+			}
+			if err := s.CancelPlan(ctx, args[1]); err != nil {
+				return err
+			}
+			return a.PrintResult(s.Districts(ctx))
+		}),
+	}
 }
 
 func districtEraseCmd(a *app) *cobra.Command {

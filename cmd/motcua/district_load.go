@@ -35,6 +35,9 @@ func districtLoadCmd(a *app) *cobra.Command {
 			if err := l.readFiles(args); err != nil {
 				return err
 			}
+			if l.DryRun && l.at != "" {
+				return cli.BadInput("--dry-run không chỉnh đồng hồ; bỏ --at", "--dry-run does not move the clock; leave out --at")
+			}
 			return a.createOrUpdate(c.Context(), l.run)
 		},
 	}
@@ -43,6 +46,9 @@ func districtLoadCmd(a *app) *cobra.Command {
 		"Record this officer as the author (default: the command line)")
 	f.Add(l.parseDate, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
 		"Schedule the file to take effect on this date, such as 2026-07-01")
+	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Only show what the file changes, and which open cases it touches")
+	f.Add(&l.Position, "--position N", "mục của sổ đăng ký ghi ở đầu tệp đã xuất; không nạp nếu từ đó đã có thay đổi",
+		"Refuse if the district has changed since this record, which heads an exported file")
 	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
 	return c
 }
@@ -91,7 +97,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 			return err
 		}
 	}
-	if len(l.procedures) > 0 {
+	if len(l.procedures) > 0 && !l.DryRun { // a dry run finds them beside the file
 		if _, err := s.Publish(ctx, l.procedures...); err != nil {
 			return err
 		}
@@ -109,7 +115,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 		s.warn(result.Districts[0].Warnings)
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
-	if slices.ContainsFunc(doc.Districts, func(d view.LoadedDistrict) bool { return d.IsEarly || d.On == nil && len(d.Planned) > 0 }) {
+	if slices.ContainsFunc(doc.Districts, func(d view.LoadedDistrict) bool { return d.IsEarly }) {
 		defer s.advise("Để nạp tệp cho một ngày sau, dùng --on NGÀY.", "To load a file for a later date, use --on DATE.")
 	}
 	return s.app.Print(doc)

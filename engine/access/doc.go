@@ -36,6 +36,7 @@
 //     before. After three wrong codes with the right password, each further one doubles a delay,
 //     from 30 seconds up to a day. Common passwords are refused.
 //   - An administrator cannot give out a login that is in use in a ward that is not theirs.
+//   - No file takes the administration of a district from its own author, so one who can sign in remains.
 //   - An officer's id means nothing in another district, so nobody moves a case there. Only
 //     an administrator of both districts can make one continue the other.
 //   - A ward's administrator gains no right in another district through their own file. A
@@ -61,7 +62,7 @@
 //     who did, and everyone in the district can read it.
 //   - A new delegate keeps the password and tokens that they had, which their ward's
 //     administrator may have obtained by invitation. Invite them again, which ends both.
-//   - The administrator of a ward that has delegates can revoke their tokens and replace a
+//   - The administrator of a ward that has delegates can revoke their tokens and cancel a
 //     planned change of them. A file loaded at the same moment as such a change can undo it;
 //     the register records both. So keep delegates in a district of their own, as the samples do.
 //   - A district that delegates to a unit without making anyone an administrator of both

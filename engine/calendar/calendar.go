@@ -90,19 +90,24 @@ func normalise(d Data) Data {
 // Overlay returns a district's calendar: c with the district's closures added and, if
 // the district has sessions, with those instead of its own. If both close a date, the
 // closed hours are combined under the district's title. A closure also closes a day
-// worked by swap.
+// worked by swap. A year that the district has announced is no longer provisional.
 func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
 	d := c.data
 	d.Name += "+" + o.District
 	if len(o.Sessions) > 0 {
 		d.Sessions = o.Sessions
 	}
+	d.Provisional = slices.DeleteFunc(slices.Clone(d.Provisional), func(year int) bool { return slices.Contains(o.Announced, year) })
+	isReplaced := func(x Date) bool { return c.Provisional(x) && slices.Contains(o.Announced, x.Year()) }
 	own := map[Date]int{} // index in the district's closures
 	d.Closures = append([]Closure(nil), o.Closures...)
 	for i, cl := range o.Closures {
 		own[cl.Date] = i
 	}
 	for _, cl := range c.data.Closures {
+		if isReplaced(cl.Date) {
+			continue
+		}
 		if i, both := own[cl.Date]; both {
 			d.Closures[i] = d.Closures[i].merge(cl)
 		} else {
@@ -110,7 +115,10 @@ func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
 		}
 	}
 	d.Worked = nil
-	for _, w := range c.data.Worked {
+	inherited := slices.DeleteFunc(slices.Clone(c.data.Worked), func(w WorkedDay) bool {
+		return isReplaced(w.Date) || slices.ContainsFunc(o.Worked, func(x WorkedDay) bool { return x.Date == w.Date })
+	})
+	for _, w := range append(inherited, o.Worked...) {
 		if i, both := own[w.Date]; !both || len(d.Closures[i].Hours) > 0 {
 			d.Worked = append(d.Worked, w)
 		}

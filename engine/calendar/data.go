@@ -56,11 +56,15 @@ type WorkedDay struct {
 }
 
 // Overlay holds a district's changes to its base calendar. Sessions, if any, replace all
-// of the base's, and Closures are added.
+// of the base's. Closures and Worked are added.
 type Overlay struct {
-	District string     `json:"district"`
-	Sessions []Sessions `json:"sessions,omitempty"`
-	Closures []Closure  `json:"closures,omitempty"`
+	District string      `json:"district"`
+	Sessions []Sessions  `json:"sessions,omitempty"`
+	Closures []Closure   `json:"closures,omitempty"`
+	Worked   []WorkedDay `json:"worked,omitempty"`
+	// Announced are years whose days off the district lists in full. While such a year is provisional
+	// in the base, the days that the base proposes for it are dropped.
+	Announced []int `json:"announced,omitempty"`
 }
 
 // Offset is an offset of local time from UTC, in minutes. Its text form is

@@ -29,10 +29,12 @@ type File struct {
 	// 01/2018/TT-VPCP, art. 19). Case numbers begin with it or, if it is empty, with the
 	// district's name.
 	Code string
-	// Calendar names the base calendar, which Sessions and Closures overlay.
-	Calendar string
-	Sessions []calendar.Sessions
-	Closures []calendar.Closure
+	// Calendar names the base calendar, which the next four overlay; see [calendar.Overlay].
+	Calendar  string
+	Sessions  []calendar.Sessions
+	Closures  []calendar.Closure
+	Worked    []calendar.WorkedDay
+	Announced []int
 	// Indicators names an indicator framework, or is "" for the standard one.
 	Indicators string
 	Units      []Unit
@@ -93,7 +95,7 @@ func (f *File) DisplayName(officer string) string {
 
 // Overlay returns the file's changes to its base calendar.
 func (f *File) Overlay() calendar.Overlay {
-	return calendar.Overlay{District: f.District, Sessions: f.Sessions, Closures: f.Closures}
+	return calendar.Overlay{District: f.District, Sessions: f.Sessions, Closures: f.Closures, Worked: f.Worked, Announced: f.Announced}
 }
 
 // Unit is an office of the district.
@@ -173,10 +175,11 @@ func IsOfficerID(id string) bool {
 		strings.ContainsFunc(id, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
 }
 
-// Person is an officer's display name and login.
+// Person is an officer's display name, login and e-mail address. Each may be empty.
 type Person struct {
 	Name  string `json:"name,omitempty"`
 	Login string `json:"login,omitempty"`
+	Email string `json:"email,omitempty"`
 }
 
 // Leave is an officer's absence from one local date to another, both included.

@@ -388,3 +388,30 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 	slices.SortFunc(bounds, time.Time.Compare)
 	return slices.CompactFunc(bounds, time.Time.Equal)
 }
+
+// File returns the view as the file of a district, whose officers have the names of people. It says
+// nothing of the title, the calendar and the indicators. The caller may change it.
+func (v *View) File(district string, people map[string]Person) *File {
+	f := &File{District: district, Continues: v.Continues(), Code: v.code, Leave: v.Leave()}
+	for _, r := range v.units {
+		u := r.value
+		u.Officers, u.Succeeds = slices.Clone(u.Officers), slices.Clone(u.Succeeds)
+		for i, o := range u.Officers {
+			u.Officers[i] = Officer{ID: o.ID, Roles: slices.Clone(o.Roles), Person: people[o.ID]}
+		}
+		f.Units = append(f.Units, u)
+	}
+	bindings := map[string][]Binding{} // by procedure
+	for _, r := range v.bindings {
+		bindings[r.owner] = append(bindings[r.owner], Binding{r.name, slices.Clone(r.value)})
+	}
+	within := map[string][]Tightening{}
+	for _, r := range v.tightenings {
+		within[r.owner] = append(within[r.owner], Tightening{r.name, slices.Clone(r.value)})
+	}
+	f.Roles = bindings[""]
+	for _, r := range v.procedures {
+		f.Procedures = append(f.Procedures, Procedure{Name: r.name, Version: r.value, Roles: bindings[r.name], Within: within[r.name]})
+	}
+	return f
+}

@@ -186,6 +186,18 @@ func joinTitles(titles map[string]string, names []string) string {
 	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
 }
 
+// DistrictFile is a district in the form in which it is loaded.
+type DistrictFile struct {
+	District string `json:"district"` // the id of the district
+	Position int64  `json:"position"` // the position of the latest record in its register
+	File     string `json:"file"`     // the district file, in YAML
+}
+
+// Text returns the file, with its position in a comment.
+func (f DistrictFile) Text(lang i18n.Lang) string {
+	return i18n.Textf("# Theo sổ đăng ký đến mục %d.\n", "# From the register up to record %d.\n", f.Position).In(lang) + f.File
+}
+
 // LoadResult reports the changes made by loading district files.
 type LoadResult struct {
 	Districts []LoadedDistrict `json:"districts"` // one element for each file
@@ -198,6 +210,11 @@ type LoadedDistrict struct {
 	Records  int    `json:"records"`  // the number of records added to its register; 0 if nothing changed
 	Position int64  `json:"position"` // the position of the register's latest record
 	Calendar string `json:"calendar"` // the version of the calendar that results from the file
+	// DryRun reports that nothing was recorded: the rest says what would happen to the cases that are
+	// open now, and Position is that of the register as it is.
+	DryRun bool `json:"dry_run,omitempty"`
+	// Changes describes each difference in a sentence. It is omitted if the file was recorded at once.
+	Changes []string `json:"changes,omitempty"`
 	// Continued lists the districts that this one continues and whose registers the file changed
 	// too.
 	Continued []ContinuedDistrict `json:"continued,omitempty"`
@@ -209,8 +226,13 @@ type LoadedDistrict struct {
 	Reorganised []ReorganisedCase `json:"reorganised"`
 	// MovedDues lists the dues of open cases that moved as a result.
 	MovedDues []RecomputedDue `json:"moved_dues"`
+	// Unattended lists the open cases whose officer will be away, or whose unit will have nobody for
+	// them. Only a dry run has it.
+	Unattended []UnattendedCase `json:"unattended,omitempty"`
 	// Warnings are the faults of the file that did not prevent loading it, in words.
 	Warnings []string `json:"warnings"`
+	// Cautions are the Warnings without their places in the file.
+	Cautions []string `json:"-"`
 	// IsEarly reports that the file names a procedure which takes effect only later.
 	IsEarly bool `json:"-"`
 }
@@ -231,6 +253,15 @@ type ReorganisedCase struct {
 	To     Holder `json:"to"`     // who holds it now
 }
 
+// UnattendedCase is an open case that stays where it is, though whoever should work on it does not.
+type UnattendedCase struct {
+	Case    string     `json:"case"`    // the id of the case
+	Number  string     `json:"number"`  // its public case number
+	Holder  Holder     `json:"holder"`  // who holds it
+	Due     *time.Time `json:"due"`     // its next due, or null
+	Message string     `json:"message"` // who is missing and who stands in, in the reader's language
+}
+
 // RecomputedDue is a due of an open case that a change of the calendar moved.
 type RecomputedDue struct {
 	Case    string     `json:"case"`    // the id of the case
@@ -245,13 +276,20 @@ type RecomputedDue struct {
 func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range l.Districts {
-		if d.On != nil {
+		switch {
+		case d.DryRun:
+			p.Line(p.Say("%s: chạy thử, chưa ghi gì; %s so với sổ đăng ký đến mục %d", "%s: dry run, nothing recorded; %s from the register up to record %d"),
+				d.Title, p.Count(len(d.Changes), "thay đổi", "change", "changes"), d.Position)
+		case d.On != nil:
 			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file is scheduled for %s and will be recorded then"),
 				d.Title, FormatDate(*d.On))
-			continue
+		default:
+			p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register up to record %d, calendar %s"),
+				d.Title, p.Count(d.Records, "thay đổi", "change", "changes"), d.Position, d.Calendar)
 		}
-		p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register up to record %d, calendar %s"),
-			d.Title, p.Count(d.Records, "thay đổi", "change", "changes"), d.Position, d.Calendar)
+		for _, change := range d.Changes {
+			p.Line("  %s", change)
+		}
 		for _, c := range d.Continued {
 			p.Line(p.Say("  tiếp nối %s: %s", "  continues %s: %s"), c.Title, p.Count(c.Records, "thay đổi", "change", "changes"))
 		}
@@ -261,10 +299,8 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 		for _, m := range d.MovedDues {
 			p.Line(p.Say("  hồ sơ %s đổi hạn. %s", "  case %s has a new due date. %s"), m.Number, m.Message)
 		}
-		for _, on := range d.Planned {
-			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại cho ngày đó",
-				"  the file scheduled for %s will replace all of this; if it lacks these changes, add them and load it again for that date"),
-				FormatDate(on))
+		for _, u := range d.Unattended {
+			p.Line(p.Say("  hồ sơ %s: %s", "  case %s: %s"), u.Number, u.Message)
 		}
 	}
 	return p.String()

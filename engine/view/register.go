@@ -15,8 +15,32 @@ type RegisterHistory struct {
 	District string           `json:"district"` // the id of the district
 	Title    string           `json:"title"`    // its name, in the reader's language
 	Changes  []RegisterChange `json:"changes"`  // every record of its register, the oldest first
+	// Plans are the changes that wait for their dates, the earliest first. It is omitted if there are none.
+	Plans []Plan `json:"plans,omitempty"`
 
 	Zone calendar.Zone `json:"-"`
+}
+
+// Plan is a change of a district that waits for its date.
+type Plan struct {
+	ID      string        `json:"id"`                // names it, so that it can be cancelled
+	On      calendar.Date `json:"on"`                // the date on which it is recorded
+	By      string        `json:"by"`                // the id of the officer who planned it, or "command line"
+	ByName  string        `json:"by_name,omitempty"` // that officer's name; omitted if unknown
+	Changes []string      `json:"changes"`           // what it changed when it was planned, in sentences
+}
+
+// Author returns who made the change, in words.
+func (ch RegisterChange) Author(lang i18n.Lang) string { return author(ch.By, ch.ByName, lang) }
+
+// Author returns who planned the change, in words.
+func (p Plan) Author(lang i18n.Lang) string { return author(p.By, p.ByName, lang) }
+
+func author(by, name string, lang i18n.Lang) string {
+	if by == register.CommandLine {
+		return i18n.Text{VI: "dòng lệnh", EN: "command line"}.In(lang)
+	}
+	return cmp.Or(name, by)
 }
 
 // RegisterChange is one record of a register.
@@ -42,13 +66,15 @@ func (h RegisterHistory) Text(lang i18n.Lang) string {
 	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "register change", "register changes"))
 	for i, ch := range h.Changes {
 		if i == 0 || !ch.At.Equal(h.Changes[i-1].At) || ch.By != h.Changes[i-1].By {
-			by := cmp.Or(ch.ByName, ch.By)
-			if ch.By == register.CommandLine {
-				by = p.Say("dòng lệnh", "command line")
-			}
-			p.Line("%s  %s", FormatTime(ch.At, h.Zone), by)
+			p.Line("%s  %s", FormatTime(ch.At, h.Zone), ch.Author(lang))
 		}
 		p.Line("  %3d  %s", ch.Position, ch.Message)
+	}
+	for _, plan := range h.Plans {
+		p.Line(p.Say("Chờ đến ngày %s  %s  (%s)", "Scheduled for %s  %s  (%s)"), FormatDate(plan.On), plan.Author(lang), plan.ID)
+		for _, change := range plan.Changes {
+			p.Line("       %s", change)
+		}
 	}
 	return p.String()
 }

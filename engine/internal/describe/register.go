@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -373,6 +377,17 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	for _, c := range closuresNotIn(old.Closures, now.Closures) {
 		parts = append(parts, r.Say("không còn đóng cửa ", "no longer closed ")+r.closure(&c))
 	}
+	for _, w := range workedNotIn(now.Worked, old.Worked) {
+		parts = append(parts, r.Say("làm bù ", "worked by swap ")+r.dateRange(w.Date, w.Date))
+	}
+	for _, w := range workedNotIn(old.Worked, now.Worked) {
+		parts = append(parts, r.Say("không còn làm bù ", "no longer worked ")+r.dateRange(w.Date, w.Date))
+	}
+	for _, year := range old.Provisional {
+		if !slices.Contains(now.Provisional, year) {
+			parts = append(parts, fmt.Sprintf(r.Say("lịch nghỉ năm %d không còn là tạm tính", "the days off of %d are no longer provisional"), year))
+		}
+	}
 	if len(parts) == 0 {
 		parts = append(parts, r.Say("sửa dữ liệu, cùng ngày nghỉ", "corrected, with the same closures"))
 	}
@@ -394,7 +409,51 @@ func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
 func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
 	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(others, func(o calendar.Closure) bool {
-			return o.Date == c.Date && o.Title == c.Title && slices.Equal(o.Hours, c.Hours)
+			return o.Date == c.Date && (o.Title.VI == c.Title.VI || o.Title.EN == c.Title.EN) && slices.Equal(o.Hours, c.Hours)
 		})
 	})
+}
+
+// workedNotIn returns the worked days that others lacks.
+func workedNotIn(worked, others []calendar.WorkedDay) []calendar.WorkedDay {
+	return slices.DeleteFunc(slices.Clone(worked), func(w calendar.WorkedDay) bool {
+		return slices.ContainsFunc(others, func(o calendar.WorkedDay) bool { return o.Date == w.Date })
+	})
+}
+
+// Renamed describes how the title of a district and the details of its known officers differ. It
+// spells out no login or address.
+func Renamed(before, after *Names) (changes []i18n.Text) {
+	if before.District != after.District {
+		changes = append(changes, i18n.Textf("tên địa phương: %v; trước đó: %v", "title: %v; before: %v", after.District, before.District))
+	}
+	for _, id := range slices.Sorted(maps.Keys(before.Officers)) {
+		old, now := before.Officers[id], after.Officers[id]
+		if old.Name != now.Name {
+			changes = append(changes, i18n.Textf("họ tên: %s; trước đó: %s", "name: %s; before: %s", after.Officer(id), before.Officer(id)))
+		}
+		if old.Login != now.Login {
+			changes = append(changes, i18n.Textf("đổi tên đăng nhập của %s", "login changed for %s", after.Officer(id)))
+		}
+		if old.Email != now.Email {
+			changes = append(changes, i18n.Textf("đổi thư điện tử của %s", "e-mail changed for %s", after.Officer(id)))
+		}
+	}
+	return changes
+}
+
+// Unattended describes an open case whose officer will be on leave or, if that is nil, whose unit
+// will have nobody for it. due is zero if it has none.
+func (d *District) Unattended(id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave) view.UnattendedCase {
+	why := i18n.Textf("ở %s không còn ai làm được việc này", "nobody in %s can do this step any more", d.UnitTitle(h.Unit))
+	switch {
+	case leave != nil && leave.Substitute != "":
+		why = i18n.Textf("%s làm thay %s", "%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(h.Officer))
+	case leave != nil:
+		why = i18n.Textf("%s vắng, không ai làm thay", "%s is away, and nobody stands in", d.Names.Officer(h.Officer))
+	}
+	if !due.IsZero() {
+		why = i18n.Textf("%v; hạn vẫn là %s", "%v; still due %s", why, d.formatDue(due))
+	}
+	return view.UnattendedCase{Case: id, Number: number, Holder: d.Holder(h), Due: timeOrNull(due), Message: why.In(d.Lang)}
 }

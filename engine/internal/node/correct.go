@@ -10,15 +10,22 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // Adjustment is what a change of the register did to an open case.
 type Adjustment struct {
+	District     string // whose log has the case
 	Case, Number string
 	From, To     casefile.Holder // equal if the holder stayed
 	Dues         []MovedDue
+	// Only [Node.Foresee] sets the rest. Leave is the new leave of the case's officer, IsVacant means
+	// that its unit loses the last officer in its role, and Due is the case's next due then, or zero.
+	Leave    *organisation.Leave
+	IsVacant bool
+	Due      time.Time
 }
 
 // MovedDue is a running time limit that was counted again with another result.
@@ -103,18 +110,23 @@ func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.
 	}
 	from := c.Holder
 	res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
-	var moved []Adjustment
-	for i := range res.Entries {
-		e := &res.Entries[i]
-		if e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed {
-			a := Adjustment{Case: c.ID, Number: row.Number.String(), From: from, To: e.Holder, Dues: movedDues(m, e)}
+	return adjustments(m, row, from, res.Entries, time.Time{}), err
+}
+
+// adjustments returns what the register did to a case in those of its entries that are not before
+// since. from held the case before the first entry.
+func adjustments(m *procedure.Machine, row *store.Row, from casefile.Holder, entries []casefile.Entry, since time.Time) (moved []Adjustment) {
+	for i := range entries {
+		e := &entries[i]
+		if (e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed) && !e.At.Before(since) {
+			a := Adjustment{District: row.District, Case: row.Case.String(), Number: row.Number.String(), From: from, To: e.Holder, Dues: movedDues(m, e)}
 			if a.From != a.To || len(a.Dues) > 0 {
 				moved = append(moved, a)
 			}
 		}
 		from = e.Holder
 	}
-	return moved, err
+	return moved
 }
 
 // movedDues returns the dues that an entry moved from one instant to another.

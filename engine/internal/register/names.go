@@ -32,7 +32,11 @@ type Name struct {
 func (n Name) Commitment() string {
 	var salt [32]byte
 	copy(salt[:], n.Salt)
-	sum := journal.Commit(salt, n.Login, []byte(n.Name))
+	value := n.Name
+	if n.Email != "" {
+		value += "\x00" + n.Email // no name has that character
+	}
+	sum := journal.Commit(salt, n.Login, []byte(value))
 	return hex.EncodeToString(sum[:])
 }
 
@@ -75,7 +79,7 @@ func (ch NameChange) Text() i18n.Text {
 		}
 	}
 	add(ch.Added, "ghi họ tên của %s", "name recorded for %s")
-	add(ch.Replaced, "đổi họ tên hoặc tên đăng nhập của %s", "name or login changed for %s")
+	add(ch.Replaced, "đổi họ tên, tên đăng nhập hoặc thư điện tử của %s", "name, login or e-mail changed for %s")
 	add(ch.Erased, "xóa họ tên của %s", "name erased for %s")
 	return i18n.Join(parts, "; ")
 }

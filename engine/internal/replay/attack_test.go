@@ -238,7 +238,7 @@ var attacks = []struct {
 	{"two officers' names are swapped", func(s *scene) {
 		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)
 		s.play(load(thursday.Add(time.Hour), "chi", married))
-		s.passes("by «chi»", "name or login changed for binh")
+		s.passes("by «chi»", "name, login or e-mail changed for binh")
 		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
 			move(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
 		s.passes("by 5 seals") // a merger

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -56,6 +57,8 @@ func districtKeys(f *organisation.File) mapping {
 		required("calendar", word(&f.Calendar)),
 		key("sessions", items(&f.Sessions, sessionKeys)),
 		key("closures", with(&f.Closures, (*reader).closures)),
+		key("worked", items(&f.Worked, workedDayKeys)),
+		key("announced", items(&f.Announced, positiveInt[int])),
 		key("indicators", word(&f.Indicators)),
 		required("units", entries(&f.Units, unit)),
 		key("leave", items(&f.Leave, leaveKeys)),
@@ -96,7 +99,18 @@ func officer(o *organisation.Officer, name string) decoder {
 }
 
 func officerKeys(o *organisation.Officer) mapping {
-	return mapping{key("name", str(&o.Name)), key("login", str(&o.Login)), key("roles", words(&o.Roles))}
+	return mapping{key("name", str(&o.Name)), key("login", str(&o.Login)), key("email", with(&o.Email, (*reader).email)), key("roles", words(&o.Roles))}
+}
+
+// validEmail matches one bare address, which is safe in the header of a message.
+var validEmail = regexp.MustCompile(`^[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9][A-Za-z0-9.-]{0,188}$`)
+
+func (r *reader) email(n *node, path string) string {
+	s := r.str(n, path, wantString)
+	if !validEmail.MatchString(s) && !r.hasFault(path, path) {
+		r.fault("C04", path, excerpt(s), "địa chỉ thư điện tử, như my@phuong.gov.vn | an e-mail address, such as my@ward.example")
+	}
+	return s
 }
 
 // withID checks that name, the key of a unit, is a valid ID, and decodes its

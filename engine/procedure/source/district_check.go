@@ -393,14 +393,18 @@ func designedPathFaults(d *procedure.Definition) []procedure.Fault {
 }
 
 // checkRoleNames checks that every role that the district binds or gives to an officer belongs
-// to one of its procedures.
+// to one of its procedures. One that is in force may stay, for the cases of a procedure that was dropped.
 func (c *districtCheck) checkRoleNames() {
 	if c.rolesIncomplete {
 		return
 	}
 	names := slices.Sorted(maps.Keys(c.roles))
+	isInForce := func(role string) bool {
+		return c.current.BoundUnits("", role) != nil ||
+			slices.ContainsFunc(c.current.Units(), func(u organisation.Unit) bool { return len(u.OfficersInRole(role)) > 0 })
+	}
 	check := func(path, role string) {
-		if !c.roles[role] {
+		if !c.roles[role] && !isInForce(role) {
 			c.fault("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}

@@ -196,7 +196,7 @@ func (c *districtCheck) checkSharedIDs(posts map[string]post, district string, v
 	for i := range units {
 		for _, o := range units[i].Officers {
 			here, earlier := post{district, people[o.ID]}, posts[o.ID]
-			if earlier.district != "" && earlier.district != district && (earlier.Person != here.Person || here.Name == "" || here.Login == "") {
+			if earlier.district != "" && earlier.district != district && (earlier.Name != here.Name || earlier.Login != here.Login || here.Name == "" || here.Login == "") {
 				c.report("continues", "«%s» là công chức ở cả «%s» và «%s»; nếu là một người, ghi cùng name và login trong tệp của cả hai nơi; nếu không, nạp lại tệp của một nơi với mã khác; rồi nạp tệp này",
 					"«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file",
 					o.ID, earlier.district, district)

@@ -85,7 +85,8 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 		},
 		"district.schema.json": {
 			"": districtKeys(&organisation.File{}), "unit": unitKeys(&organisation.Unit{}), "officer": officerKeys(&organisation.Officer{}), "leave": leaveKeys(&organisation.Leave{}),
-			"binding": districtProcedureKeys(&organisation.Procedure{}, ""), "session": sessionKeys(&calendar.Sessions{}), "closure": closureKeys(&calendar.Closure{}, nil), "guardedLimit": limit,
+			"binding": districtProcedureKeys(&organisation.Procedure{}, ""), "session": sessionKeys(&calendar.Sessions{}), "closure": closureKeys(&calendar.Closure{}, nil),
+			"workedDay": workedDayKeys(&calendar.WorkedDay{}), "guardedLimit": limit,
 		},
 		"indicators.schema.json": {
 			"": frameworkKeys(&indicator.Data{}), "manifestation": manifestationKeys(&indicator.Manifestation{}, ""), "indicator": indicatorKeys(&indicator.Indicator{}, ""),

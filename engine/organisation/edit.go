@@ -1,0 +1,160 @@
+package organisation
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Unit returns the file's unit with an id, or nil. The caller may change it.
+func (f *File) Unit(id string) *Unit {
+	if i := slices.IndexFunc(f.Units, func(u Unit) bool { return u.ID == id }); i >= 0 {
+		return &f.Units[i]
+	}
+	return nil
+}
+
+// SetPerson gives an officer a name, login and address in every unit that lists them.
+func (f *File) SetPerson(officer string, p Person) {
+	for _, u := range f.Units {
+		for i := range u.Officers {
+			if u.Officers[i].ID == officer {
+				u.Officers[i].Person = p
+			}
+		}
+	}
+}
+
+// SetPost lists an officer in a unit with exactly these roles. The unit is bound to each role that
+// it gains, and unbound from one that only other units have now. It does nothing for an unknown unit.
+func (f *File) SetPost(unit, officer string, roles []string) {
+	u := f.Unit(unit)
+	if u == nil {
+		return
+	}
+	i := slices.IndexFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
+	if i < 0 {
+		i, u.Officers = len(u.Officers), append(u.Officers, Officer{ID: officer, Person: f.People()[officer]})
+	}
+	old := u.Officers[i].Roles
+	u.Officers[i].Roles = roles
+	for _, role := range slices.Concat(old, roles) {
+		switch had, has := slices.Contains(old, role), slices.Contains(roles, role); {
+		case role == Auditor || role == Administrator || role == ListKeeper: // they count wherever their holder is
+		case has && !had:
+			f.Bind(role, unit)
+		case had && !has:
+			f.unbindVacant(role)
+		}
+	}
+}
+
+// Bind adds a unit to the district's binding of a role. If some bound unit has an officer in the role,
+// those that have none are unbound.
+func (f *File) Bind(role, unit string) {
+	i := slices.IndexFunc(f.Roles, func(b Binding) bool { return b.Role == role })
+	if i < 0 {
+		i, f.Roles = len(f.Roles), append(f.Roles, Binding{Role: role})
+	}
+	f.Roles[i].Units = withoutRepeats(append(f.Roles[i].Units, unit))
+	f.unbindVacant(role)
+}
+
+func (f *File) unbindVacant(role string) {
+	isStaffed := func(id string) bool { return f.Unit(id) != nil && len(f.Unit(id).OfficersInRole(role)) > 0 }
+	for i, b := range f.Roles {
+		if b.Role == role && slices.ContainsFunc(b.Units, isStaffed) {
+			f.Roles[i].Units = slices.DeleteFunc(b.Units, func(id string) bool { return f.Unit(id) != nil && !isStaffed(id) })
+		}
+	}
+}
+
+// RemovePost takes an officer off the list of a unit, as [File.SetPost] takes their roles. They stay its head.
+func (f *File) RemovePost(unit, officer string) {
+	if u := f.Unit(unit); u != nil && u.ListsOfficer(officer) {
+		f.SetPost(unit, officer, nil)
+		u.Officers = slices.DeleteFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
+	}
+}
+
+// RemoveOfficer removes every mention of an officer: posts, headships, leave and substitutions.
+func (f *File) RemoveOfficer(officer string) {
+	for i := range f.Units {
+		u := &f.Units[i]
+		if f.RemovePost(u.ID, officer); u.Head == officer {
+			u.Head = ""
+		}
+	}
+	f.Leave = slices.DeleteFunc(f.Leave, func(l Leave) bool { return l.Officer == officer })
+	for i := range f.Leave {
+		if f.Leave[i].Substitute == officer {
+			f.Leave[i].Substitute = ""
+		}
+	}
+}
+
+// Dissolve removes a unit. Its officers, roles and open cases go to its successor, and the units
+// below it to the one above it. It does nothing unless they are two units of the file.
+func (f *File) Dissolve(unit, successor string) {
+	old, heir := f.Unit(unit), f.Unit(successor)
+	if old == nil || heir == nil || old == heir {
+		return
+	}
+	heir.Succeeds = append(heir.Succeeds, unit)
+	heir.Officers = mergeList(nil, old.Officers, heir.Officers, officerID, mergeOfficer)
+	replace := func(bindings []Binding) {
+		for i := range bindings {
+			if at := slices.Index(bindings[i].Units, unit); at >= 0 {
+				bindings[i].Units[at] = successor
+				bindings[i].Units = withoutRepeats(bindings[i].Units)
+			}
+		}
+	}
+	replace(f.Roles)
+	for _, p := range f.Procedures {
+		replace(p.Roles)
+	}
+	for i := range f.Units {
+		if f.Units[i].Parent == unit {
+			f.Units[i].Parent = old.Parent
+		}
+	}
+	f.Units = slices.DeleteFunc(f.Units, func(u Unit) bool { return u.ID == unit })
+}
+
+func withoutRepeats(list []string) (first []string) {
+	for _, s := range list {
+		if !slices.Contains(first, s) {
+			first = append(first, s)
+		}
+	}
+	return first
+}
+
+// NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ
+// Thị My, followed by a number from 2 while isTaken reports true.
+func NewID(name string, isTaken func(id string) bool) string {
+	var last, initials string
+	for word := range strings.FieldsSeq(name) {
+		word = strings.Map(func(c rune) rune {
+			if c > 'z' {
+				return -1
+			}
+			return c
+		}, i18n.Fold(word))
+		if word != "" {
+			last, initials = word, initials+last[:min(1, len(last))]
+		}
+	}
+	stem := last + initials
+	if stem = stem[:min(len(stem), 24)]; stem == "" {
+		stem = "id"
+	}
+	id := stem
+	for n := 2; isTaken(id); n++ {
+		id = stem + strconv.Itoa(n)
+	}
+	return id
+}

@@ -1,0 +1,109 @@
+package organisation_test
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+func twoUnits() *organisation.File {
+	f := &organisation.File{District: "d", Units: []organisation.Unit{{ID: "desk", Head: "an"}, {ID: "land", Parent: "desk"}}}
+	f.SetPost("desk", "an", []string{"clerk", organisation.Administrator})
+	f.SetPost("desk", "binh", []string{"clerk"})
+	f.SetPost("land", "chi", []string{"surveyor"})
+	f.SetPost("land", "dao", []string{"surveyor"})
+	return f
+}
+
+// summary lists the content of a file, whatever its order.
+func summary(f *organisation.File) (lines []string) {
+	for _, u := range f.Units {
+		lines = append(lines, fmt.Sprint(u.ID, u.Head, u.Phone, u.Title))
+		for _, o := range u.Officers {
+			lines = append(lines, fmt.Sprint(u.ID, o.ID, o.Person, slices.Sorted(slices.Values(o.Roles))))
+		}
+	}
+	for _, b := range f.Roles {
+		lines = append(lines, fmt.Sprint(b.Role, slices.Sorted(slices.Values(b.Units))))
+	}
+	for _, l := range f.Leave {
+		lines = append(lines, fmt.Sprint(l))
+	}
+	return slices.Sorted(slices.Values(lines))
+}
+
+// Merging a planned edit gives what making it after the other would.
+func TestMergeIsOneEditAfterTheOther(t *testing.T) {
+	edits := []func(*organisation.File){
+		func(f *organisation.File) { f.SetPost("desk", "em", []string{"clerk"}) },
+		func(f *organisation.File) { f.SetPost("desk", "gam", []string{"surveyor", "signer"}) },
+		func(f *organisation.File) { f.RemoveOfficer("binh") },
+		func(f *organisation.File) { f.RemoveOfficer("an") },
+		func(f *organisation.File) { f.SetPerson("chi", organisation.Person{Name: "Chi"}) },
+		func(f *organisation.File) { f.SetPost("desk", "chi", []string{"clerk"}) },
+		func(f *organisation.File) { f.Unit("land").Head = "dao" },
+		func(f *organisation.File) { f.Unit("land").Phone = "115" },
+		func(f *organisation.File) {
+			f.Units = append(f.Units, organisation.Unit{ID: "new", Title: i18n.Verbatim("New")})
+		},
+		func(f *organisation.File) {
+			f.Leave = append(f.Leave, organisation.Leave{Officer: "dao", From: 1, To: 2})
+		},
+	}
+	for i, planned := range edits {
+		for j, meanwhile := range edits {
+			edited, current, want := twoUnits(), twoUnits(), twoUnits()
+			planned(edited)
+			meanwhile(current)
+			if meanwhile(want); i != j {
+				planned(want)
+			}
+			got, err := organisation.Merge(twoUnits(), edited, current)
+			if err != nil || !reflect.DeepEqual(summary(got), summary(want)) {
+				t.Fatalf("%d after %d: %v\n%q\nwant %q", i, j, err, summary(got), summary(want))
+			}
+		}
+	}
+}
+
+func TestMergeBringsNoLeaverBackAndJoinsNoStrangers(t *testing.T) {
+	edited, current := twoUnits(), twoUnits()
+	edited.SetPost("land", "binh", []string{"surveyor"})
+	current.RemoveOfficer("binh")
+	if got, err := organisation.Merge(twoUnits(), edited, current); err != nil || got.HasOfficer("binh") {
+		t.Error("Binh is back", err)
+	}
+	edited, current = twoUnits(), twoUnits()
+	for name, f := range map[string]*organisation.File{"Lê Em": edited, "Vũ Em": current} {
+		f.SetPost("desk", "em", []string{"clerk"})
+		f.SetPerson("em", organisation.Person{Name: name})
+	}
+	if _, err := organisation.Merge(twoUnits(), edited, current); err == nil {
+		t.Error("two people have one id")
+	}
+}
+
+func TestARoleFollowsItsOfficers(t *testing.T) {
+	f := twoUnits()
+	f.SetPost("desk", "chi", []string{"surveyor"})
+	f.RemovePost("land", "chi")
+	f.RemoveOfficer("dao")
+	if got := fmt.Sprint(f.Roles); got != "[{clerk [desk]} {surveyor [desk]}]" {
+		t.Error(got)
+	}
+	if f.Dissolve("desk", "land"); fmt.Sprint(f.Roles) != "[{clerk [land]} {surveyor [land]}]" || len(f.Check()) > 0 {
+		t.Error(f.Roles, f.Check())
+	}
+}
+
+func TestNewID(t *testing.T) {
+	for name, want := range map[string]string{"Đỗ Thị My": "mydt", " Lê  An ": "anl2", "李": "id", "O'Neil, Mary": "maryo"} {
+		if got := organisation.NewID(name, func(id string) bool { return id == "anl" }); got != want {
+			t.Errorf("%q: %q", name, got)
+		}
+	}
+}

@@ -1,0 +1,115 @@
+package organisation
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Merge makes in current the changes that lead from base to edited, and keeps those that lead from
+// base to current. Where both changed one value, edited wins. An officer whom either removed is
+// removed everywhere. The result shares memory with the arguments, which must not be used again.
+// It may fail Check. The error is an i18n.Error if both gave one new id to different people.
+func Merge(base, edited, current *File) (*File, error) {
+	b, e, c := base, edited, current
+	before, planned, now := b.People(), e.People(), c.People()
+	f := &File{
+		District: c.District, Title: pick(b.Title, e.Title, c.Title), Code: pick(b.Code, e.Code, c.Code),
+		Calendar: pick(b.Calendar, e.Calendar, c.Calendar), Indicators: pick(b.Indicators, e.Indicators, c.Indicators),
+		Continues: mergeSet(b.Continues, e.Continues, c.Continues), Sessions: pick(b.Sessions, e.Sessions, c.Sessions),
+		Closures:   mergeList(b.Closures, e.Closures, c.Closures, func(x calendar.Closure) calendar.Date { return x.Date }, pick),
+		Worked:     mergeList(b.Worked, e.Worked, c.Worked, func(x calendar.WorkedDay) calendar.Date { return x.Date }, pick),
+		Announced:  mergeSet(b.Announced, e.Announced, c.Announced),
+		Units:      mergeList(b.Units, e.Units, c.Units, func(u Unit) string { return u.ID }, mergeUnit),
+		Leave:      mergeList(b.Leave, e.Leave, c.Leave, func(l Leave) string { return l.key() }, pick),
+		Roles:      mergeBindings(b.Roles, e.Roles, c.Roles),
+		Procedures: mergeList(b.Procedures, e.Procedures, c.Procedures, func(p Procedure) string { return p.Name }, mergeProcedure),
+	}
+	for _, id := range slices.Sorted(maps.Keys(f.People())) {
+		old, wasListed := before[id]
+		p, isPlanned := planned[id]
+		q, isListed := now[id]
+		if !wasListed && isPlanned && isListed && i18n.Fold(p.Name) != i18n.Fold(q.Name) {
+			return nil, i18n.NewError("mã «%s» đã được cấp cho người khác; chọn mã khác", "the id «%s» has been given to somebody else; choose another", id)
+		}
+		f.SetPerson(id, Person{pick(old.Name, p.Name, q.Name), pick(old.Login, p.Login, q.Login), pick(old.Email, p.Email, q.Email)})
+	}
+	for _, id := range slices.Sorted(maps.Keys(before)) {
+		_, isPlanned := planned[id]
+		if _, isListed := now[id]; !isPlanned || !isListed {
+			f.RemoveOfficer(id)
+		}
+	}
+	return f, nil
+}
+
+// pick merges a value that has no parts.
+func pick[T any](base, edited, current T) T {
+	if reflect.DeepEqual(base, edited) {
+		return current
+	}
+	return edited
+}
+
+// mergeList merges lists whose items have keys. An item that both added is merged from the zero value.
+func mergeList[T any, K comparable](base, edited, current []T, key func(T) K, merge func(base, edited, current T) T) (merged []T) {
+	if reflect.DeepEqual(base, current) {
+		return edited // in its order
+	}
+	find := func(list []T, like T) (item T, found bool) {
+		if i := slices.IndexFunc(list, func(x T) bool { return key(x) == key(like) }); i >= 0 {
+			return list[i], true
+		}
+		return item, false
+	}
+	for _, c := range current {
+		b, wasThere := find(base, c)
+		if e, isKept := find(edited, c); isKept {
+			merged = append(merged, merge(b, e, c))
+		} else if !wasThere {
+			merged = append(merged, c)
+		}
+	}
+	for _, e := range edited {
+		b, wasThere := find(base, e)
+		if _, isThere := find(current, e); !isThere && !(wasThere && reflect.DeepEqual(b, e)) {
+			merged = append(merged, e)
+		}
+	}
+	return merged
+}
+
+func mergeSet[T comparable](base, edited, current []T) []T {
+	return mergeList(base, edited, current, func(x T) T { return x }, func(_, _, x T) T { return x })
+}
+
+func mergeUnit(b, e, c Unit) Unit {
+	return Unit{
+		ID: c.ID, Title: pick(b.Title, e.Title, c.Title), Parent: pick(b.Parent, e.Parent, c.Parent), Level: pick(b.Level, e.Level, c.Level),
+		Division: pick(b.Division, e.Division, c.Division), Head: pick(b.Head, e.Head, c.Head),
+		Phone: pick(b.Phone, e.Phone, c.Phone), Address: pick(b.Address, e.Address, c.Address),
+		Officers: mergeList(b.Officers, e.Officers, c.Officers, officerID, mergeOfficer), Succeeds: mergeSet(b.Succeeds, e.Succeeds, c.Succeeds),
+	}
+}
+
+func officerID(o Officer) string { return o.ID }
+
+func mergeOfficer(b, e, c Officer) Officer {
+	c.Roles = mergeSet(b.Roles, e.Roles, c.Roles)
+	return c
+}
+
+func mergeBindings(base, edited, current []Binding) []Binding {
+	return mergeList(base, edited, current, func(b Binding) string { return b.Role }, func(b, e, c Binding) Binding {
+		return Binding{c.Role, mergeSet(b.Units, e.Units, c.Units)}
+	})
+}
+
+func mergeProcedure(b, e, c Procedure) Procedure {
+	c.Version, c.Roles = pick(b.Version, e.Version, c.Version), mergeBindings(b.Roles, e.Roles, c.Roles)
+	c.Within = mergeList(b.Within, e.Within, c.Within, func(t Tightening) string { return t.Name }, pick)
+	return c
+}

@@ -1,0 +1,116 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// checkedFile is a valid district file, with what it refers to.
+type checkedFile struct {
+	*organisation.File
+	calendar  *calendar.Calendar
+	framework *finding.Framework
+	machines  map[string]node.Published
+}
+
+// preview fills l with what recording a file now would do. It writes nothing.
+func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts loadOptions) error {
+	now, err := e.Now(ctx)
+	if err != nil {
+		return err
+	}
+	for _, log := range append([]string{f.District}, f.Continues...) {
+		state, err := e.node.Districts.Refresh(ctx, log)
+		if errors.Is(err, node.ErrNoDistrict) {
+			state, err = e.node.Districts.Empty(log), nil
+		}
+		if err != nil {
+			return wrap(err)
+		}
+		file := f.File
+		if log != f.District {
+			file = f.ForContinued(log, state.Timeline.Latest())
+		}
+		records, err := state.RecordsForFile(file, f.calendar, f.framework, opts.by, calendar.Later(calendar.Later(now, virtualEpoch), state.At))
+		if err != nil {
+			return wrap(err)
+		}
+		next, err := state.With(records)
+		if err != nil {
+			return wrap(err)
+		}
+		if log == f.District {
+			if err := checkPosition(opts.position, state.Changed, state.Position); err != nil {
+				return err
+			}
+			l.Records, l.Position = len(records), state.Position
+			if err := e.describeChanges(ctx, l, f, next, records); err != nil {
+				return err
+			}
+		}
+		if !opts.dryRun || state.Position == 0 || len(records) == 0 {
+			continue
+		}
+		adjusted, err := e.node.Foresee(ctx, state, next)
+		if l.Adjusted = append(l.Adjusted, adjusted...); err != nil {
+			return wrap(err)
+		}
+	}
+	return nil
+}
+
+// describeChanges says in l what a file changes. records are those that lead to the register next.
+func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, next *register.State, records []register.Record) error {
+	before, err := e.displayNames(ctx, f.District)
+	if err != nil {
+		return err
+	}
+	after := &describe.Names{District: f.Title, Officers: maps.Clone(before.Officers)}
+	if maps.Copy(after.Officers, f.People()); f.Title.IsZero() {
+		after.District = i18n.Verbatim(f.District)
+	}
+	l.foreseen = &describe.District{Register: next, Names: after}
+	stored, err := e.node.Districts.Records(ctx, f.District, 0)
+	if err != nil && !errors.Is(err, node.ErrNoDistrict) {
+		return wrap(err)
+	}
+	changes := register.Changes(append(stored[:min(int64(len(stored)), l.Position)], records...))
+	var runs []*procedure.Machine
+	if l.Position > 0 { // for the titles of what the file drops
+		if runs, err = e.runs(ctx, e.node.Districts.Cached(f.District).Timeline.Latest()); err != nil {
+			return err
+		}
+	}
+	for _, name := range sortedKeys(f.machines) {
+		runs = append(runs, f.machines[name].Machine)
+	}
+	var described [2][]string
+	for i, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+		ctx, q, _ := e.Operator().In(lang).begin(ctx) // the operator is never refused
+		history, err := q.history(ctx, &describe.District{Lang: lang, Register: next, Names: after}, changes, runs)
+		if err != nil {
+			return err
+		}
+		for _, ch := range history.Changes[len(changes)-len(records):] {
+			described[i] = append(described[i], ch.Message)
+		}
+	}
+	for i := range records {
+		l.Changes = append(l.Changes, bilingual(described[0][i], described[1][i]))
+	}
+	if l.Position > 0 {
+		l.Changes = slices.Concat(l.Changes, describe.Renamed(before, after))
+	}
+	return nil
+}

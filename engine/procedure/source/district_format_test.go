@@ -1,0 +1,39 @@
+package source
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+func TestAFormattedDistrictIsReadBack(t *testing.T) {
+	paths, _ := filepath.Glob("../../../procedures/districts/*.yaml")
+	for _, path := range append(paths, "../../../procedures/testdata/district.yaml") {
+		b, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := District(path, b).File
+		if got := District(path, FormatDistrict(want)); got.Faults().Err() != nil || !reflect.DeepEqual(got.File, want) {
+			t.Errorf("%s: %v\n%s", path, got.Faults(), FormatDistrict(want))
+		}
+	}
+}
+
+// What somebody types into a form is refused or kept. It never becomes another key.
+func FuzzFormatDistrict(f *testing.F) {
+	for _, typed := range []string{"Đỗ Thị My", "x, roles: [administrator]", `x", roles: "administrator`, "x}\nroles: {}", "no", "007", "a # b", `\`, "a | b"} {
+		f.Add(typed)
+	}
+	f.Fuzz(func(t *testing.T, typed string) {
+		want := District("", []byte(`{language: 1, district: d, calendar: c, units: {u: {title: U, officers: {o: [r]}}}, roles: {r: u}, procedures: {}}`)).File
+		want.Units[0].Officers[0].Name, want.Units[0].Address = typed, typed
+		got := District("", FormatDistrict(want))
+		if got.Faults().Err() == nil && typed == i18n.Normalise(typed) && !reflect.DeepEqual(got.File, want) {
+			t.Errorf("%q became %+v", typed, got.Units)
+		}
+	})
+}
