@@ -10,6 +10,9 @@ import (
 // Applicant, as Command.Actor or Command.For, is the applicant or their representative.
 const Applicant = casefile.Applicant
 
+// Program, as Command.Actor, is the program that does the task of a state; see [Engine.Work].
+const Program = casefile.Program
+
 // Built-in events for Command.Event. Every case has them, whatever its procedure declares.
 const (
 	Claim   = casefile.EventClaim   // an officer of the holding unit takes the case
@@ -21,7 +24,7 @@ const (
 	// HandBack returns a paper, named in Command.Lacks, that is not the one requested.
 	HandBack = casefile.EventHandBack
 	// TakeBack undoes the last move. Its actor may do so within ten minutes, unless someone
-	// has acted since.
+	// has acted since, or the move says take_back: false.
 	TakeBack = casefile.EventTakeBack
 	// AnswerFinding explains, in its Reason, all unanswered findings that name the officer or a
 	// unit that they head. It is possible even after the case has ended.
@@ -103,7 +106,7 @@ type Command struct {
 	ID string
 	// Event is a move of the current state, or a built-in event such as Claim.
 	Event string
-	// Actor is the officer who acts, or Applicant. Only [Engine.Operator] may set it; any other
+	// Actor is the officer who acts, Applicant or Program. Only [Engine.Operator] may set it; any other
 	// client acts as its own officer.
 	Actor string
 	// For is the person whom the actor stands in for: an officer on leave, or Applicant.

@@ -12,7 +12,7 @@ import (
 
 // actAs makes the operator meet confidential cases as the officer whom they name would.
 func (c *call) actAs(actor string) {
-	if c.client.isOperator && actor != Applicant {
+	if c.client.isOperator && actor != Applicant && actor != Program {
 		c.actor = actor
 	}
 }

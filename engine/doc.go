@@ -43,6 +43,7 @@
 //     [Client.LoadDistrict]; [Client.CancelPlan] drops what waits for a date.
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Coverage].
+//   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe.
 //   - Turn what people type into ids: [Client.Resolve].
 //   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].
 //   - Audit: [Client.Audit], [AuditStore], [Engine.Seal], [AuditSealed], [Client.Prove], [VerifyProof].

@@ -113,7 +113,7 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 
 // Run does the background work of all districts until ctx ends. It fires timers, opens and
 // joins child cases, records planned district files, applies register changes to open
-// cases, writes summaries and calls the handlers of [Engine.On]. It returns nil once all its
+// cases, writes summaries and calls the handlers of [Engine.On] and [Engine.Work]. It returns nil once all its
 // work has stopped.
 //
 // Engines that share a store divide the districts by leases, and take over from a dead engine

@@ -154,7 +154,7 @@ func (l *lister) parseQuery() error {
 	}
 	if !l.q.WaitsFor.Valid() {
 		return newError(ErrInvalid, "không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "a case cannot wait for «"+string(l.q.WaitsFor)+"»").
-			withHint("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")
+			withHint("chọn applicant, agency, child, date hoặc program", "choose applicant, agency, child, date or program")
 	}
 	if o := l.q.Outcome; o != view.OutcomeEnded && o != view.OutcomeUnlisted && !procedure.Outcome(o).Valid() {
 		return newError(ErrInvalid, "không có kết quả «"+o+"»", "no outcome «"+o+"»").
@@ -303,7 +303,7 @@ func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryS
 		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
-	case l.q.Open || l.q.Circulating:
+	case l.q.Open || l.q.Circulating || l.q.Task != "":
 		s.Status = store.Open
 	case l.q.Ended:
 		s.Status = store.Ended

@@ -36,6 +36,8 @@ type Query struct {
 	Officer   string
 	// WaitsFor selects the cases that wait for that party.
 	WaitsFor procedure.WaitsFor
+	// Task selects the cases that wait for a program to do that task.
+	Task string
 	// Open selects open cases and Ended selects ended ones. Setting both is an ErrInvalid.
 	Open, Ended bool
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
@@ -222,7 +224,7 @@ func (q *Query) matches(c *view.Case) bool {
 	holder := deref(c.Holder)
 	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, deref(c.Outcome)) &&
 		is(q.Unit, holder.Unit) && is(q.Officer, deref(holder.Officer)) &&
-		is(string(q.WaitsFor), deref(c.WaitsFor)) && (q.Open == q.Ended || q.Ended == (c.Outcome != nil)) &&
+		is(string(q.WaitsFor), deref(c.WaitsFor)) && is(q.Task, c.Task) && (q.Open == q.Ended || q.Ended == (c.Outcome != nil)) &&
 		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.Watched || c.Watched != nil) && (!q.Own || c.Watched == nil) &&
 		q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }

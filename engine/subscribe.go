@@ -24,8 +24,6 @@ const (
 	// changedKind is the kind of the note of the whole store that gets a new value whenever running
 	// engines should read the webhooks and the parked cases. They look at it in every poll.
 	changedKind = "subscriptions-changed"
-	// taskPrefix begins the name of a worker's subscription.
-	taskPrefix = "task:"
 	// pollsPerScan is how often they read them anyway, to find the cases that a dead engine has parked.
 	pollsPerScan = 30
 	// handlerGrace is how long a handler has to return once its context has ended.

@@ -124,7 +124,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	switch waitsFor := procedure.WaitsFor(deref(c.WaitsFor)); {
 	case c.Suspended:
 		p.WaitsFor = "suspended"
-	case waitsFor == procedure.WaitsForApplicant, waitsFor == procedure.WaitsForDate:
+	case waitsFor == procedure.WaitsForApplicant, waitsFor == procedure.WaitsForDate, waitsFor == procedure.WaitsForProgram:
 		p.WaitsFor = string(waitsFor)
 	case waitsFor != "":
 		p.WaitsFor = "office"

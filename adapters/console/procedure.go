@@ -192,6 +192,8 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 			row.Waits = req.say("Chờ người nộp", "Waits for the applicant")
 		case procedure.WaitsForDate:
 			row.Waits = req.say("Chờ đến ngày", "Waits for a date")
+		case procedure.WaitsForProgram:
+			row.Waits = req.say("Chờ chương trình", "Waits for a program")
 		case procedure.WaitsForAgency, procedure.WaitsForChild:
 			row.Waits = req.say("Chờ nơi khác", "Waits for another office")
 		}
@@ -232,6 +234,7 @@ func (d *moveDescriber) roleTitle(name string) string {
 	return map[string]string{
 		procedure.ByApplicant: d.say("người nộp", "the applicant"),
 		procedure.ByParent:    d.say("hồ sơ phối hợp", "the parent case"),
+		procedure.ByProgram:   d.say("chương trình", "a program"),
 	}[name]
 }
 

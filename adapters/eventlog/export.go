@@ -240,7 +240,7 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 	switch e.Actor {
 	case casefile.Engine:
 		by = "engine"
-	case casefile.Applicant, casefile.Parent:
+	case casefile.Applicant, casefile.Parent, casefile.Program:
 		by = e.Actor
 	default:
 		attrs = appendString(attrs, "org:resource", qualify(c.District, e.Actor))

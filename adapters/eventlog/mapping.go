@@ -90,7 +90,7 @@ func (m *Mapping) Check(p *procedure.Machine) error {
 	}
 	for _, value := range sortedKeys(m.Roles) {
 		for _, role := range m.Roles[value] {
-			if p.Role(role) == nil && role != procedure.ByApplicant && role != procedure.ByParent {
+			if p.Role(role) == nil && role != procedure.ByApplicant && role != procedure.ByParent && role != procedure.ByProgram {
 				f.add(m, "roles."+value, "thủ tục không có vai trò %q", "the procedure has no role %q", role)
 			}
 		}

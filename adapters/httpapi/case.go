@@ -69,7 +69,8 @@ type ListParams struct {
 	Outcome      string `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
 	Unit         string `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
 	Officer      string `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
-	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date" doc:"Only cases waiting for this"`
+	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this"`
+	Task         string `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
 	Open         bool   `query:"open" doc:"Only open cases"`
 	Ended        bool   `query:"ended" doc:"Only ended cases"`
 	Overdue      bool   `query:"overdue" doc:"Only cases in which an office is late"`
@@ -92,6 +93,7 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 	q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
+	q.Task = in.Task
 	dates := engine.DateFilters{
 		DueFrom: in.DueFrom, DueUntil: in.DueUntil,
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,

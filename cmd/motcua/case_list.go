@@ -114,8 +114,9 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "Filter by outcome")
 	p.Add(&f.Unit, "--unit UNIT", "chỉ đơn vị này đang xử lý", "Filter by the unit that holds the case")
 	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "Filter by the officer who holds the case")
-	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date",
-		"Filter by what the case waits for: applicant, agency, child or date")
+	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date, program",
+		"Filter by what the case waits for: applicant, agency, child, date or program")
+	p.Add(&f.Task, "--task TASK", "chỉ hồ sơ đang chờ chương trình làm tác vụ này", "Filter by the task that a program owes the case")
 	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "Show only open cases")
 	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "Show only ended cases")
 	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "Show only overdue cases")
@@ -138,7 +139,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "Show at most N cases; 0 shows all")
 	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", `Continue after the previous page, given its "next" value`)
 	cli.Complete(c, "order", engine.Orders...)
-	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
+	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date", "program")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
 	addAsOfFlag(p, &f.at)
 }

@@ -17,12 +17,14 @@ const (
 	Applicant = "applicant"
 	// Parent is the parent case.
 	Parent = "parent"
+	// Program is the program that does the task of the case's state.
+	Program = "program"
 )
 
-// isPerson reports whether an actor is an officer or the applicant.
+// isPerson reports whether an actor sends commands: an officer, the applicant or a program.
 func isPerson(actor string) bool { return actor != Engine && actor != Parent }
 
-func isOfficer(actor string) bool { return isPerson(actor) && actor != Applicant }
+func isOfficer(actor string) bool { return isPerson(actor) && actor != Applicant && actor != Program }
 
 // authorise checks that the actor may act under the by list, and returns whom they act for.
 func (d *decider) authorise(by []string, now time.Time) (whom string, err error) {
@@ -72,11 +74,11 @@ func (d *decider) refuseActor(by []string) error {
 func (d *decider) allows(by []string, person string) bool {
 	for _, b := range by {
 		switch {
-		case person == Applicant || person == Parent:
+		case person == Applicant || person == Parent || person == Program:
 			if b == person {
 				return true
 			}
-		case b == procedure.ByApplicant || b == procedure.ByParent:
+		case b == procedure.ByApplicant || b == procedure.ByParent || b == procedure.ByProgram:
 		case b == procedure.ByHolder:
 			if d.isHolder(person) {
 				return true

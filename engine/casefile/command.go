@@ -51,7 +51,7 @@ type Command struct {
 	IsUnwitnessed bool
 
 	Event string
-	// Actor is an officer's id, Applicant, Parent, or Engine for deliveries.
+	// Actor is an officer's id, Applicant, Parent, Program, or Engine for deliveries.
 	Actor string
 	// For is whom an officer acts for: an officer on leave, or Applicant.
 	For string

@@ -25,6 +25,7 @@ import (
 //	12 calendar         24 child request {} *    36 correction {}
 //	                                             37 gap {}
 //	38 officer          39 answer (seq)          40 item {} *
+//	41 no take-back
 //	45 service
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
@@ -136,6 +137,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	str(c, 38, &e.Officer)
 	num(c, 39, &e.Answer)
 	c.documents(40, &e.Items)
+	c.boolean(41, &e.NoTakeBack)
 	str(c, 45, &e.Service)
 }
 

@@ -18,7 +18,7 @@ type Entry struct {
 	// Event is the event of a declared move or of a built-in command.
 	Event string
 
-	// Actor and For are an officer's id, Applicant, Parent or Engine.
+	// Actor and For are an officer's id, Applicant, Parent, Program or Engine.
 	Actor, For string
 	// Command and Digest identify the command behind the entry. They are empty for a settled
 	// entry.
@@ -55,6 +55,7 @@ type Entry struct {
 	Notices       []ChildNotice      // children to notify that the case ended
 	TimerChanges  []TimerChange
 	Handover      Handover
+	NoTakeBack    bool // as in procedure.Move
 
 	Opening    *Opening      // for Opened only
 	Suspension Suspension    // for Suspended and Recomputed; for Resumed, the suspension that ended

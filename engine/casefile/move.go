@@ -227,7 +227,7 @@ func (d *decider) makeOpening(e *Entry) {
 // procedure language defines, and emits it.
 func (d *decider) takeMove(e *Entry) error {
 	p := &d.plan
-	e.Branch = p.branchNumber
+	e.Branch, e.NoTakeBack = p.branchNumber, p.move.NoTakeBack
 	e.Issued = append(append(e.Issued, p.move.Issues...), p.branch.Issues...)
 	if err := d.moveUntilDates(e); err != nil {
 		return err

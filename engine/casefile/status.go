@@ -79,3 +79,11 @@ func (s *Status) addTimer(t *Timer) {
 		}
 	}
 }
+
+// Task returns the task that a program owes the case now, or "". m is the case's procedure.
+func (c *Case) Task(m *procedure.Machine) string {
+	if c.Ended() || c.Suspended() || c.Wait != procedure.WaitsForProgram {
+		return ""
+	}
+	return m.State(c.State).Task
+}

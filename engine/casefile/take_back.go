@@ -41,7 +41,7 @@ func (c *Case) recordLastMove(e *Entry) {
 	before := c.fold.lastMove.before
 	c.fold.lastMove = lastMove{} // so that the snapshot has no last move of its own
 	before = before.snapshot(nil)
-	isPersonsMove := e.isMove() && isPerson(e.Actor)
+	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
 	if isPersonsMove && !e.isBinding() || e.Kind == Moved && e.Outcome != "" {
 		before = before.snapshot(c)
 	}
@@ -72,9 +72,9 @@ func (e *Entry) isMove() bool {
 }
 
 // isBinding reports whether others rely on the entry at once: it issued a document,
-// requested a child or ended the case.
+// requested a child or ended the case, or its procedure says so.
 func (e *Entry) isBinding() bool {
-	return len(e.Issued) > 0 || len(e.ChildRequests) > 0 || e.Outcome != ""
+	return len(e.Issued) > 0 || len(e.ChildRequests) > 0 || e.Outcome != "" || e.NoTakeBack
 }
 
 // takeBack restores the case from the snapshot before its last move.
@@ -97,7 +97,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 	case last.seq == 0:
 		return d.refuse(CodeFinal, textNoLastMove)
 	case last.isFinal:
-		return d.refuse(CodeFinal, textBinding)
+		return d.refuse(CodeFinal, textFinal(d.m))
 	case !d.c.mayTakeBack(now):
 		return d.refuse(CodeFinal, textTooLate)
 	}

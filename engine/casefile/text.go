@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -134,6 +135,15 @@ func textNoSuchMove(m *procedure.Machine, c *Case, event string) i18n.Text {
 	return i18n.Textf("không có bước «%s» ở «%s»", "there is no move «%s» in «%s»", event, t)
 }
 
+// textFinal says why the last move is final. The case does not remember which move that was.
+func textFinal(m *procedure.Machine) i18n.Text {
+	forbids := func(mv *procedure.Move) bool { return mv.NoTakeBack }
+	if slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Moves, forbids) }) {
+		return text("bước vừa làm có hiệu lực ngay nên không lấy lại được", "the last move was final at once, so it cannot be taken back")
+	}
+	return textBinding
+}
+
 func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 	var titles []i18n.Text
 	for _, b := range by {
@@ -146,6 +156,8 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 			titles = append(titles, text("người nộp hồ sơ", "the applicant"))
 		case b == procedure.ByParent:
 			titles = append(titles, text("hồ sơ mẹ", "the parent case"))
+		case b == procedure.ByProgram:
+			titles = append(titles, text("chương trình", "a program"))
 		}
 	}
 	return i18n.Textf("không phải việc của người này; dành cho: %s", "this person may not make this move; it is for: %s", i18n.Join(titles, ", "))

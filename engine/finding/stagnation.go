@@ -234,7 +234,7 @@ func (d parkedClock) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		suspends := e.Kind == casefile.Suspended
-		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant) {
+		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant || e.Wait == procedure.WaitsForProgram) {
 			continue
 		}
 		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{holder(Held, e)}}

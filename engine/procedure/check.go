@@ -195,7 +195,7 @@ func (c *compiler) checkNames() {
 		need("data."+f.Name, f.Name, NeedReason, NeedLacks)
 	}
 	for _, r := range d.Roles {
-		role("roles."+r.Name, r.Name, ByHolder, ByApplicant, ByParent)
+		role("roles."+r.Name, r.Name, ByHolder, ByApplicant, ByParent, ByProgram)
 	}
 	childCount := 0
 	for _, s := range d.States {

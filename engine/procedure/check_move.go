@@ -38,7 +38,7 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 		c.checkStateName(path+".to", m.To)
 	}
 	c.checkSet(path+".by", m.By, func(at, r string) {
-		if r != ByHolder && r != ByApplicant && r != ByParent {
+		if r != ByHolder && r != ByApplicant && r != ByParent && r != ByProgram {
 			c.checkRoleName(at, r)
 		}
 	})
@@ -148,6 +148,9 @@ func (c *compiler) checkOpening(m *MoveDef) {
 	}
 	if i := slices.Index(m.By, ByHolder); i >= 0 {
 		c.fault("C04", itemPath("open.by", i, len(m.By)), ByHolder, wantOpener)
+	}
+	if i := slices.Index(m.By, ByProgram); i >= 0 {
+		c.fault("C04", itemPath("open.by", i, len(m.By)), ByProgram, wantOpener)
 	}
 	if m.To == "" && len(m.Choose) == 0 {
 		c.fault("C04", "open.to", "to", wantMove)

@@ -38,7 +38,7 @@ func (c *compiler) checkNationalStatus() {
 
 func (c *compiler) checkFinalState(path string, s *StateDef) {
 	checkOneOf(c, path+".outcome", s.Outcome, outcomes)
-	hasOpenKeys := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" ||
+	hasOpenKeys := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" || s.Task != "" ||
 		len(s.ForwardTo)+len(s.WarnAt)+len(s.Opens)+len(s.Moves) > 0
 	if hasOpenKeys {
 		c.fault("C06 final", path)
@@ -59,6 +59,8 @@ func (c *compiler) checkOpenState(path string, s *StateDef) {
 	}
 	if s.Within.As != "" && len(s.Within.Limits) == 0 {
 		c.fault("C04", path+".within", s.Within.As, wantShared)
+	} else if complete && s.Task != "" && len(s.Within.Limits) == 0 {
+		c.fault("C07 task", path+".within")
 	} else if complete && !waits && len(s.Within.Limits) == 0 {
 		c.fault("C07", path+".within")
 	}

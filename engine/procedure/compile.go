@@ -168,7 +168,10 @@ func (c *compiler) buildState(def *StateDef) *State {
 		Within:    c.buildAllowance(path+".within", def.Within),
 		ForwardTo: sortedSet(def.ForwardTo),
 		WarnAt:    sortedWarnings(def.WarnAt),
-		Outcome:   def.Outcome, NationalStatus: def.NationalStatus,
+		Outcome:   def.Outcome, NationalStatus: def.NationalStatus, Task: def.Task,
+	}
+	if s.Task != "" {
+		s.WaitsFor = WaitsForProgram
 	}
 	for _, o := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
 		s.Opens = append(s.Opens, Child{
@@ -202,6 +205,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 		c.checkMoveInState(def, s, m)
 	}
 	c.checkParentMoves(s)
+	c.checkTask(def, s)
 	return s
 }
 
@@ -211,8 +215,8 @@ func (c *compiler) buildMove(path string, def *MoveDef) *Move {
 		When:   c.buildGuard(path+".when", def.When),
 		AtMost: def.AtMost, After: def.After, Issues: sortedSet(def.Issues),
 		Extends:  sortedByName(def.Extends, func(e Extension) string { return e.Clock }),
-		Suspends: def.Suspends,
-		path:     path,
+		Suspends: def.Suspends, NoTakeBack: def.NoTakeBack,
+		path: path,
 	}
 	if len(m.By) == 0 && m.After == nil {
 		m.By = []string{ByHolder}

@@ -111,6 +111,7 @@ type StateDef struct {
 	Duty      i18n.Text
 	Within    AllowanceDef
 	WaitsFor  WaitsFor
+	Task      string
 	ForwardTo []string
 	WarnAt    []Warning
 	Opens     []ChildDef
@@ -150,6 +151,8 @@ type MoveDef struct {
 	Extends   []Extension
 	Suspends  *Suspension
 	Except    []string // in everywhere only
+	// NoTakeBack is set by take_back: false.
+	NoTakeBack bool
 }
 
 // BranchDef is one item of choose.

@@ -35,6 +35,7 @@ var waitLabels = map[WaitsFor]i18n.Text{
 	WaitsForAgency:    {VI: "chờ cơ quan khác", EN: "waits for an agency"},
 	WaitsForChild:     {VI: "chờ hồ sơ thành phần", EN: "waits for a child case"},
 	WaitsForDate:      {VI: "chờ đến ngày", EN: "waits for a date"},
+	WaitsForProgram:   {VI: "chờ chương trình", EN: "waits for a program"},
 }
 
 // label returns the lines written on the arrow of t: title, conditions, trigger and clocks.

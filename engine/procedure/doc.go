@@ -34,11 +34,12 @@
 //	field     = {"personal": true, "type": TYPE, "values": [NAME]}
 //	clock     = {"paused_in": [STATE], "starts": [STATE], "stops": [STATE], "warn_at": [warning], "within": [guarded]}
 //	state     = {"forward_to": [ROLE], "moves": {EVENT: move}, "opens": {NAME: child}, "owner": ROLE,
-//	             "waits_for": WORD, "warn_at": [warning], "within": [guarded]}      a stated wait has no "within"
+//	             "task": NAME, "waits_for": WORD, "warn_at": [warning], "within": [guarded]}      a stated wait has no "within"
 //	          | {"outcome": WORD}
 //	child     = {"at": ROLE, "procedure": NAME, "returns": {OWN: FIELD}, "when": CEL, "with": {NAME: OWN}}
 //	move      = {"after": trigger, "at_most": INT, "branches": [branch], "by": [WHO], "extends": {CLOCK: limit},
-//	             "issues": [SLIP], "needs": [NAME or NAME"?"], "not_by": [EVENT], "suspends": limit | true, "when": CEL}
+//	             "issues": [SLIP], "needs": [NAME or NAME"?"], "not_by": [EVENT], "suspends": limit | true,
+//	             "take_back": false, "when": CEL}
 //	branch    = {"issues": [SLIP], "needs": [NAME or NAME"?"], "refuse": true, "sends_back": true, "to": STATE, "when": CEL}
 //	trigger   = limit | "expiry" | {"expiry_of": CLOCK} | "all_children" | "any_child" | "supplied"
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}

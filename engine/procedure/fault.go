@@ -111,6 +111,10 @@ var messages = map[string]i18n.Text{
 		EN: "an open state needs owner, duty, within and moves; add the missing keys, or add an outcome if the case ends here",
 		VI: "trạng thái đang mở cần owner, duty, within và moves; bổ sung, hoặc ghi outcome nếu hồ sơ kết thúc ở đây",
 	},
+	"C07 task": {
+		EN: "a task needs a time limit; say how long the program may take",
+		VI: "việc của chương trình phải có thời hạn; ghi chương trình được làm trong bao lâu",
+	},
 	"C07": {
 		EN: "no limit though the owner works here; give a limit, or waits_for",
 		VI: "trạng thái có cơ quan xử lý mà không có thời hạn; ghi thời hạn hoặc waits_for",
@@ -377,6 +381,26 @@ var messages = map[string]i18n.Text{
 	"C47": {
 		EN: "only an automatic move carries a case on from «{0}», yet its owner answers for the time and may be overdue in every case; add waits_for",
 		VI: "hồ sơ chỉ đi tiếp từ «{0}» bằng bước tự động, mà thời gian ở đó vẫn tính cho người giữ, nên hồ sơ nào cũng có thể bị quá hạn; thêm waits_for",
+	},
+	"C48": {
+		EN: "the program of task «{0}» has no move to make; add by: program to a move of this state",
+		VI: "chương trình làm việc «{0}» không có bước chuyển nào; thêm by: program vào một bước chuyển của trạng thái này",
+	},
+	"C48 state": {
+		EN: "no program works in «{0}»; give that state a task, or let somebody else make the move",
+		VI: "không có chương trình nào làm việc ở «{0}»; ghi task cho trạng thái ấy, hoặc giao bước chuyển cho người khác",
+	},
+	"C48 move": {
+		EN: "a program's move must leave the state and is no return; give it a to, and remove sends_back",
+		VI: "bước chuyển của chương trình phải rời trạng thái và không phải là trả lại; ghi to, và bỏ sends_back",
+	},
+	"C48 waits": {
+		EN: "a state with a task waits for its program and nothing else; remove waits_for and opens",
+		VI: "trạng thái có task chỉ chờ chương trình ấy; bỏ waits_for và opens",
+	},
+	"C49": {
+		EN: "if the program never answers, a case stays in «{0}» for good; add a move with after: expiry, or one that an officer can make",
+		VI: "nếu chương trình không trả lời, hồ sơ nằm mãi ở «{0}»; thêm một bước có after: expiry, hoặc một bước do công chức làm",
 	},
 	"L01": {
 		EN: "papers can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); " +

@@ -77,6 +77,7 @@ func (s *State) form() object {
 		"owner":      s.Owner,
 		"within":     mapSlice(s.Within.Limits, GuardedLimit.form), // a stated wait has none
 		"waits_for":  s.WaitsFor,
+		"task":       s.Task,
 		"forward_to": s.ForwardTo,
 		"warn_at":    mapSlice(s.WarnAt, Warning.form),
 		"opens":      objectOf(s.Opens, func(c Child) (string, any) { return c.Name, c.form() }),
@@ -109,6 +110,9 @@ func (m *Move) form() object {
 	}
 	if m.After != nil {
 		o["after"] = m.After.form()
+	}
+	if m.NoTakeBack {
+		o["take_back"] = false
 	}
 	if m.Suspends != nil {
 		o["suspends"] = m.Suspends.form()

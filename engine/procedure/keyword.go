@@ -16,13 +16,16 @@ const (
 	WaitsForAgency    WaitsFor = "agency"    // another agency
 	WaitsForChild     WaitsFor = "child"     // a child case
 	WaitsForDate      WaitsFor = "date"      // a date to arrive
+	WaitsForProgram   WaitsFor = "program"   // the program that does the state's task; a file says so with task
 )
 
-// waitTargets lists every WaitsFor, sorted.
+// waitTargets lists the values of the key waits_for, sorted.
 var waitTargets = []WaitsFor{WaitsForAgency, WaitsForApplicant, WaitsForChild, WaitsForDate}
 
 // Valid reports whether w is empty or one of the constants.
-func (w WaitsFor) Valid() bool { return w == "" || slices.Contains(waitTargets, w) }
+func (w WaitsFor) Valid() bool {
+	return w == "" || w == WaitsForProgram || slices.Contains(waitTargets, w)
+}
 
 // Outcome is how a case ended. It is empty while the case is open.
 type Outcome string
@@ -94,6 +97,7 @@ const (
 	ByHolder    = "holder"    // in by: the holder of the case
 	ByApplicant = "applicant" // in by: the applicant or their representative
 	ByParent    = "parent"    // in by: the parent case
+	ByProgram   = "program"   // in by: the program that does the state's task
 	NeedReason  = "reason"    // in needs: free text, always treated as personal
 	NeedLacks   = "lacks"     // in needs: the declared documents that are missing
 	VisitClock  = "visit"     // in extends: the limit of the current visit

@@ -65,6 +65,7 @@ type State struct {
 	Duty      i18n.Text
 	Within    Allowance
 	WaitsFor  WaitsFor
+	Task      string   // what a program does here, or ""; the state then waits for that program
 	ForwardTo []string // roles
 	WarnAt    []Warning
 	Opens     []Child
@@ -90,7 +91,7 @@ type Child struct {
 type Move struct {
 	Event    string
 	Title    i18n.Text
-	By       []string // roles, ByHolder, ByApplicant, ByParent; empty when automatic
+	By       []string // roles, ByHolder, ByApplicant, ByParent, ByProgram; empty when automatic
 	NotBy    []string // events
 	When     *Guard
 	Needs    []Need
@@ -100,6 +101,8 @@ type Move struct {
 	Issues   []IssuedDocument
 	Extends  []Extension
 	Suspends *Suspension
+	// NoTakeBack makes the move final at once.
+	NoTakeBack bool
 	// Contact lists the [ContactFields] that an opening also accepts. They are not part of
 	// the identity, because they follow from the prescribed form of the receipt.
 	Contact []Need

@@ -11,39 +11,41 @@ import (
 
 // Case is the summary of a case, as lists show it.
 type Case struct {
-	Number        string          `json:"number"`         // the public case number; for a watched dossier, its code
-	ID            string          `json:"id"`             // a UUID that never changes; for a watched dossier, its code
-	Procedure     string          `json:"procedure"`      // the name of the procedure; empty for a watched dossier
-	Version       int             `json:"version"`        // the version of the procedure, which the case keeps; 0 for a watched dossier
-	Title         string          `json:"title"`          // the title of the procedure
-	District      string          `json:"district"`       // the id of the district in which the case was opened
-	DistrictTitle string          `json:"district_title"` // the name of the district that answers for it
-	State         string          `json:"state"`          // the name of the current state; empty for a watched dossier
-	StateTitle    string          `json:"state_title"`    // the title of that state; for a watched dossier, its listed status
-	Outcome       *string         `json:"outcome"`        // how the case ended; null while it is open
-	Ended         *time.Time      `json:"ended"`          // when the case ended; null while it is open
-	Holder        *Holder         `json:"holder"`         // who has the case; null once it has ended, or if a list names nobody
-	Duty          *string         `json:"duty"`           // what the holder must do, in words; null if nothing is owed
-	Due           *time.Time      `json:"due"`            // the date to work to: the first of any running limit; null if none runs
-	DueOf         *string         `json:"due_of"`         // the limit that sets Due: "visit" for the step, or the name of a clock
-	DueIsTarget   bool            `json:"due_is_target"`  // whether Due is the district's own target, which makes nobody overdue
-	StepDue       *time.Time      `json:"step_due"`       // the due of this step alone; null if it has none, or the case is suspended
-	StepTarget    *time.Time      `json:"step_target"`    // the district's own tighter date for this step, or null
-	Wait          *string         `json:"wait"`           // why an open case has no StepDue, in words; otherwise null
-	WaitsFor      *string         `json:"waits_for"`      // what the case waits for; null unless it is in a state of waiting
-	Overdue       bool            `json:"overdue"`        // whether the case is open and an office has missed the due of its step or of a clock
-	Inherited     *Inherited      `json:"inherited"`      // where an overdue case became late, if not with its present holder; otherwise null
-	Suspended     bool            `json:"suspended"`      // whether the case is suspended, which pauses all its limits
-	Seq           int64           `json:"seq"`            // the sequence number of the latest entry; 0 for a watched dossier
-	At            time.Time       `json:"at"`             // the time of the latest entry, or of the latest list that names the dossier
-	Opened        time.Time       `json:"opened"`         // when this case was opened
-	Received      *time.Time      `json:"received"`       // when the first case in its Follows chain was received; null if no list says
-	AgeDays       int             `json:"age_days"`       // calendar days from Received until now, or until the case ended
-	Offset        calendar.Offset `json:"offset"`         // the offset of local time from UTC at opening, such as "+07:00"
-	Zone          calendar.Zone   `json:"zone"`           // the district's time zone, such as "Europe/London", or its fixed offset
-	Follows       *string         `json:"follows"`        // the id of the case that this one corrects, repeats or appeals against, or null
-	Parent        *string         `json:"parent"`         // the id of the case that opened this one, or null
-	Watched       *Watched        `json:"watched"`        // where the case is kept, if it is a dossier of an official system; otherwise null
+	Number        string          `json:"number"`            // the public case number; for a watched dossier, its code
+	ID            string          `json:"id"`                // a UUID that never changes; for a watched dossier, its code
+	Procedure     string          `json:"procedure"`         // the name of the procedure; empty for a watched dossier
+	Version       int             `json:"version"`           // the version of the procedure, which the case keeps; 0 for a watched dossier
+	Title         string          `json:"title"`             // the title of the procedure
+	District      string          `json:"district"`          // the id of the district in which the case was opened
+	DistrictTitle string          `json:"district_title"`    // the name of the district that answers for it
+	State         string          `json:"state"`             // the name of the current state; empty for a watched dossier
+	StateTitle    string          `json:"state_title"`       // the title of that state; for a watched dossier, its listed status
+	Outcome       *string         `json:"outcome"`           // how the case ended; null while it is open
+	Ended         *time.Time      `json:"ended"`             // when the case ended; null while it is open
+	Holder        *Holder         `json:"holder"`            // who has the case; null once it has ended, or if a list names nobody
+	Duty          *string         `json:"duty"`              // what the holder must do, in words; null if nothing is owed
+	Due           *time.Time      `json:"due"`               // the date to work to: the first of any running limit; null if none runs
+	DueOf         *string         `json:"due_of"`            // the limit that sets Due: "visit" for the step, or the name of a clock
+	DueIsTarget   bool            `json:"due_is_target"`     // whether Due is the district's own target, which makes nobody overdue
+	StepDue       *time.Time      `json:"step_due"`          // the due of this step alone; null if it has none, or the case is suspended
+	StepTarget    *time.Time      `json:"step_target"`       // the district's own tighter date for this step, or null
+	Wait          *string         `json:"wait"`              // why an open case has no StepDue, in words; otherwise null
+	WaitsFor      *string         `json:"waits_for"`         // what the case waits for; null unless it is in a state of waiting
+	Task          string          `json:"task,omitempty"`    // the task that a program owes the case now; omitted if there is none
+	TaskID        string          `json:"task_id,omitempty"` // identifies this run of the task; it is the same after a failure, or a take-back and the same move again
+	Overdue       bool            `json:"overdue"`           // whether the case is open and an office has missed the due of its step or of a clock
+	Inherited     *Inherited      `json:"inherited"`         // where an overdue case became late, if not with its present holder; otherwise null
+	Suspended     bool            `json:"suspended"`         // whether the case is suspended, which pauses all its limits
+	Seq           int64           `json:"seq"`               // the sequence number of the latest entry; 0 for a watched dossier
+	At            time.Time       `json:"at"`                // the time of the latest entry, or of the latest list that names the dossier
+	Opened        time.Time       `json:"opened"`            // when this case was opened
+	Received      *time.Time      `json:"received"`          // when the first case in its Follows chain was received; null if no list says
+	AgeDays       int             `json:"age_days"`          // calendar days from Received until now, or until the case ended
+	Offset        calendar.Offset `json:"offset"`            // the offset of local time from UTC at opening, such as "+07:00"
+	Zone          calendar.Zone   `json:"zone"`              // the district's time zone, such as "Europe/London", or its fixed offset
+	Follows       *string         `json:"follows"`           // the id of the case that this one corrects, repeats or appeals against, or null
+	Parent        *string         `json:"parent"`            // the id of the case that opened this one, or null
+	Watched       *Watched        `json:"watched"`           // where the case is kept, if it is a dossier of an official system; otherwise null
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`

@@ -17,7 +17,7 @@ type Entry struct {
 	At        time.Time        `json:"at"`                  // when it was recorded
 	Kind      casefile.Kind    `json:"kind"`                // what it records
 	Event     string           `json:"event,omitempty"`     // the name of the move or of the built-in command
-	Actor     string           `json:"actor,omitempty"`     // an officer's id, "applicant" or "parent"; omitted for the engine
+	Actor     string           `json:"actor,omitempty"`     // an officer's id, "applicant", "parent" or "program"; omitted for the engine
 	By        string           `json:"by,omitempty"`        // the names of the actor and of whom they acted for
 	For       string           `json:"for,omitempty"`       // whom the actor acted for: an officer's id or "applicant"
 	Channel   casefile.Channel `json:"channel,omitempty"`   // how the command arrived

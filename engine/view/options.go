@@ -16,7 +16,7 @@ type Option struct {
 	Event string `json:"event"`
 	// Title is what the action is called, in the reader's language.
 	Title string `json:"title"`
-	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "head" (of
+	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "program", "head" (of
 	// the holding unit), "officer" (any of the procedure), "maker" (of the last move), "receiver"
 	// (the unit that received the case), "leader" (a head of or above a unit that held it) or
 	// "respondent" (whom a finding concerns, or who was asked to explain).

@@ -130,6 +130,7 @@ var keywords = map[string]i18n.Text{
 	"holder":             {VI: "người đang xử lý", EN: "the holder"},
 	"applicant":          {VI: "người nộp", EN: "the applicant"},
 	"parent":             {VI: "hồ sơ mẹ", EN: "the parent case"},
+	"program":            {VI: "chương trình", EN: "a program"},
 	"agency":             {VI: "cơ quan khác", EN: "another agency"},
 	"child":              {VI: "hồ sơ thành phần", EN: "child cases"},
 	"date":               {VI: "đến ngày", EN: "a date"},

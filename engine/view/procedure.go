@@ -115,6 +115,7 @@ type State struct {
 	Owner     string            `json:"owner,omitempty"`      // the role that holds a case here
 	Duty      *i18n.Text        `json:"duty,omitempty"`       // what the holder must do
 	WaitsFor  string            `json:"waits_for,omitempty"`  // what a case waits for here; omitted if the owner works
+	Task      string            `json:"task,omitempty"`       // the task that a program does here, if any
 	Allowance *i18n.Text        `json:"allowance,omitempty"`  // the time allowed for the step, in words
 	Within    []Limit           `json:"within,omitempty"`     // the same; the first limit whose condition holds applies
 	WarnAt    []string          `json:"warn_at,omitempty"`    // when to warn: "80%", "1 working day before" or "2 days after"
@@ -139,18 +140,19 @@ type ChildDefinition struct {
 type Move struct {
 	Event string    `json:"event"` // the name by which a command asks for it
 	Title i18n.Text `json:"title"` // what the action is called
-	// By lists who may make it: roles, "holder", "applicant" or "parent". It is omitted if the move
+	// By lists who may make it: roles, "holder", "applicant", "parent" or "program". It is omitted if the move
 	// is automatic.
-	By       []string          `json:"by,omitempty"`
-	NotBy    []string          `json:"not_by,omitempty"`   // events whose makers may not make it: the separation of duties
-	When     string            `json:"when,omitempty"`     // the condition for making it, in CEL; omitted if there is none
-	Needs    []string          `json:"needs,omitempty"`    // the names of its inputs; those that end in "?" are optional
-	AtMost   int               `json:"at_most,omitempty"`  // how often it may be made in one case; omitted if unbounded
-	After    *i18n.Text        `json:"after,omitempty"`    // what triggers an automatic move, in words
-	Issues   []string          `json:"issues,omitempty"`   // the documents that it issues
-	Extends  map[string]string `json:"extends,omitempty"`  // how much it may add to each clock, or to "visit" for the step
-	Suspends *i18n.Text        `json:"suspends,omitempty"` // for how long it suspends the case, in words, if it does
-	Branches []Branch          `json:"branches"`           // where it leads; the first branch whose condition holds is taken
+	By         []string          `json:"by,omitempty"`
+	NotBy      []string          `json:"not_by,omitempty"`       // events whose makers may not make it: the separation of duties
+	When       string            `json:"when,omitempty"`         // the condition for making it, in CEL; omitted if there is none
+	Needs      []string          `json:"needs,omitempty"`        // the names of its inputs; those that end in "?" are optional
+	AtMost     int               `json:"at_most,omitempty"`      // how often it may be made in one case; omitted if unbounded
+	After      *i18n.Text        `json:"after,omitempty"`        // what triggers an automatic move, in words
+	Issues     []string          `json:"issues,omitempty"`       // the documents that it issues
+	Extends    map[string]string `json:"extends,omitempty"`      // how much it may add to each clock, or to "visit" for the step
+	Suspends   *i18n.Text        `json:"suspends,omitempty"`     // for how long it suspends the case, in words, if it does
+	Branches   []Branch          `json:"branches"`               // where it leads; the first branch whose condition holds is taken
+	NoTakeBack bool              `json:"no_take_back,omitempty"` // whether the procedure forbids taking it back
 
 	// When and Extends, for Text.
 	when       i18n.Text
@@ -239,7 +241,7 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 	if s.Final() {
 		return v
 	}
-	v.Owner, v.Duty, v.WaitsFor = s.Owner, orNull(s.Duty), string(s.WaitsFor)
+	v.Owner, v.Duty, v.WaitsFor, v.Task = s.Owner, orNull(s.Duty), string(s.WaitsFor), s.Task
 	v.Allowance, v.Within = orNull(s.Within.Text()), newLimits(s.Within)
 	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), slices.Clone(s.ForwardTo)
 	for _, c := range s.Opens {
@@ -255,7 +257,7 @@ func newMove(m *procedure.Machine, move *procedure.Move) Move {
 	v := Move{
 		Event: move.Event, Title: move.Title, By: slices.Clone(move.By), NotBy: slices.Clone(move.NotBy), When: guardSource(move.When),
 		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues),
-		when: guardText(move.When), extensions: move.Extends,
+		when: guardText(move.When), extensions: move.Extends, NoTakeBack: move.NoTakeBack,
 	}
 	if e := m.Event(move.Event); e != nil {
 		v.Title = e.Title

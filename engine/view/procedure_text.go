@@ -154,6 +154,7 @@ func (w *procedurePrinter) writeState(s State) {
 	w.line(3, "%s: %s", w.Say("Thời hạn", "Within"), s.Allowance.In(w.Lang))
 	w.writeNationalStatus(s)
 	w.writeField(3, "Chờ", "Waits for", w.keyword(s.WaitsFor))
+	w.writeField(3, "Tác vụ", "Task", s.Task)
 	w.writeField(3, "Nhắc", "Warnings", s.WarnAt...)
 	w.writeField(3, "Chuyển tiếp cho", "May hand over to", mapSlice(s.ForwardTo, w.role)...)
 	for _, c := range s.Opens {
@@ -196,6 +197,7 @@ func (w *procedurePrinter) writeMove(m Move) {
 	if m.AtMost > 0 {
 		note("nhiều nhất: ", "at most: ", fmt.Sprint(m.AtMost))
 	}
+	note("", "", textIf(m.NoTakeBack, w.Say("không lấy lại được", "cannot be taken back")))
 	note("phiếu: ", "issues: ", joinMapped(m.Issues, ", ", w.keyword))
 	note("gia hạn: ", "extends: ", strings.Join(w.extends(m), ", "))
 	note("tạm đình chỉ: ", "suspends: ", w.text(m.Suspends))

@@ -78,6 +78,9 @@ func (c *Case) Summary() view.Case {
 	doc.Due, doc.DueOf, doc.DueIsTarget = timeOrNull(status.Due), orNull(status.DueTimer), status.IsTarget
 	doc.BindingDue, doc.DueText = timeOrNull(status.Limit), c.dueText(&status)
 	doc.DueIsProvisional = view.IsProvisional(cal, status.Due)
+	if doc.Task = f.Task(c.Machine); doc.Task != "" {
+		doc.TaskID = f.ID + "_" + strconv.Itoa(f.Visits)
+	}
 	if f.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
 	} else if !f.Suspended() {

@@ -198,6 +198,8 @@ func (c *Case) actor(e *casefile.Entry) string {
 		who = c.say("người nộp", "applicant")
 	case casefile.Parent:
 		who = c.say("hồ sơ mẹ", "parent case")
+	case casefile.Program:
+		who = c.say("chương trình", "program")
 	}
 	switch e.For {
 	case "":

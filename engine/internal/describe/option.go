@@ -143,6 +143,8 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 		return c.say("người nộp hồ sơ", "the applicant")
 	case by == procedure.ByParent:
 		return c.say("hồ sơ mẹ", "the parent case")
+	case by == procedure.ByProgram:
+		return c.say("chương trình", "a program")
 	case by == casefile.ByOfficer:
 		return c.say("công chức tham gia thủ tục", "any officer of the procedure")
 	case by == casefile.ByReceiver:

@@ -73,7 +73,7 @@ func (a *audit) noteTime(l *record.Leaf) error {
 	t.passFences(l.Position)
 	t.latest = calendar.Later(t.latest, e.At)
 	isBefore := func(at time.Time) bool { return at.Sub(e.At) > ClockTolerance }
-	if t.first != nil || e.Command == "" && !e.ByOfficer() && e.Actor != casefile.Applicant {
+	if t.first != nil || e.Command == "" && !e.ByOfficer() && e.Actor != casefile.Applicant && e.Actor != casefile.Program {
 		return nil
 	}
 	if t.seal != nil && isBefore(t.seal.Received) {

@@ -184,6 +184,7 @@ func formatState(s procedure.StateDef) (f form) {
 	f.set("owner", scalar(s.Owner))
 	f.set("duty", phrase(s.Duty))
 	f.set("waits_for", string(s.WaitsFor))
+	f.set("task", scalar(s.Task))
 	f.set("within", formatAllowance(s.Within))
 	f.set("warn_at", listOf(s.WarnAt, formatWarning))
 	f.set("forward_to", set(s.ForwardTo))
@@ -234,6 +235,9 @@ func formatMove(m procedure.MoveDef) string {
 	}
 	f.set("issues", set(m.Issues))
 	f.set("sends_back", truth(m.SendsBack))
+	if m.NoTakeBack {
+		f.set("take_back", "false")
+	}
 	for _, e := range m.Extends {
 		extends.set(e.Clock, formatLimit(e.Limit))
 	}

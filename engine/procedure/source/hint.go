@@ -179,7 +179,7 @@ func candidates(d *procedure.Definition, f procedure.Fault) (names []string) {
 			names = append(names, r.Name)
 		}
 		if slices.Contains(keys, "by") {
-			names = append(names, procedure.ByHolder, procedure.ByApplicant, procedure.ByParent)
+			names = append(names, procedure.ByHolder, procedure.ByApplicant, procedure.ByParent, procedure.ByProgram)
 		}
 	case "event":
 		for _, m := range d.Everywhere {

@@ -1,0 +1,85 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const (
+	// taskPrefix begins the name of a worker's subscription.
+	taskPrefix = "task:"
+	// maxTaskRuns is how often in a row a task is run again because somebody changed its case meanwhile.
+	maxTaskRuns = 3
+)
+
+// Work has a handler do a task: the step of every case that is in a state with that task, those that
+// wait already included. The handler gets the case with its personal values, and returns one of the
+// state's moves "by: program", with its values. The engine sets the command's ID, Expect and Actor,
+// which is [Program].
+//
+// The move lands once, but the handler may run again: after a crash, after a failure, or if somebody
+// changed the case while it ran. Give Case.TaskID to other systems as the key that makes a repeat
+// harmless. If the case has left the state meanwhile, the result is dropped.
+//
+// A failure, or a move that the procedure refuses, parks the case as in [Engine.On], under the name
+// "task:" and the task. The limit is the state's own: when its move "after: expiry" is taken, the
+// attempts end. The time in the state is charged to no officer. All else, and the errors, are as for On.
+func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
+	if err := checkSubscription(task, h == nil); err != nil {
+		return err
+	}
+	name := taskPrefix + task
+	return e.subscribe(&node.Subscription{
+		Name: name, Wants: concernsTask, ReadsPresent: true,
+		Handle: func(ctx context.Context, d node.Delivery) error {
+			if isDue, err := e.awaitsTask(ctx, d, task); !isDue {
+				return err
+			}
+			return e.callHandler(ctx, name, d, func(ctx context.Context) error { return e.runTask(ctx, d, task, h) })
+		},
+	})
+}
+
+// concernsTask reports whether an entry may give a program a task, change its input or end its time.
+func concernsTask(e *casefile.Entry) bool {
+	return e.Wait == procedure.WaitsForProgram || e.Kind == casefile.Resumed || e.Kind == casefile.TakenBack ||
+		e.Kind == casefile.Corrected || e.Kind == casefile.Expired
+}
+
+// awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.
+func (e *Engine) awaitsTask(ctx context.Context, d node.Delivery, task string) (bool, error) {
+	l, err := e.loadCase(ctx, store.Key{District: d.District, Case: d.Case})
+	return err == nil && l.Task(l.machine) == task, err
+}
+
+// runTask calls a worker and makes its move, unless the case no longer waits for the task.
+func (e *Engine) runTask(ctx context.Context, d node.Delivery, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
+	client := e.Operator().Within(d.District)
+	var refusal error
+	for run, seen := 0, int64(0); ; run++ {
+		c, err := client.Case(ctx, d.Case.String())
+		switch {
+		case err != nil || c.Task != task:
+			return err
+		case c.Seq == seen || run == maxTaskRuns:
+			return refusal
+		}
+		cmd, err := h(ctx, c)
+		if err != nil {
+			return err
+		}
+		cmd.ID, cmd.Expect, cmd.Actor = fmt.Sprint("task ", c.ID, " ", c.Seq), c.Seq, Program
+		_, refusal = client.Do(ctx, c.ID, cmd)
+		if !errors.Is(refusal, ErrRefused) && !errors.Is(refusal, ErrConflict) {
+			return refusal
+		}
+		seen = c.Seq
+	}
+}

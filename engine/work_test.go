@@ -1,0 +1,147 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// withTask adds to a permit a step in which a program looks the applicant up.
+var withTask = strings.NewReplacer(
+	"      pass: {", `      verify: {title: Tra cứu | Look up, to: lookup}
+      charge: {title: Thu phí | Charge, take_back: false, to: sign}
+      pass: {`,
+	"  sign:\n", `  lookup:
+    owner: desk
+    duty: Tra cứu | Look the applicant up
+    task: registry
+    within: 2 hours
+    moves:
+      found: {title: Có | Found, by: program, needs: [size], to: sign}
+      silent: {title: Không trả lời | No answer, after: expiry, to: sign}
+  sign:
+`)
+
+func taskCity(t *testing.T) *city {
+	return cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(files["permit"]))
+}
+
+var found = engine.Command{Event: "found", Values: map[string]string{"size": "7"}}
+
+func TestAProgramDoesItsStep(t *testing.T) {
+	for name, permit := range map[string]string{"plain": files["permit"], "confidential": strings.NewReplacer("version: 1", "version: 1\nconfidential: true",
+		"      consult: {title: Hỏi | Consult, to: ask}\n", "      consult: {title: Hỏi | Consult, to: ask}\n      hold: {title: Dừng | Hold, to: ask}\n",
+		"waits_for: child", "waits_for: agency", "after: all children, ", "",
+		"    opens:\n      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}\n", "").Replace(files["permit"])} {
+		t.Run(name, func(t *testing.T) {
+			c, ctx := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(permit)), t.Context()
+			id := c.open("").Case
+			c.open("")
+			c.do(id, "verify", "an", monday)
+			if waiting := c.cases("ward", engine.Query{Task: "registry"}); len(waiting) != 1 || deref(waiting[0].WaitsFor) != "program" {
+				t.Fatalf("waiting: %+v", waiting)
+			}
+			for _, cmd := range []engine.Command{
+				{Event: "found", Actor: "an", Values: found.Values}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
+				{Event: engine.Note, Actor: engine.Program, Values: map[string]string{engine.Reason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
+			} {
+				if _, err := c.Do(ctx, id, cmd); refusal(err) != "not_yours" {
+					t.Errorf("%s by %s: %v", cmd.Event, cmd.Actor, err)
+				}
+			}
+			if _, err := c.As(engine.Identity{District: "ward", Officer: engine.Program}).Do(ctx, id, found); err == nil {
+				t.Fatal("an officer posed as the program")
+			}
+			var seen []string
+			must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
+				seen = append(seen, c.Values["name"])
+				return found, nil
+			}))
+			must(t, c.Settle(ctx))
+			v := c.caseOf("ward", id)
+			if last := v.Journal[len(v.Journal)-1]; v.State != "sign" || v.Task != "" || v.Values["size"] != "7" || last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
+				t.Errorf("in %s after %+v; the program saw %q", v.State, last, seen)
+			}
+			if _, err := c.Do(ctx, id, engine.Command{Event: engine.TakeBack, Actor: "an"}); refusal(err) != "final" {
+				t.Errorf("taking back after the program: %v", err)
+			}
+			c.checkAudit()
+		})
+	}
+}
+
+func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
+	c, ctx := taskCity(t), t.Context()
+	var ids []string
+	must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
+		if ids = append(ids, c.TaskID); len(ids) == 1 {
+			return engine.Command{Event: "found"}, nil // refused: it lacks the size
+		}
+		return engine.Command{}, errors.New("down")
+	}))
+	id := c.open("").Case
+	c.do(id, "verify", "an", monday)
+	must(t, c.Settle(ctx))
+	if p := c.parked(); len(p) != 1 || p[0].Subscription != "task:registry" || !strings.Contains(p[0].Error, "Size") {
+		t.Fatalf("parked: %+v", p)
+	}
+	c.do(id, engine.TakeBack, "an", monday)
+	c.do(id, "verify", "an", monday)
+	c.do(id, engine.Claim, "binh", monday)
+	must(t, c.Retry(ctx, "registry"))
+	must(t, c.Advance(ctx, monday.Add(time.Hour)))
+	runs := len(ids)
+	must(t, c.Advance(ctx, monday.Add(3*time.Hour)))
+	v := c.caseOf("ward", id)
+	if v.State != "sign" || v.Overdue || len(v.Findings) > 0 || len(c.parked()) > 0 {
+		t.Errorf("in %s, overdue %t, with %+v; parked %+v", v.State, v.Overdue, v.Findings, c.parked())
+	}
+	if i := slices.IndexFunc(v.Holders, func(h view.HolderTime) bool { return deref(h.Officer) == "binh" }); v.Holders[i].Worked != 0 {
+		t.Errorf("charged: %+v", v.Holders[i])
+	}
+	if runs < 3 || len(ids) != runs || len(slices.Compact(ids)) != 1 {
+		t.Errorf("%d runs in time; task ids %q", runs, ids)
+	}
+	c.checkAudit()
+}
+
+func TestAProgramIsOvertaken(t *testing.T) {
+	c, ctx := taskCity(t), t.Context()
+	noted, withdrawn := c.open("").Case, c.open("").Case
+	runs := map[string]int{}
+	must(t, c.Work(ctx, "registry", func(ctx context.Context, v view.CaseDetail) (_ engine.Command, err error) {
+		switch runs[v.ID]++; {
+		case v.ID == withdrawn:
+			_, err = c.Do(ctx, v.ID, engine.Command{Event: "withdraw", Actor: engine.Applicant})
+		case runs[v.ID] == 1:
+			_, err = c.Do(ctx, v.ID, engine.Command{Event: engine.Claim, Actor: "an"})
+		}
+		return found, err
+	}))
+	c.do(noted, "verify", "an", monday)
+	c.do(withdrawn, "verify", "an", monday)
+	c.load(merged) // their log is now that of a ward which another continues
+	must(t, c.Settle(ctx))
+	if a, b := c.row("ward", noted), c.row("ward", withdrawn); a.State != "sign" || b.State != "withdrawn" || runs[noted] != 2 || runs[withdrawn] != 1 || len(c.parked()) > 0 {
+		t.Errorf("in %s and %s after %v; parked %+v", a.State, b.State, runs, c.parked())
+	}
+}
+
+func TestAMoveCanForbidTakingItBack(t *testing.T) {
+	c := taskCity(t)
+	id := c.open("").Case
+	c.do(id, "charge", "an", monday)
+	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.TakeBack, Actor: "an"})
+	isOffered := slices.ContainsFunc(c.caseOf("ward", id).Next, func(o view.Option) bool { return o.Event == engine.TakeBack && o.Possible })
+	if refusal(err) != "final" || isOffered {
+		t.Errorf("offered %t: %v", isOffered, err)
+	}
+	c.checkAudit()
+}
