@@ -103,10 +103,10 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, 
 			return err
 		}
 		for _, ch := range history.Changes[len(changes)-len(records):] {
-			described[i] = append(described[i], ch.Message)
+			described[i] = append(described[i], ch.Lines...)
 		}
 	}
-	for i := range records {
+	for i := range min(len(described[0]), len(described[1])) {
 		l.Changes = append(l.Changes, bilingual(described[0][i], described[1][i]))
 	}
 	if l.Position > 0 {

@@ -65,6 +65,9 @@ var tabs = []struct {
 	{"/audit", text("Kiểm tra", "Audit"), text(
 		"Kiểm tra xem nhật ký có đúng quy tắc không; trang này chỉ đọc, không ghi gì.",
 		"Check whether the journal follows the rules; this page changes nothing.")},
+	{"/admin", text("Quản trị", "Administration"), text(
+		"Mỗi thay đổi đều được xem trước, cùng các hồ sơ nó chạm đến; chỉ ghi khi bạn xác nhận.",
+		"Each change is previewed with the cases that it touches, and recorded only when you confirm it.")},
 }
 
 // helpCookie holds the indexes of the tabs whose help the user has seen.
@@ -120,6 +123,7 @@ func (req *request) newLayout(title, tab string) layout {
 		switch {
 		case t.address == "/reception" && !req.canReceive(): // hidden
 		case t.address == "/audit" && !req.can(engine.OpAudit, req.user.District): // hidden
+		case t.address == "/admin" && !req.can(engine.OpDistrictLoad, req.user.District): // hidden
 		case t.title.IsZero():
 			last := &l.Tabs[len(l.Tabs)-1]
 			last.Current = last.Current || current

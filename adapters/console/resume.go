@@ -31,6 +31,7 @@ var resumers = map[string]func(*request) error{
 	"POST /reception":            (*request).postReception,
 	"POST /cases/{case}":         (*request).postCommand,
 	"POST /cases/{case}/correct": (*request).postCorrect,
+	"POST /admin/{change}":       administer((*administration).change),
 	"POST /many":                 (*request).postBulk,
 	"/editor":                    (*request).checkFile,
 	"/editor/annex":              (*request).showAnnex,
@@ -42,7 +43,7 @@ var resumers = map[string]func(*request) error{
 // heldForm is a form that was sent after its session had ended.
 type heldForm struct {
 	owner, contentType string
-	route, path        string
+	route, path, query string
 	ref                string // the case, if the route has one
 	size               int64
 	body               []byte // nil while it is being read
@@ -104,8 +105,8 @@ func (h *heldForms) hold(w http.ResponseWriter, r *http.Request) string {
 		return r.URL.RequestURI()
 	}
 	token, f := rand.Text(), &heldForm{
-		owner: h.sender(r), contentType: r.Header.Get("Content-Type"), route: r.Pattern, path: r.URL.Path, ref: r.PathValue("case"),
-		size: r.ContentLength, at: time.Now(),
+		owner: h.sender(r), contentType: r.Header.Get("Content-Type"), route: r.Pattern, path: r.URL.Path, query: r.URL.RawQuery,
+		ref: r.PathValue("case"), size: r.ContentLength, at: time.Now(),
 	}
 	if f.owner == "" || f.size < 0 || !h.reserve(token, f) {
 		return "/resume/lost"
@@ -159,7 +160,7 @@ func (req *request) resumeForm() error {
 			"the form that was sent after the session had ended is no longer kept; unless it was sent again, go back to it or fill it in again")
 	}
 	req.r = req.r.Clone(req.ctx())
-	req.r.Method, req.r.URL, req.r.Body = http.MethodPost, &url.URL{Path: f.path}, io.NopCloser(bytes.NewReader(f.body))
+	req.r.Method, req.r.URL, req.r.Body = http.MethodPost, &url.URL{Path: f.path, RawQuery: f.query}, io.NopCloser(bytes.NewReader(f.body))
 	req.r.Header.Set("Content-Type", f.contentType)
 	req.r.SetPathValue("case", f.ref)
 	req.withheld = badRequest(nil, "phiên làm việc đã hết nên chưa ghi gì; hãy xem lại rồi gửi lần nữa",

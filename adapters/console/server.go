@@ -97,6 +97,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
 		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
 	}
+	s.mountAdmin(mux) // admin.go
 	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
 	return mux, nil
 }

@@ -97,15 +97,22 @@ func newFixture(t testing.TB) *fixture {
 // newFixtureWith is like newFixture, with another text for the procedure permit.
 func newFixtureWith(t testing.TB, text string) *fixture {
 	t.Helper()
+	p := newFixtureOf(t, func(string) ([]byte, error) { return []byte(text), nil })
+	p.load(wardFile)
+	return p
+}
+
+// newFixtureOf returns a console without a district, whose engine finds procedures with find.
+func newFixtureOf(t testing.TB, find func(string) ([]byte, error)) *fixture {
+	t.Helper()
 	st := &countingStore{Store: memory.New(memory.Config{Virtual: true})}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: st, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}),
-		Procedures: func(string) ([]byte, error) { return []byte(text), nil },
+		Procedures: find,
 	})
 	p := &fixture{Engine: eng, store: st, t: t}
 	p.check(err)
 	p.check(eng.Advance(t.Context(), monday))
-	p.load(wardFile)
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
 	p.Handler, err = console.New(eng, console.Config{Access: people, Caller: func(ctx context.Context) (engine.Identity, bool) {

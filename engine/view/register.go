@@ -58,6 +58,8 @@ type RegisterChange struct {
 	After json.RawMessage `json:"after"`
 	// Message describes the change in a sentence.
 	Message string `json:"message"`
+	// Lines say the same for a clerk: in short phrases, and without what goes without saying. There may be none.
+	Lines []string `json:"-"`
 }
 
 // Text lists the changes, grouped by time and author.

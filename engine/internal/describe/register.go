@@ -42,6 +42,7 @@ func (d *District) RegisterHistory(changes []register.Change, runs []*procedure.
 		if x.Message, err = describer.describe(ch); err != nil {
 			return doc, err
 		}
+		x.Lines = describer.lines(ch, x.Message)
 		doc.Changes = append(doc.Changes, x)
 	}
 	return doc, nil
@@ -81,6 +82,7 @@ type changeDescriber struct {
 	limits            map[string]string // titles by "procedure/limit"
 	people            *Names
 	names             map[int64]register.NameChange // by position
+	calendarParts     []string                      // of the last change of the calendar
 	zone              calendar.Zone
 }
 
@@ -179,6 +181,24 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return r.Say("nay thuộc ", "part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": bỏ", ": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
+}
+
+// lines returns the [view.RegisterChange.Lines] of the change that was described last.
+func (r *changeDescriber) lines(ch *register.Change, message string) (lines []string) {
+	switch {
+	case ch.Kind == register.CalendarKind && ch.Before != "":
+		return r.calendarParts
+	case ch.Kind == register.NamesKind:
+		named := func(ids []string) []string { // with the id, since the name is in question
+			return mapSlice(ids, func(id string) string { return r.people.Officer(id) + textIf(r.people.Officer(id) != id, " ("+id+")") })
+		}
+		names := r.names[ch.Position]
+		message = register.NameChange{Replaced: named(names.Replaced), Erased: names.Erased}.Text().In(r.Lang)
+	}
+	if message != "" {
+		lines = append(lines, strings.TrimSuffix(message, r.Say("; trước đó: chưa có", "; before: none")))
+	}
+	return lines
 }
 
 // describeAs decodes the old and new values of a record as T, nil where absent, and describes
@@ -371,12 +391,11 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
 		parts = append(parts, r.nowAndBefore(r.Say("giờ làm việc", "hours"), was, is))
 	}
-	for _, c := range closuresNotIn(now.Closures, old.Closures) {
-		parts = append(parts, r.Say("đóng cửa ", "closed ")+r.closure(&c))
-	}
-	for _, c := range closuresNotIn(old.Closures, now.Closures) {
-		parts = append(parts, r.Say("không còn đóng cửa ", "no longer closed ")+r.closure(&c))
-	}
+	parts = append(parts, r.closures(r.Say("đóng cửa ", "closed "), closuresNotIn(now.Closures, old.Closures))...)
+	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(c calendar.Closure) bool {
+		return slices.ContainsFunc(now.Closures, func(x calendar.Closure) bool { return x.Date == c.Date && len(x.Hours) == 0 })
+	})
+	parts = append(parts, r.closures(r.Say("không còn đóng cửa ", "no longer closed "), reopened)...)
 	for _, w := range workedNotIn(now.Worked, old.Worked) {
 		parts = append(parts, r.Say("làm bù ", "worked by swap ")+r.dateRange(w.Date, w.Date))
 	}
@@ -391,11 +410,21 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	if len(parts) == 0 {
 		parts = append(parts, r.Say("sửa dữ liệu, cùng ngày nghỉ", "corrected, with the same closures"))
 	}
+	r.calendarParts = parts
 	return what + ": " + strings.Join(parts, "; ")
 }
 
-func (r *changeDescriber) closure(c *calendar.Closure) string {
-	return r.dateRange(c.Date, c.Date) + view.FormatSpans(c.Hours) + textIf(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")")
+// closures describes each run of days that are closed alike.
+func (r *changeDescriber) closures(what string, list []calendar.Closure) (parts []string) {
+	for len(list) > 0 {
+		c, n := list[0], 1
+		for n < len(list) && list[n].Date == c.Date+calendar.Date(n) && list[n].Title == c.Title && slices.Equal(list[n].Hours, c.Hours) {
+			n++
+		}
+		parts = append(parts, what+r.dateRange(c.Date, list[n-1].Date)+view.FormatSpans(c.Hours)+textIf(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")"))
+		list = list[n:]
+	}
+	return parts
 }
 
 func (r *changeDescriber) hours(sessions []calendar.Sessions) string {

@@ -1,0 +1,309 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// administration is a request about one district: the user's own, or the one that the URL names.
+type administration struct {
+	*request
+	client   *engine.Client
+	district view.District
+	cal      *calendar.Calendar
+	today    calendar.Date
+	// exported is the district as a file, and file is the same for editing. Only loadFile sets them.
+	exported view.DistrictFile
+	file     *organisation.File
+}
+
+func (s *server) mountAdmin(mux *http.ServeMux) {
+	mux.Handle("GET /history", s.handle(about((*administration).showHistory)))
+	for pattern, handler := range map[string]func(*administration) error{
+		"GET /admin":               (*administration).showAdmin,
+		"GET /admin/district.yaml": (*administration).downloadDistrict,
+		"GET /admin/{change}":      (*administration).change,
+		"POST /admin/{change}":     (*administration).change,
+		"POST /admin/cancellation": (*administration).cancelPlan,
+		"GET /admin/invitation":    (*administration).invite,
+		"POST /admin/invitation":   (*administration).invite,
+		"GET /admin/tokens":        (*administration).tokens,
+		"POST /admin/tokens":       (*administration).tokens,
+	} {
+		mux.Handle(pattern, s.handle(administer(handler)))
+	}
+}
+
+// about adapts the handler of a page about a district.
+func about(handler func(*administration) error) func(*request) error {
+	return func(req *request) (err error) {
+		a := &administration{request: req}
+		a.client = req.client.Within(cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District))
+		if a.district, err = a.client.District(req.ctx()); err != nil {
+			return err
+		}
+		if a.cal, err = a.client.Calendar(req.ctx(), ""); err != nil {
+			return err
+		}
+		a.today = a.cal.DateOf(req.now)
+		return handler(a)
+	}
+}
+
+// administer is about for a page that needs the district's file, and so the right to load one.
+func administer(handler func(*administration) error) func(*request) error {
+	return about(func(a *administration) (err error) {
+		if a.exported, err = a.client.DistrictFile(a.ctx()); err != nil {
+			return err
+		}
+		a.file = source.District("", []byte(a.exported.File)).File
+		return handler(a)
+	})
+}
+
+// url returns the address of a page about the same district. query is pairs of names and values.
+func (a *administration) url(path string, query ...string) string {
+	q := url.Values{}
+	for pair := range slices.Chunk(query, 2) {
+		q.Set(pair[0], pair[1])
+	}
+	if a.district.District != a.user.District {
+		q.Set("district", a.district.District)
+	}
+	return buildURL(path, q)
+}
+
+// adminLayout is the layout of a page about a district.
+type adminLayout struct {
+	layout
+	Notice *banner
+	// Ward is the title of the district if it is not the user's own. AdminURL leads back to its overview.
+	Ward, AdminURL string
+}
+
+func (a *administration) newAdminLayout(title string) adminLayout {
+	l := adminLayout{layout: a.newLayout(title, "/admin"), AdminURL: a.url("/admin")}
+	if a.dropSelfLinks(&l.layout); a.district.District != a.user.District {
+		l.Ward = a.district.Title
+	}
+	return l
+}
+
+// adminPage lists what an administrator can change.
+type adminPage struct {
+	adminLayout
+	MissingYear int // whose days off are needed and not known, or 0
+	Sections    []adminSection
+	Staff, Runs int
+	History     history
+	Elsewhere   []link // the other districts that the user administers
+}
+
+type adminSection struct {
+	Title   string
+	Rows    []adminRow
+	Actions []link
+}
+
+// adminRow is something with the changes that can be made to it. Warning is shown in red.
+type adminRow struct {
+	Title, Detail, Warning string
+	Actions                []link
+}
+
+type link struct{ Title, URL string }
+
+func (a *administration) link(vi, en, path string, query ...string) link {
+	return link{a.say(vi, en), a.url(path, query...)}
+}
+
+func (a *administration) showAdmin() (err error) {
+	p := adminPage{adminLayout: a.newAdminLayout(a.say("Quản trị", "Administration")), Staff: len(a.file.People()), Runs: len(a.district.Procedures)}
+	q := a.r.URL.Query()
+	if on, isPlanned := calendar.ParseDate(q.Get("planned")); isPlanned {
+		p.Notice = &banner{Text: a.say("Thay đổi sẽ được ghi vào ngày %s.", "The change will be recorded on %s.", view.FormatDate(on))}
+	} else if q.Has("recorded") {
+		p.Notice = &banner{Text: a.say("Đã ghi thay đổi.", "The change is recorded.")}
+	}
+	// Next year's days off are announced in the autumn.
+	if year := (a.today + 90).Year(); a.cal.Provisional(calendar.DateOf(year, time.January, 1)) {
+		p.MissingYear = year
+	}
+	p.Sections = []adminSection{a.staffSection(), a.calendarSection(p.MissingYear), a.unitSection(), a.procedureSection(), {
+		Title: a.say("Chương trình và tệp", "Programs and files"),
+		Actions: []link{
+			a.link("Khóa truy cập", "Tokens", "/admin/tokens"),
+			a.link("Tải tệp địa phương về", "Download the district file", "/admin/district.yaml"),
+			a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
+		},
+	}}
+	if p.History, err = a.history(5, 0); err != nil {
+		return err
+	}
+	if p.Elsewhere, err = a.othersAdministered(); err != nil {
+		return err
+	}
+	return a.render(http.StatusOK, "admin.html", p)
+}
+
+// othersAdministered links to the wards of somebody in a city's offices, which run no procedures.
+func (a *administration) othersAdministered() (links []link, err error) {
+	if len(a.district.Procedures) > 0 {
+		return nil, nil
+	}
+	all, err := a.client.Within("").Districts(a.ctx())
+	for _, d := range all.Districts {
+		if d.District != a.district.District && a.can(engine.OpDistrictLoad, d.District) {
+			links = append(links, link{d.Title, buildURL("/admin", url.Values{"district": {d.District}})})
+		}
+	}
+	return links, err
+}
+
+func (a *administration) staffSection() adminSection {
+	s := adminSection{Title: a.say("Cán bộ", "Staff"), Actions: []link{a.link("Thêm cán bộ", "Add an officer", "/admin/officer")}}
+	for _, officer := range a.officers() {
+		id, row := officer.Value, adminRow{Title: officer.Title}
+		var details []string
+		var posts []link
+		row.Actions = []link{a.link("Báo vắng", "Record an absence", "/admin/absence", "officer", id)}
+		for _, u := range a.file.Units {
+			title := u.Title.In(a.lang)
+			if u.ListsOfficer(id) {
+				posts = append(posts, link{a.say("Sửa vị trí ở %s", "Edit the post in %s", title), a.url("/admin/officer", "officer", id, "unit", u.ID)})
+			}
+			if u.Head == id {
+				details = append(details, a.say("%s (đứng đầu)", "%s (head)", title))
+			} else if u.ListsOfficer(id) {
+				details = append(details, title)
+			}
+		}
+		if len(posts) == 1 {
+			posts[0].Title = a.say("Sửa tên, đơn vị, vai trò", "Edit name, unit and roles")
+		}
+		for _, l := range a.file.Leave {
+			if days := dateRange(l.From, l.To); l.Officer == id && l.To >= a.today {
+				details = append(details, a.say("vắng %s", "away %s", days))
+				row.Actions = append(row.Actions, link{a.say("Sửa lần vắng %s", "Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
+			}
+		}
+		row.Detail, row.Actions = strings.Join(details, "; "), slices.Concat(row.Actions, posts, []link{
+			a.link("Kiêm nhiệm ở đơn vị khác", "Add a post in another unit", "/admin/officer", "officer", id),
+			a.link("Cấp lại mật khẩu", "Reset the password", "/admin/invitation", "officer", id),
+			a.link("Thôi công tác", "Leaves the office", "/admin/departure", "officer", id),
+		})
+		s.Rows = append(s.Rows, row)
+	}
+	return s
+}
+
+func (a *administration) calendarSection(missingYear int) adminSection {
+	s := adminSection{Title: a.say("Ngày nghỉ", "Days off"), Actions: []link{a.link("Thêm ngày nghỉ", "Close a day", "/admin/closure")}}
+	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
+		row, first := adminRow{Title: a.say("Năm %d", "Year %d", year)}, calendar.DateOf(year, time.January, 1)
+		edit := link{a.say("Sửa lịch nghỉ %d", "Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
+		if a.cal.Provisional(first) {
+			row.Detail, edit.Title = a.say("Thời hạn đang tính theo lịch tạm", "Deadlines are counted by a provisional calendar"), a.say("Nhập lịch nghỉ %d", "Enter the days off of %d", year)
+		} else if y, err := a.cal.Year(year); err == nil {
+			row.Detail = a.say("%d ngày nghỉ lễ, %d ngày làm bù", "%d day(s) off, %d worked by swap", len(y.Closures), len(y.Worked))
+		} else {
+			continue // the calendar ends before
+		}
+		if row.Actions = []link{edit}; year == missingYear {
+			row.Warning = a.say("Chưa có lịch", "Not entered yet")
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	for _, c := range slices.SortedFunc(slices.Values(a.file.Closures), func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }) {
+		if a.today-30 <= c.Date && (c.Date <= a.today+30 || !slices.Contains(a.file.Announced, c.Date.Year())) {
+			s.Rows = append(s.Rows, adminRow{
+				Title: view.FormatDate(c.Date) + view.FormatSpans(c.Hours), Detail: c.Title.In(a.lang),
+				Actions: []link{a.link("Bỏ ngày nghỉ", "Open it again", "/admin/reopening", "date", c.Date.String())},
+			})
+		}
+	}
+	return s
+}
+
+func (a *administration) unitSection() adminSection {
+	s := adminSection{Title: a.say("Đơn vị", "Units"), Actions: []link{a.link("Thêm đơn vị", "Add a unit", "/admin/unit")}}
+	for _, c := range a.units("") {
+		u := a.file.Unit(c.Value)
+		row := adminRow{Title: c.Title, Detail: a.say("%d cán bộ", "%d officer(s)", len(u.Officers)), Actions: []link{
+			a.link("Sửa", "Edit", "/admin/unit", "unit", u.ID), a.link("Sáp nhập vào đơn vị khác", "Merge into another unit", "/admin/merger", "unit", u.ID),
+		}}
+		if u.Head != "" {
+			row.Detail += a.say("; đứng đầu: %s", "; head: %s", a.district.OfficerName(u.Head))
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	return s
+}
+
+// maxProcedureRows is how many procedures the overview names.
+const maxProcedureRows = 10
+
+func (a *administration) procedureSection() adminSection {
+	s := adminSection{Title: a.say("Thủ tục đang áp dụng", "Procedures in force"), Actions: []link{a.link("Chọn thủ tục", "Choose procedures", "/admin/procedures")}}
+	runs := slices.SortedFunc(slices.Values(a.district.Procedures), func(x, y view.DistrictProcedure) int { return compareTitles(x.Title, y.Title) })
+	for _, p := range firstN(runs, maxProcedureRows) {
+		s.Rows = append(s.Rows, adminRow{
+			Title: p.Title, Detail: a.say("Bản %d", "Version %d", p.Version), Actions: []link{{a.say("Xem", "Show"), "/procedures/" + url.PathEscape(p.Procedure)}},
+		})
+	}
+	if more := len(runs) - maxProcedureRows; more > 0 {
+		s.Rows = append(s.Rows, adminRow{Detail: a.say("và %d thủ tục khác", "and %d more", more)})
+	}
+	return s
+}
+
+// officers returns the officers of the file, by name.
+func (a *administration) officers() (list []view.Choice) {
+	for id := range maps.Keys(a.file.People()) {
+		list = append(list, view.Choice{Value: id, Title: a.district.OfficerName(id)})
+	}
+	return sortedChoices(list)
+}
+
+// units returns the units of the file but one, by title.
+func (a *administration) units(except string) (list []view.Choice) {
+	for _, u := range a.file.Units {
+		if u.ID != except {
+			list = append(list, view.Choice{Value: u.ID, Title: u.Title.In(a.lang)})
+		}
+	}
+	return sortedChoices(list)
+}
+
+func sortedChoices(list []view.Choice) []view.Choice {
+	slices.SortFunc(list, func(x, y view.Choice) int {
+		return cmp.Or(compareTitles(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
+	})
+	return list
+}
+
+func dateRange(from, to calendar.Date) string {
+	if from == to {
+		return view.FormatDate(from)
+	}
+	return view.FormatDate(from) + " – " + view.FormatDate(to)
+}
+
+func (a *administration) downloadDistrict() error {
+	a.w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
+	a.w.Header().Set("Content-Disposition", `attachment; filename="`+a.district.District+`.yaml"`)
+	_, _ = a.w.Write([]byte(a.exported.Text(a.lang))) // a failed write means that the client has gone
+	return nil
+}

@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// maxClosedDays is the longest closure that a form takes. A longer one is a mistyped date.
+const maxClosedDays = 60
+
+func (c *change) closeDays() error {
+	c.title = c.say("Thêm ngày nghỉ", "Close a day")
+	c.lead = c.say("Hạn của các hồ sơ đang giải quyết được tính lại.", "The deadlines of open cases are counted again.")
+	first := c.ask("date", "date", c.say("Ngày", "Date"), "").required()
+	last := c.ask("to", "date", c.say("Đến hết ngày", "Last day"), "").hint(c.say("Nếu nghỉ nhiều ngày.", "If there are several."))
+	from, to := first.date(), cmp.Or(last.date(), first.date())
+	var sessions []view.Choice
+	for _, s := range c.cal.Data().Sessions {
+		for _, span := range s.Hours {
+			if choice := (view.Choice{Value: span.String(), Title: span.String()}); !slices.Contains(sessions, choice) {
+				sessions = append(sessions, choice)
+			}
+		}
+	}
+	var closure calendar.Closure
+	if span, ok := calendar.ParseSpan(c.choose("hours", c.say("Buổi", "Hours"), "", c.say("Cả ngày", "All day"), sessions).Value()); ok {
+		closure.Hours = []calendar.Span{span}
+	}
+	closure.Title = c.ask("reason", "text", c.say("Lý do", "Reason"), "").required().title(i18n.Text{})
+	if to < from || to-from >= maxClosedDays {
+		last.refuse("Ngày cuối phải sau ngày đầu, không quá %d ngày.", "The last day must follow the first, by at most %d days.", maxClosedDays)
+		return nil
+	}
+	for closure.Date = from; closure.Date <= to; closure.Date++ {
+		if slices.ContainsFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
+			first.refuse("Ngày %s đã được ghi là ngày nghỉ; muốn sửa thì bỏ nó trước.", "%s is closed already; to change that, open it again first.", view.FormatDate(closure.Date))
+		}
+		c.file.Closures = append(c.file.Closures, closure)
+	}
+	return nil
+}
+
+func (c *change) reopenDay() error {
+	day, _ := calendar.ParseDate(c.r.URL.Query().Get("date"))
+	i := slices.IndexFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == day })
+	if i < 0 {
+		return errGone
+	}
+	c.title = c.say("Bỏ ngày nghỉ %s", "Open %s again", view.FormatDate(day))
+	c.lead = c.say("Hạn của các hồ sơ đang giải quyết có thể sớm lên.", "The deadlines of open cases may come earlier.")
+	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
+	return nil
+}
+
+// editYear takes the days off and the swapped days of a year. If the year is provisional they replace
+// the proposed ones, and otherwise they come on top of the common calendar.
+func (c *change) editYear() error {
+	year, _ := strconv.Atoi(c.r.URL.Query().Get("year"))
+	inForce, err := c.cal.Year(year)
+	if err != nil {
+		return errNoPage
+	}
+	f := c.file
+	isOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
+	closed, worked := slices.Clone(f.Closures), slices.Clone(f.Worked)
+	c.title = c.say("Lịch nghỉ năm %d", "Days off of %d", year)
+	c.lead = c.say("Lịch chung đã có các ngày lễ của năm này. Ở đây chỉ ghi những ngày thêm vào.", "The common calendar has this year's holidays. List only the days that come on top.")
+	if inForce.Provisional {
+		closed, worked, f.Announced = inForce.Closures, inForce.Worked, append(f.Announced, year)
+	}
+	if slices.Contains(f.Announced, year) {
+		c.lead = c.say("Sửa cho đúng với thông báo chính thức. Giờ làm việc không đổi.", "Make this agree with the official notice. Office hours stay as they are.")
+	}
+	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isOfYear(x) })
+	var swaps []string
+	for _, w := range worked {
+		if w.Date.Year() == year {
+			swaps = append(swaps, c.say("%s làm bù cho %s", "%s instead of %s", view.FormatDate(w.Date), view.FormatDate(w.For)))
+		}
+	}
+	off := c.ask("closed", "long", c.say("Ngày nghỉ", "Days off"), formatClosures(closed, c.lang)).
+		hint(c.say("Mỗi dòng một đợt, như: 04/02 - 08/02 Tết Nguyên đán", "One period on each line, like: 04/02 - 08/02 Lunar New Year"))
+	swapped := c.ask("worked", "long", c.say("Ngày làm bù", "Days worked by swap"), strings.Join(swaps, "\n")).
+		hint(c.say("Mỗi dòng một ngày, như: 20/02 làm bù cho 11/02", "One day on each line, like: 20/02 instead of 11/02"))
+	f.Closures = append(slices.DeleteFunc(f.Closures, isOfYear), readClosures(off, year, closed)...)
+	f.Worked = slices.DeleteFunc(f.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
+	c.readSwaps(swapped, year, worked)
+	if inForce.Provisional {
+		off.required()
+	}
+	return nil
+}
+
+// formatClosures writes one line for each run of days with the same title.
+func formatClosures(list []calendar.Closure, lang i18n.Lang) string {
+	slices.SortFunc(list, func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) })
+	var lines []string
+	for len(list) > 0 {
+		n := 1
+		for n < len(list) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
+			n++
+		}
+		lines, list = append(lines, dateRange(list[0].Date, list[n-1].Date)+" "+list[0].Title.In(lang)), list[n:]
+	}
+	return strings.Join(lines, "\n")
+}
+
+// readClosures reads what formatClosures writes. A title of known keeps its other language and its basis.
+func readClosures(in *input, year int, known []calendar.Closure) (list []calendar.Closure) {
+	for line := range strings.Lines(in.Value()) {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		from, to, words := readDays(line, year)
+		title, ok := i18n.Parse(words)
+		if to = cmp.Or(to, from); !ok || from.Year() != year || to.Year() != year || to < from || to-from >= maxClosedDays {
+			in.refuse("Không đọc được «%s». Viết một hoặc hai ngày của năm %d, rồi đến tên ngày nghỉ.", "Cannot read «%s». Write one or two dates of %d, and then the name of the holiday.", line, year)
+			continue
+		}
+		closure := calendar.Closure{Title: title}
+		if i := slices.IndexFunc(known, func(x calendar.Closure) bool { return x.Title.In(in.form.language) == words }); i >= 0 {
+			closure = known[i]
+		}
+		for closure.Date = from; closure.Date <= to; closure.Date++ {
+			if slices.ContainsFunc(list, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
+				in.refuse("Ngày %s có hai lần.", "%s is there twice.", view.FormatDate(closure.Date))
+				return nil
+			}
+			list = append(list, closure)
+		}
+	}
+	return list
+}
+
+// readSwaps adds to the file the days that are worked in exchange for a day off.
+func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
+	for line := range strings.Lines(in.Value()) {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		day, dayOff, _ := readDays(line, year)
+		w := calendar.WorkedDay{Date: day, For: dayOff, Title: text("Làm bù", "Worked by swap")}
+		if i := slices.IndexFunc(known, func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }); i >= 0 {
+			w = known[i]
+		}
+		isListed := slices.ContainsFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == dayOff })
+		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
+		switch {
+		case day.Year() != year || dayOff == 0:
+			in.refuse("Không đọc được «%s». Viết ngày đi làm, rồi đến ngày nghỉ được bù.", "Cannot read «%s». Write the day that is worked, and then the day off.", line)
+		case !isListed && (isWeekend || c.cal.Hours(dayOff) != nil):
+			in.refuse("«%s»: ngày thứ hai phải là ngày được nghỉ; hãy ghi cả nó vào ô trên.", "«%s»: the second date must be the day off; list it above, too.", line)
+		}
+		c.file.Worked = append(c.file.Worked, w)
+	}
+}
+
+// typedDays matches a line that begins with a date, perhaps followed by a few words and another.
+var typedDays = regexp.MustCompile(`^(\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)(\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?)?(?:[\s:,]+(\D.*))?$`)
+
+// readDays reads the one or two dates with which a line begins, and the words after them. A date
+// without a year is of the given one. A date that is missing is 0, and both are if either is wrong.
+func readDays(line string, year int) (first, second calendar.Date, words string) {
+	parts := typedDays.FindStringSubmatch(line)
+	if parts == nil {
+		return 0, 0, ""
+	}
+	first, ok := calendar.ParseTypedDate(parts[1] + cmp.Or(parts[2], "/"+strconv.Itoa(year)))
+	if ok && parts[3] != "" {
+		second, ok = calendar.ParseTypedDate(parts[3] + cmp.Or(parts[4], "/"+strconv.Itoa(year)))
+	}
+	if words = strings.TrimSpace(parts[5]); !ok || strayDate.MatchString(words) {
+		return 0, 0, ""
+	}
+	return first, second, words
+}
+
+// strayDate matches words that begin like another date of the period: "và 05/02 Tết". In "Quốc khánh 2/9"
+// the date is part of the name.
+var strayDate = regexp.MustCompile(`^(?i:và|and|&|\+|[-–—]|tới|until)?\s*\d{1,2}[/.]\d`)

@@ -1,0 +1,251 @@
+package console
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net/http"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// changes are the forms that change a district, by the last part of their address. Each asks for its
+// inputs and edits the district's file with the answers. Previewing and loading it is the same for all.
+var changes = map[string]func(*change) error{
+	"officer":    (*change).editOfficer,      // admin_staff.go
+	"departure":  (*change).removeOfficer,    // admin_staff.go
+	"absence":    (*change).editAbsence,      // admin_staff.go
+	"unit":       (*change).editUnit,         // admin_staff.go
+	"merger":     (*change).mergeUnit,        // admin_staff.go
+	"closure":    (*change).closeDays,        // admin_calendar.go
+	"reopening":  (*change).reopenDay,        // admin_calendar.go
+	"year":       (*change).editYear,         // admin_calendar.go
+	"procedures": (*change).chooseProcedures, // admin_procedures.go
+	"file":       (*change).replaceFile,
+}
+
+// change is a form that changes a district, while it is filled in, previewed and confirmed.
+type change struct {
+	*administration
+	inputs
+	title, lead string
+	on          calendar.Date // 0 for now
+	// position is that of the register when the form was last shown.
+	position int64
+	// upload, if not nil, is loaded in place of the edited file.
+	upload []byte
+	// newcomer is the officer whose invitation is printed afterwards, or "".
+	newcomer string
+}
+
+type changePage struct {
+	adminLayout
+	Lead, Action string
+	Inputs       []*input
+	Position     int64
+	TakesFile    bool
+	Preview      *preview
+}
+
+// preview says what a change would do. Digest identifies it, so that nothing else is confirmed.
+type preview struct {
+	Digest, Confirm, Caveat string
+	Changes, Warnings       []string
+	Cases, MoreCases        []touchedCase
+}
+
+type touchedCase struct {
+	Number, URL string // URL is "" for those who see no cases
+	Effects     []string
+}
+
+// change shows a form. If it is posted, it shows what it would do or, once that was seen, does it.
+func (a *administration) change() error {
+	edit := changes[path.Base(a.r.URL.Path)]
+	if edit == nil {
+		return errNoPage
+	}
+	form, err := a.newInputs()
+	if err != nil {
+		return err
+	}
+	c := &change{administration: a, inputs: form}
+	c.position, _ = strconv.ParseInt(c.posted.Get("position"), 10, 64) // without one there is nothing to compare
+	if err := edit(c); err != nil {
+		return err
+	}
+	p := &changePage{adminLayout: a.newAdminLayout(c.title), Lead: c.lead, Action: a.r.URL.RequestURI(), Inputs: c.all, Position: a.exported.Position}
+	if p.TakesFile = c.upload != nil; c.posted == nil {
+		return a.render(http.StatusOK, "admin_change.html", p)
+	}
+	isDone, err := c.submit(p)
+	switch {
+	case isDone:
+		return c.finish()
+	case err == nil:
+		return a.render(http.StatusOK, "admin_change.html", p)
+	case !isRefusal(err) && !errors.Is(err, engine.ErrDenied):
+		return err
+	}
+	_, status := web.Classify(err)
+	p.Notice = c.refusal(err)
+	return a.render(status, "admin_change.html", p)
+}
+
+// submit loads the edited file if the user has confirmed its preview, and otherwise gives p one.
+func (c *change) submit(p *changePage) (isDone bool, err error) {
+	if slices.ContainsFunc(c.all, func(in *input) bool { return in.Problem != "" }) {
+		return false, badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete what is marked")
+	}
+	text := c.upload
+	if text == nil {
+		text = source.FormatDistrict(c.file)
+	}
+	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on)))
+	f, o := engine.File{Name: digest[:12], Text: text}, engine.LoadOptions{On: c.on, Position: c.position}
+	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil
+	result, err := c.client.LoadDistrict(c.ctx(), f, o)
+	if errors.Is(err, engine.ErrConflict) {
+		p.Notice = &banner{Text: c.say("Trong lúc đó đã có người khác thay đổi địa phương, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
+			"Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
+		o.DryRun, o.Position = true, 0
+		result, err = c.client.LoadDistrict(c.ctx(), f, o)
+	}
+	if err != nil || !o.DryRun {
+		return err == nil, err
+	}
+	p.Preview = c.newPreview(&result.Districts[0], digest)
+	return false, c.withheld
+}
+
+func (c *change) finish() error {
+	switch {
+	case c.on != 0:
+		return c.redirect(c.url("/admin", "planned", c.on.String()))
+	case c.newcomer != "":
+		return c.printInvitations(c.newcomer)
+	}
+	return c.redirect(c.url("/admin", "recorded", ""))
+}
+
+// askDate asks when the change takes effect.
+func (c *change) askDate() {
+	in := c.ask("on", "date", c.say("Có hiệu lực từ ngày", "Takes effect on"), "").hint(c.say("Để trống nếu có hiệu lực ngay.", "Leave it empty for now."))
+	if c.on = in.date(); c.on != 0 && c.on < c.today {
+		in.refuse("Ngày này đã qua. Thay đổi không ghi lùi được.", "That date has passed. A change cannot be backdated.")
+	}
+	if c.on <= c.today {
+		c.on = 0
+	}
+}
+
+// maxTouchedRows is how many cases a preview shows unfolded.
+const maxTouchedRows = 10
+
+func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
+	p := &preview{Digest: digest, Confirm: c.say("Xác nhận", "Confirm")}
+	if c.on != 0 {
+		p.Caveat = c.say("Đây là các hồ sơ đang giải quyết hôm nay. Thay đổi được ghi vào ngày %s, và không xóa thay đổi nào trước ngày đó.",
+			"These are today's open cases. The change is recorded on %s, and undoes nothing that is done before.", view.FormatDate(c.on))
+	} else if c.newcomer != "" {
+		p.Confirm = c.say("Thêm và in phiếu mời", "Add, and print the invitation")
+	}
+	for _, line := range d.Changes {
+		p.Changes = append(p.Changes, view.Capitalise(line))
+	}
+	for _, warning := range d.Cautions {
+		p.Warnings = append(p.Warnings, c.inWords(warning))
+	}
+	var all []touchedCase
+	index, maySee := map[string]int{}, c.can(engine.OpCaseShow, c.district.District)
+	touch := func(number, effect string) {
+		if _, isKnown := index[number]; !isKnown {
+			if index[number], all = len(all), append(all, touchedCase{Number: number}); maySee {
+				all[len(all)-1].URL = caseURL(number)
+			}
+		}
+		all[index[number]].Effects = append(all[index[number]].Effects, view.Capitalise(effect))
+	}
+	for _, r := range d.Reorganised {
+		touch(r.Number, cmp.Or(r.From.OfficerName, r.From.UnitTitle)+" → "+cmp.Or(r.To.OfficerName, c.say("%s, chờ phân công", "%s, unassigned", r.To.UnitTitle)))
+	}
+	for _, u := range d.Unattended {
+		touch(u.Number, u.Message)
+	}
+	for _, m := range d.MovedDues {
+		touch(m.Number, m.Message)
+	}
+	p.Cases = firstN(all, maxTouchedRows)
+	p.MoreCases = all[len(p.Cases):]
+	return p
+}
+
+// Touched returns the number of cases.
+func (p *preview) Touched() int { return len(p.Cases) + len(p.MoreCases) }
+
+// refusal explains why a change cannot be made. Only who sent a file is told its lines.
+func (c *change) refusal(err error) *banner {
+	faulty, ok := errors.AsType[*source.Error](err)
+	if !ok {
+		return &banner{Text: c.explain(err), IsError: true}
+	}
+	b := &banner{Text: c.say("Chưa ghi gì:", "Nothing is recorded:"), IsError: true}
+	for _, f := range faulty.Faults {
+		line := c.inWords(f.Text().In(c.lang))
+		if c.upload != nil {
+			line = c.say("Dòng %d: %s.", "Line %d: %s.", f.Line, f.Text().In(c.lang))
+		}
+		if !f.Warning && !slices.Contains(b.Lines, line) {
+			b.Lines = append(b.Lines, line)
+		}
+	}
+	return b
+}
+
+// quotedID matches an id in a message about a file, with the brackets that follow a name.
+var quotedID = regexp.MustCompile(` \(«[^»]*»\)|«[^»]*»`)
+
+// inWords makes a sentence of a message about a file, with titles in place of ids.
+func (c *change) inWords(message string) string {
+	return sentence(quotedID.ReplaceAllStringFunc(message, func(quoted string) string {
+		if quoted[0] == ' ' {
+			return ""
+		}
+		id, unit := strings.Trim(quoted, "«»"), ""
+		if u := c.file.Unit(id); u != nil {
+			unit = u.Title.In(c.lang)
+		}
+		if id == c.district.District {
+			return c.district.Title
+		}
+		return "«" + cmp.Or(unit, c.district.Roles[id], c.district.Runs(id).Title, c.district.OfficerName(id)) + "»"
+	}))
+}
+
+// exportedAt finds the position in the comment that heads a downloaded file.
+var exportedAt = regexp.MustCompile(`^#[^\n]* (\d+)\.\r?\n`)
+
+// replaceFile takes a whole district file, uploaded or typed.
+func (c *change) replaceFile() error {
+	c.title = c.say("Nạp tệp địa phương", "Upload a district file")
+	c.lead = c.say("Tệp mô tả toàn bộ địa phương: ai không có trong tệp thì thôi công tác.", "The file describes the whole district: whoever is not in it leaves.")
+	c.add(&input{Name: "upload", Kind: "file", Label: c.say("Tệp", "File")})
+	text := cmp.Or(c.posted.Get("upload"), c.posted.Get("text"), c.exported.File)
+	if found := exportedAt.FindStringSubmatch(c.posted.Get("upload")); found != nil {
+		c.position, _ = strconv.ParseInt(found[1], 10, 64) // an absurd one is a conflict
+	}
+	c.upload = []byte(strings.ReplaceAll(text, "\r\n", "\n"))
+	c.add(&input{Name: "text", Kind: "long", Label: c.say("Hoặc sửa ngay tại đây", "Or edit it here"), Values: []string{string(c.upload)}})
+	c.askDate()
+	return nil
+}

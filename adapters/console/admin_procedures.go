@@ -1,0 +1,153 @@
+package console
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// shipped returns the procedures that come with the program, by name.
+var shipped = sync.OnceValue(func() map[string]*procedure.Definition {
+	all := map[string]*procedure.Definition{}
+	for _, name := range procedures.Names() {
+		text, _ := procedures.Load(name) // it has the name
+		all[name], _, _ = source.Parse(name, text)
+	}
+	return all
+})
+
+// chooseProcedures lets the user tick procedures by title, and asks once for each role that is missing.
+func (c *change) chooseProcedures() error {
+	c.title = c.say("Thủ tục đang áp dụng", "Procedures in force")
+	c.lead = c.say("Bỏ một thủ tục thì không tiếp nhận hồ sơ mới nữa; hồ sơ đang giải quyết vẫn đi tiếp.", "A procedure without a tick takes no new cases. Its open cases go on.")
+	choices, err := c.offeredProcedures()
+	if err != nil {
+		return err
+	}
+	var running []string
+	for _, p := range c.file.Procedures {
+		running = append(running, p.Name)
+	}
+	ticked := c.tick("procedures", c.say("Thủ tục", "Procedures"), running, choices)
+	c.file.Procedures = slices.DeleteFunc(c.file.Procedures, func(p organisation.Procedure) bool { return !ticked.Has(p.Name) })
+	var added []*procedure.Definition
+	for i := 0; i < len(ticked.Values); i++ { // it grows by the procedures that these open
+		if slices.Contains(running, ticked.Values[i]) {
+			continue
+		}
+		d, err := c.definitionOf(ticked.Values[i])
+		if err != nil {
+			return err
+		}
+		added, c.file.Procedures = append(added, d), append(c.file.Procedures, organisation.Procedure{Name: d.Name, Version: d.Version})
+		for _, s := range d.States {
+			for _, child := range s.Opens {
+				if !ticked.Has(child.Procedure) && ticked.offers(child.Procedure) && !slices.ContainsFunc(c.boundTo(child.At), isElsewhere) {
+					ticked.Values = append(ticked.Values, child.Procedure)
+				}
+			}
+		}
+	}
+	c.fillRoles(added)
+	c.all = append(c.all[1:], ticked) // the questions come before the long list
+	c.askDate()
+	return nil
+}
+
+// offeredProcedures returns those that are published or shipped, by title.
+func (c *change) offeredProcedures() (choices []view.Choice, err error) {
+	titles := map[string]string{}
+	for name, d := range shipped() {
+		titles[name] = d.Title.In(c.lang)
+	}
+	published, err := c.client.Procedures(c.ctx())
+	for _, p := range published.Procedures {
+		titles[p.Procedure] = p.Title
+	}
+	for name, title := range titles {
+		choices = append(choices, view.Choice{Value: name, Title: title})
+	}
+	return sortedChoices(choices), err
+}
+
+// definitionOf returns the latest published version of a procedure, or else the shipped one.
+func (c *change) definitionOf(name string) (*procedure.Definition, error) {
+	p, err := c.client.Procedure(c.ctx(), name, 0)
+	if d := shipped()[name]; d != nil && errors.Is(err, engine.ErrNotFound) {
+		return d, nil
+	}
+	return p.Definition, err
+}
+
+func (c *change) boundTo(role string) []string {
+	if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == role }); i >= 0 {
+		return c.file.Roles[i].Units
+	}
+	return nil
+}
+
+func isElsewhere(unit string) bool { return strings.Contains(unit, ":") }
+
+// neededRole is a role of some procedures. One that only receives child cases needs a unit, and no officer.
+type neededRole struct {
+	procedure.Named
+	procedures  []string // their titles
+	needsPerson bool
+}
+
+func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) {
+	for _, d := range list {
+		for _, role := range d.Roles {
+			i := slices.IndexFunc(roles, func(r neededRole) bool { return r.Name == role.Name })
+			if i < 0 {
+				i, roles = len(roles), append(roles, neededRole{Named: role})
+			}
+			owns := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool { return s.Owner == role.Name })
+			receives := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
+				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
+			})
+			roles[i].procedures, roles[i].needsPerson = append(roles[i].procedures, d.Title.In(c.lang)), roles[i].needsPerson || owns || !receives
+		}
+	}
+	return roles
+}
+
+// fillRoles asks who has each role of some procedures that nobody has yet.
+func (c *change) fillRoles(list []*procedure.Definition) {
+	var posts []view.Choice
+	for _, u := range c.file.Units {
+		for _, o := range u.Officers {
+			posts = append(posts, view.Choice{Value: u.ID + " " + o.ID, Title: c.district.OfficerName(o.ID) + ", " + u.Title.In(c.lang)})
+		}
+	}
+	for _, role := range c.neededRoles(list) {
+		bound := c.boundTo(role.Name)
+		isStaffed := slices.ContainsFunc(bound, func(id string) bool {
+			return c.file.Unit(id) != nil && len(c.file.Unit(id).OfficersInRole(role.Name)) > 0
+		})
+		if isStaffed || bound != nil && !role.needsPerson {
+			continue
+		}
+		label, choices := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang)), c.units("")
+		if role.needsPerson {
+			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), sortedChoices(posts)
+		}
+		answer := c.choose("role."+role.Name, label, "", "", choices).hint(c.someOf(role.procedures)).required().Value()
+		if unit, officer, isPerson := strings.Cut(answer, " "); isPerson {
+			officers := c.file.Unit(unit).Officers
+			has := officers[slices.IndexFunc(officers, func(o organisation.Officer) bool { return o.ID == officer })].Roles
+			c.file.SetPost(unit, officer, append(slices.DeleteFunc(slices.Clone(has), func(r string) bool { return r == role.Name }), role.Name))
+			c.file.Bind(role.Name, unit)
+		} else if unit != "" {
+			c.file.Bind(role.Name, unit)
+		}
+	}
+}

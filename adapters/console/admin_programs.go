@@ -1,0 +1,109 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// programsPage lists what lets other programs into a district, with a form for one more.
+type programsPage struct {
+	adminLayout
+	Lead, Action string
+	Rows         []programRow
+	FormTitle    string
+	Inputs       []*input
+	Secret       string // of what was just made
+}
+
+// programRow has buttons that post its ID under their Value.
+type programRow struct {
+	ID, Title, Detail, Warning string
+	Buttons                    []view.Choice
+}
+
+// showPrograms renders a page after what was posted to it, which ended with err.
+func (a *administration) showPrograms(p *programsPage, err error) error {
+	status := http.StatusOK
+	switch p.Action = a.r.URL.RequestURI(); {
+	case isRefusal(err):
+		_, status = web.Classify(err)
+		p.Notice = &banner{Text: a.explain(err), IsError: true}
+	case err != nil:
+		return err
+	case a.r.Method == http.MethodPost && p.Secret == "":
+		return a.redirect(p.Action)
+	}
+	a.w.Header().Set("Cache-Control", "no-store")
+	return a.render(status, "admin_programs.html", p)
+}
+
+// tokens lists the tokens. A POST first revokes or approves one, or makes one for a service.
+func (a *administration) tokens() error {
+	form, err := a.newInputs()
+	if err != nil {
+		return err
+	}
+	p := &programsPage{
+		adminLayout: a.newAdminLayout(a.say("Khóa truy cập", "Tokens")), FormTitle: a.say("Cấp khóa cho một chương trình", "Issue a token to a program"),
+		Lead: a.say("Chương trình khác dùng khóa để làm việc với địa phương này. Nhật ký ghi tên chương trình ở mỗi bước nó làm.",
+			"Other programs use tokens to work in this district. The journal names the program at each of its moves."),
+	}
+	account, district := a.Access.As(a.user, a.lang), a.district.District
+	service, life := a.askService(&form)
+	switch p.Inputs = form.all; {
+	case form.posted.Has("revoke"):
+		err = account.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
+	case form.posted.Has("approve"):
+		err = account.ApproveToken(a.ctx(), district, form.posted.Get("approve"))
+	case form.posted != nil:
+		var token view.Token
+		token, err = account.NewServiceToken(a.ctx(), district, service, life)
+		p.Secret = token.Secret
+	}
+	doc, listErr := account.Tokens(a.ctx(), district)
+	if listErr != nil {
+		return listErr
+	}
+	for _, t := range doc.Tokens {
+		row := programRow{ID: t.ID, Title: t.Name, Detail: dateRange(a.cal.DateOf(t.Made), a.cal.DateOf(t.Until))}
+		if t.Service != nil {
+			s := *t.Service
+			s.Procedures = nil
+			for _, name := range t.Service.Procedures {
+				s.Procedures = append(s.Procedures, cmp.Or(a.district.Runs(name).Title, name))
+			}
+			row.Detail += "; " + s.Describe(a.lang)
+		}
+		if t.IsSuspended {
+			row.Warning, row.Buttons = a.say("Tạm ngừng", "Suspended"), []view.Choice{{Value: "approve", Title: a.say("Duyệt lại", "Approve again")}}
+		}
+		row.Buttons = append(row.Buttons, view.Choice{Value: "revoke", Title: a.say("Thu hồi", "Revoke")})
+		p.Rows = append(p.Rows, row)
+	}
+	return a.showPrograms(p, err)
+}
+
+// askService asks what a program may do, and for how long.
+func (a *administration) askService(form *inputs) (s engine.Service, life time.Duration) {
+	var runs []view.Choice
+	for _, p := range a.district.Procedures {
+		runs = append(runs, view.Choice{Value: p.Procedure, Title: p.Title})
+	}
+	s.Name = form.ask("name", "text", a.say("Tên chương trình", "Name of the program"), "").hint(a.say("Chữ thường không dấu, như: cong-dvc", "In lower case, like: portal")).Value()
+	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Số ngày hiệu lực", "Days of validity"), "90").Value(), 10, 16) // 0 is refused
+	whom := form.tick("for", a.say("Được làm thay", "It may act for"), nil, []view.Choice{
+		{Value: "applicants", Title: a.say("Người nộp hồ sơ", "Applicants")},
+		{Value: "officers", Title: a.say("Cán bộ, trừ người đứng đầu", "Officers, except heads")},
+	})
+	s.ForApplicants, s.ForOfficers = whom.Has("applicants"), whom.Has("officers")
+	s.Tasks = strings.Fields(form.ask("tasks", "text", a.say("Tác vụ tự động", "Automatic tasks"), "").hint(a.say("Nếu thủ tục có giao cho chương trình.", "If a procedure gives it any.")).Value())
+	s.Procedures = form.tick("procedures", a.say("Thủ tục", "Procedures"), nil, sortedChoices(runs)).Values
+	return s, time.Duration(days) * 24 * time.Hour
+}

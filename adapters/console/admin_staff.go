@@ -1,0 +1,232 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/view"
+)
+
+var errGone = &engine.Error{Kind: engine.ErrNotFound, Message: text(
+	"địa phương không còn người, đơn vị hay ngày này; có thể người khác vừa thay đổi", "the district no longer has this person, unit or day; somebody may just have changed it")}
+
+// namedOfficer returns the officer of the URL, who must be in the file.
+func (a *administration) namedOfficer() (string, error) {
+	id := a.r.URL.Query().Get("officer")
+	if !a.file.HasOfficer(id) {
+		return "", errGone
+	}
+	return id, nil
+}
+
+// editOfficer changes the post that an officer has in the unit of the URL. Without a unit it adds
+// a post, and without an officer a person.
+func (c *change) editOfficer() error {
+	id, from := c.r.URL.Query().Get("officer"), c.r.URL.Query().Get("unit")
+	var post organisation.Officer
+	if u := c.file.Unit(from); u != nil && u.ListsOfficer(id) {
+		post = u.Officers[slices.IndexFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == id })]
+	} else if from != "" || id != "" && !c.file.HasOfficer(id) {
+		return errGone
+	}
+	person := c.file.People()[id]
+	if c.title = c.say("Kiêm nhiệm: %s", "Another post for %s", c.district.OfficerName(id)); id == "" || from != "" {
+		c.title = cmp.Or(c.district.OfficerName(id), c.say("Thêm cán bộ", "Add an officer"))
+		person.Name = c.ask("name", "text", c.say("Họ tên", "Full name"), person.Name).required().Value()
+		person.Email = c.ask("email", "email", c.say("Thư điện tử", "E-mail"), person.Email).hint(c.say("Để nhận thông báo, nếu có.", "For notices, if any.")).Value()
+		login := c.ask("login", "text", c.say("Tên đăng nhập", "Login"), person.Login)
+		if person.Login = login.Value(); id == "" {
+			login.hint(c.say("Để trống thì máy tự đặt.", "Leave it empty to have one made."))
+		}
+	}
+	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool { return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id) })
+	to := c.choose("unit", c.say("Đơn vị", "Unit"), from, "", units).required().Value()
+	isHead := c.confirm("head", c.say("Đứng đầu đơn vị này", "Heads this unit"), from != "" && c.file.Unit(from).Head == id)
+	roles := c.askRoles(post.Roles)
+	if c.askDate(); id == "" {
+		isTaken, err := c.usedIDs()
+		if err != nil {
+			return err
+		}
+		id = organisation.NewID(person.Name, isTaken)
+		c.newcomer, person.Login = id, cmp.Or(person.Login, id)
+	}
+	if u := c.file.Unit(from); u != nil && u.Head == id {
+		u.Head = ""
+	}
+	if isHead && to != "" {
+		c.file.Unit(to).Head = id
+	}
+	if isHead || len(roles.Values) > 0 {
+		c.file.SetPost(to, id, roles.Values)
+	} else {
+		to = ""
+	}
+	if to != from {
+		c.file.RemovePost(from, id)
+	}
+	if _, isListed := c.file.People()[id]; !isListed && len(roles.Values) == 0 {
+		roles.refuse("Hãy chọn ít nhất một vai trò.", "Tick at least one role.")
+	}
+	c.file.SetPerson(id, person)
+	return nil
+}
+
+// askRoles asks for an officer's roles. Below each it names procedures that have it.
+func (c *change) askRoles(current []string) *input {
+	titles, users := maps.Clone(c.district.Roles), map[string][]string{}
+	for _, role := range current { // one may be left of a procedure that was dropped
+		titles[role] = cmp.Or(titles[role], role)
+	}
+	for _, p := range c.district.Procedures {
+		for role := range p.Roles {
+			users[role] = append(users[role], p.Title)
+		}
+	}
+	var choices []view.Choice
+	notes := map[string]string{
+		organisation.Administrator: c.say("Dùng các trang này; không xem được hồ sơ", "Uses these pages; sees no cases"),
+		organisation.Auditor:       c.say("Xem được mọi hồ sơ của địa phương", "Reads every case of the district"),
+	}
+	for role, title := range titles {
+		choices = append(choices, view.Choice{Value: role, Title: view.Capitalise(title)})
+		if users[role] != nil {
+			notes[role] = c.someOf(users[role])
+		}
+	}
+	in := c.tick("roles", c.say("Vai trò", "Roles"), current, sortedChoices(choices))
+	in.Notes = notes
+	return in
+}
+
+// someOf names the first of some procedures, and counts the others.
+func (c *change) someOf(titles []string) string {
+	if len(titles) == 1 {
+		return shortTitle(titles[0])
+	}
+	return c.say("%s và %d thủ tục khác", "%s and %d more", shortTitle(titles[0]), len(titles)-1)
+}
+
+// usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
+// newcomer with the id of a leaver would get their history.
+func (c *change) usedIDs() (func(string) bool, error) {
+	used := map[string]bool{engine.Applicant: true, "parent": true, "program": true}
+	for _, p := range c.file.People() {
+		used[p.Login] = true
+	}
+	history, err := c.client.DistrictHistory(c.ctx())
+	for _, ch := range history.Changes {
+		var u organisation.Unit
+		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &u) == nil {
+			used[ch.Key] = true
+			for _, o := range u.Officers {
+				used[o.ID] = true
+			}
+		}
+	}
+	return func(id string) bool { return used[id] || c.district.Names[id] != "" }, err
+}
+
+func (c *change) removeOfficer() error {
+	id, err := c.namedOfficer()
+	c.title = c.say("Thôi công tác: %s", "%s leaves", c.district.OfficerName(id))
+	c.lead = c.say("Người này không đăng nhập được nữa. Hồ sơ họ đang giữ trở về đơn vị, thời hạn không đổi.",
+		"They can no longer sign in. The cases that they hold return to their unit, with the same deadlines.")
+	for i := range c.file.Units {
+		if u := &c.file.Units[i]; u.Head == id && err == nil {
+			label := c.say("Ai đứng đầu %s?", "Who will head %s?", u.Title.In(c.lang))
+			u.Head = c.choose("head."+u.ID, label, "", c.say("Chưa có ai", "Nobody yet"), c.colleagues(id)).Value()
+		}
+	}
+	c.askDate()
+	c.file.RemoveOfficer(id)
+	return err
+}
+
+// colleagues returns all officers but one, those who share a unit with them first.
+func (c *change) colleagues(officer string) []view.Choice {
+	isNear := func(other string) bool {
+		return slices.ContainsFunc(c.file.Units, func(u organisation.Unit) bool { return u.ListsOfficer(officer) && u.ListsOfficer(other) })
+	}
+	list := slices.DeleteFunc(c.officers(), func(o view.Choice) bool { return o.Value == officer })
+	slices.SortStableFunc(list, func(x, y view.Choice) int { return btoi(isNear(y.Value)) - btoi(isNear(x.Value)) })
+	return list
+}
+
+// editAbsence records an absence, or changes the one that begins on the date of the URL.
+func (c *change) editAbsence() error {
+	id, err := c.namedOfficer()
+	if err != nil {
+		return err
+	}
+	c.title = c.say("Báo vắng: %s", "Absence of %s", c.district.OfficerName(id))
+	c.lead = c.say("Người làm thay xử lý được hồ sơ của người vắng. Thời hạn không đổi.", "A substitute can work on the cases of whoever is away. Deadlines stay as they are.")
+	l := organisation.Leave{Officer: id, From: c.today}
+	begins, isEdited := calendar.ParseDate(c.r.URL.Query().Get("from"))
+	if i := slices.IndexFunc(c.file.Leave, func(l organisation.Leave) bool { return l.Officer == id && l.From == begins }); i >= 0 {
+		l = c.file.Leave[i]
+		c.file.Leave = slices.Delete(c.file.Leave, i, i+1)
+	} else if isEdited {
+		return errGone
+	}
+	from := c.ask("from", "date", c.say("Từ ngày", "First day"), dateValue(l.From)).required()
+	to := c.ask("to", "date", c.say("Đến hết ngày", "Last day"), dateValue(l.To)).required()
+	l.From, l.To = from.date(), to.date()
+	l.Substitute = c.choose("substitute", c.say("Người làm thay", "Substitute"), l.Substitute, c.say("Không ai", "Nobody"), c.colleagues(id)).Value()
+	if l.To < l.From {
+		to.refuse("Ngày cuối ở trước ngày đầu.", "The last day is before the first.")
+	}
+	if !isEdited || !c.confirm("cancel", c.say("Hủy lần vắng này", "Cancel this absence"), false) {
+		c.file.Leave = append(c.file.Leave, l)
+	}
+	return nil
+}
+
+// editUnit changes the unit of the URL, or adds one.
+func (c *change) editUnit() error {
+	id := c.r.URL.Query().Get("unit")
+	u := c.file.Unit(id)
+	if u == nil && id != "" {
+		return errGone
+	}
+	parents := c.units(id)
+	if u == nil {
+		c.file.Units = append(c.file.Units, organisation.Unit{})
+		u = c.file.Unit("")
+	}
+	c.title = cmp.Or(u.Title.In(c.lang), c.say("Thêm đơn vị", "Add a unit"))
+	u.Title = c.ask("title", "text", c.say("Tên đơn vị", "Name"), u.Title.In(c.lang)).required().title(u.Title)
+	u.Parent = c.choose("parent", c.say("Trực thuộc", "Part of"), u.Parent, c.say("Không đơn vị nào", "No other unit"), parents).Value()
+	u.Head = c.choose("head", c.say("Người đứng đầu", "Head"), u.Head, c.say("Chưa có ai", "Nobody yet"), c.officers()).Value()
+	forApplicants := c.say("Người nộp hồ sơ xem được.", "Applicants see it.")
+	u.Phone = c.ask("phone", "tel", c.say("Điện thoại", "Telephone"), u.Phone).hint(forApplicants).Value()
+	u.Address = c.ask("address", "text", c.say("Địa chỉ", "Address"), u.Address).hint(forApplicants).Value()
+	if c.askDate(); id != "" {
+		return nil
+	}
+	if parent := c.file.Unit(u.Parent); parent != nil {
+		u.Level = parent.Level
+	}
+	isTaken, err := c.usedIDs()
+	u.ID = organisation.NewID(strings.Join(strings.Fields(u.Title.VI), ""), isTaken)
+	return err
+}
+
+func (c *change) mergeUnit() error {
+	u := c.file.Unit(c.r.URL.Query().Get("unit"))
+	if u == nil {
+		return errGone
+	}
+	c.title = c.say("Sáp nhập: %s", "Merge %s", u.Title.In(c.lang))
+	c.lead = c.say("Cán bộ, vai trò và hồ sơ đang giải quyết chuyển sang đơn vị tiếp nhận.", "Its officers, roles and open cases go to the unit that takes over.")
+	successor := c.choose("successor", c.say("Đơn vị tiếp nhận", "Unit that takes over"), "", "", c.units(u.ID)).required().Value()
+	c.askDate()
+	c.file.Dissolve(u.ID, successor)
+	return nil
+}
