@@ -207,16 +207,24 @@ func (e *Engine) addInForce(ctx context.Context, all *candidates, noun Noun, dis
 // addPublished adds all published procedures or their states, in all versions, because
 // cases may still run under them.
 func (e *Engine) addPublished(ctx context.Context, all *candidates, noun Noun, procedureName string) error {
-	published, err := e.node.Machines.All(ctx)
+	published, err := e.node.Machines.List(ctx)
 	if err != nil {
 		return wrap(err)
 	}
-	for i, m := range published {
-		if procedureName != "" && procedureName != m.Name {
+	for i, p := range published {
+		if procedureName != "" && procedureName != p.Name {
 			continue
 		}
-		gone := i+1 < len(published) && published[i+1].Name == m.Name
-		all.addProcedure(noun, m.Machine, gone)
+		gone := i+1 < len(published) && published[i+1].Name == p.Name
+		if noun == NounProcedure {
+			all.add(p.Name, gone, p.Title)
+			continue
+		}
+		m, err := e.node.Machines.Get(ctx, p.Identity)
+		if err != nil {
+			return wrap(err)
+		}
+		all.addProcedure(noun, m, gone)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,12 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Procedures returns every published version in its latest wording, sorted by procedure and
-// version, with the districts that open new cases under it.
+// version, with the districts that open new cases under it. A client that was confined by
+// [Client.Within] reads only its own district.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err == nil {
@@ -28,21 +29,51 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	return q.catalogue(ctx)
 }
 
-func (c *call) catalogue(ctx context.Context) (view.Catalogue, error) {
-	published, wards, err := c.publishedAndWards(ctx)
-	doc := view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.missingWards()}
-	for i, p := range published {
-		v := &doc.Procedures[i]
+func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
+	wards := make([]*describe.District, 1)
+	if c.client.isConfined {
+		wards[0], err = c.district(ctx, c.client.district)
+	} else {
+		wards, err = c.answeringWards(ctx)
+	}
+	if err != nil {
+		return doc, err
+	}
+	published, err := c.node.Machines.List(ctx)
+	if err != nil {
+		return doc, wrap(err)
+	}
+	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.missingWards()}
+	for i := range published {
+		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
 		v.Title, v.Code, v.Districts = p.Title.In(c.client.lang), p.Code, []string{}
 		for _, d := range wards {
-			if d.Organisation().Version(p.Name) == p.Version {
-				v.Districts = append(v.Districts, d.Register.District)
-				v.Adoptions = append(v.Adoptions, view.Adoption{DistrictTitle: d.Title(), Since: adopted(d, p.Name), Tightened: d.Tightened(p.Machine)})
+			if d.Organisation().Version(p.Name) != p.Version {
+				continue
 			}
+			m, err := c.ifTightened(ctx, d, p)
+			if err != nil {
+				return doc, err
+			}
+			v.Districts = append(v.Districts, d.Register.District)
+			v.Adoptions = append(v.Adoptions, view.Adoption{DistrictTitle: d.Title(), Since: adopted(d, p.Name), Tightened: d.Tightened(m)})
 		}
 	}
-	return doc, err
+	return doc, nil
+}
+
+// noLimits is a procedure of which no district has shortened anything.
+var noLimits = &procedure.Machine{}
+
+// ifTightened returns the machine of a version if a district has shortened one of its limits, and
+// otherwise noLimits. Compiling a province's catalogue would take seconds.
+func (e *Engine) ifTightened(ctx context.Context, d *describe.District, v *node.Listed) (*procedure.Machine, error) {
+	if d.Organisation().TightenedNames(v.Name) == nil {
+		return noLimits, nil
+	}
+	m, err := e.node.Machines.Get(ctx, v.Identity)
+	return cmp.Or(m, noLimits), wrap(err)
 }
 
 // adopted returns since when a district has run its version of a procedure, or the zero time if
@@ -54,26 +85,24 @@ func adopted(d *describe.District, procedure string) time.Time {
 	return time.Time{}
 }
 
-// publishedAndWards returns all published versions, sorted by procedure and version, and all
-// wards that answer, sorted by id.
-func (c *call) publishedAndWards(ctx context.Context) (published []node.Published, wards []*describe.District, err error) {
+// answeringWards returns all wards that answer, sorted by id.
+func (c *call) answeringWards(ctx context.Context) (wards []*describe.District, err error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	names, err := c.wardsAmong(ctx, c.existingDistricts(ctx, namesOf(logs)))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	for _, name := range names {
 		if d, err := c.district(ctx, name); err == nil {
 			wards = append(wards, d)
 		} else if !errors.Is(err, ErrNotFound) {
-			return nil, nil, err
+			return nil, err
 		}
 	}
-	published, err = c.node.Machines.All(ctx)
-	return published, wards, wrap(err)
+	return wards, nil
 }
 
 // Procedure returns a published version of a procedure in its latest wording, with its file, or
@@ -111,89 +140,6 @@ func (e *Engine) published(ctx context.Context, name string, version int) (node.
 	}
 	p, err := e.node.Machines.Find(ctx, name, version)
 	return p, notFound(err, &Error{Kind: ErrNotFound, Message: missing, Noun: NounProcedure})
-}
-
-// minSettled is the number of settled cases that a district needs to be compared.
-const minSettled = 20
-
-// Coverage says which district runs which version of each procedure, and how punctually. It covers
-// all districts, whatever the client's, but has figures only for those whose reports the caller
-// may see.
-func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
-	ctx, q, err := c.beginQuery(ctx)
-	if err == nil {
-		err = q.check(ctx, OpProcedureShow, "", "")
-	}
-	if err != nil {
-		return view.Coverage{}, err
-	}
-	published, wards, err := q.publishedAndWards(ctx)
-	if err != nil {
-		return view.Coverage{}, err
-	}
-	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
-	doc.Missing = q.missingWards()
-	for _, d := range wards {
-		doc.Districts, doc.Titles[d.Register.District] = append(doc.Districts, d.Register.District), d.Title()
-	}
-	counts, err := q.countCases(ctx, doc.Districts, store.Grouping{Procedure: true}, nil)
-	if err != nil {
-		return view.Coverage{}, err
-	}
-	reportable, err := q.allowed(ctx, OpReport, doc.Districts)
-	if err != nil {
-		return view.Coverage{}, err
-	}
-	for len(published) > 0 {
-		n := 1
-		for n < len(published) && published[n].Name == published[0].Name {
-			n++
-		}
-		p := coverageOf(published[:n], wards, counts, c.lang)
-		if len(p.Lacking) == 0 && len(wards) > 0 &&
-			!slices.ContainsFunc(p.Districts, func(d view.DistrictCoverage) bool { return d.Identity != p.Districts[0].Identity }) {
-			doc.Common = append(doc.Common, p.Procedure)
-		}
-		for i := range p.Districts {
-			if d := &p.Districts[i]; !slices.Contains(reportable, d.District) {
-				d.CaseCounts, d.OnTime = view.CaseCounts{}, nil
-			}
-		}
-		doc.Procedures, published = append(doc.Procedures, p), published[n:]
-	}
-	return doc, nil
-}
-
-// coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func coverageOf(versions []node.Published, wards []*describe.District, counts map[string][]store.Count, lang i18n.Lang) view.ProcedureCoverage {
-	latest := versions[len(versions)-1]
-	doc := view.ProcedureCoverage{Procedure: latest.Name, Title: latest.Title.In(lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
-	bestShare := -1.0
-	for _, d := range wards {
-		name := d.Register.District
-		i := slices.IndexFunc(versions, func(v node.Published) bool { return v.Version == d.Organisation().Version(v.Name) })
-		if i < 0 {
-			doc.Lacking = append(doc.Lacking, name)
-			continue
-		}
-		x := view.DistrictCoverage{District: name, Version: versions[i].Version, Identity: versions[i].Identity, Allowances: d.Allowances(versions[i].Machine)}
-		if since := adopted(d, latest.Name); !since.IsZero() {
-			x.Since = &since
-		}
-		for _, n := range counts[name] {
-			if n.Procedure == latest.Name {
-				x.CaseCounts = x.Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
-			}
-		}
-		if x.Settled > 0 {
-			x.OnTime = new(float64(x.Settled-x.SettledLate) / float64(x.Settled))
-		}
-		if x.Settled >= minSettled && *x.OnTime > bestShare {
-			doc.Best, bestShare = &name, *x.OnTime
-		}
-		doc.Districts = append(doc.Districts, x)
-	}
-	return doc
 }
 
 // latestVersions finds the highest published version of procedures that a district does

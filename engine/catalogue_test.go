@@ -18,10 +18,9 @@ import (
 )
 
 // catalogueOf publishes the given number of procedures, renamed copies of the shipped
-// ones, and loads the given number of districts that run all of them.
-func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Engine {
+// ones, and loads the given number of districts that run the first of them.
+func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) *engine.Engine {
 	b.Helper()
-	version := regexp.MustCompile(`(?m)^version: (\d+)`)
 	renamed := regexp.MustCompile(`(?m)^procedure: .*$`)
 	ward, err := procedures.District("xa-dong-anh")
 	if err != nil {
@@ -30,7 +29,7 @@ func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Eng
 	head, _, _ := strings.Cut(string(ward), "\nprocedures:")
 	head += "\nprocedures:\n"
 	var files []engine.File
-	for names := procedures.Names(); len(files) < runs; {
+	for names := procedures.Names(); len(files) < published; {
 		at := len(files)
 		text, err := procedures.Load(names[at%len(names)])
 		if err != nil {
@@ -38,7 +37,9 @@ func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Eng
 		}
 		name := fmt.Sprintf("%s-%d", names[at%len(names)], at/len(names))
 		files = append(files, engine.File{Name: name, Text: renamed.ReplaceAll(text, []byte("procedure: "+name)), Beside: procedures.Load})
-		head += fmt.Sprintf("  %s: {version: %s}\n", name, version.FindSubmatch(text)[1])
+		if at < runs {
+			head += "  " + name + ": {}\n"
+		}
 	}
 	e, err := engine.Open(b.Context(), s)
 	if err != nil {
@@ -83,7 +84,7 @@ func BenchmarkProvince(b *testing.B) {
 		before := held()
 		for b.Loop() {
 			large = config()
-			e = catalogueOf(b, large, 100, 500)
+			e = catalogueOf(b, large, 100, 100, 500)
 		}
 		b.ReportMetric(held()-before, "MB")
 	})
@@ -117,7 +118,7 @@ func BenchmarkProvince(b *testing.B) {
 		}
 	}
 	b.Run("open beside 100x500", open(e))
-	b.Run("open beside what ships", open(catalogueOf(b, config(), len(procedures.Names()), 1)))
+	b.Run("open beside what ships", open(catalogueOf(b, config(), len(procedures.Names()), len(procedures.Names()), 1)))
 	b.Run("diff", func(b *testing.B) {
 		var two [2]view.Procedure
 		for i, name := range []string{"land-transfer-0", "house-construction-permit-0"} {
@@ -133,6 +134,25 @@ func BenchmarkProvince(b *testing.B) {
 			}
 		}
 	})
+}
+
+// A province publishes 2,000 procedures, and each of its 120 wards runs 400. The benchmark asks an engine
+// that has read nothing yet, as the command line does.
+func BenchmarkCatalogue(b *testing.B) {
+	config := engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar}
+	catalogueOf(b, config, 2000, 400, 120)
+	for name, ask := range map[string]func(*engine.Client) (view.Document, error){
+		"list":     func(c *engine.Client) (view.Document, error) { return c.Procedures(b.Context()) },
+		"coverage": func(c *engine.Client) (view.Document, error) { return c.Coverage(b.Context()) },
+	} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				doc, err := ask(openCity(b, config).Within(""))
+				must(b, err)
+				doc.Text(i18n.VI)
+			}
+		})
+	}
 }
 
 // The caller may reuse its buffer when Publish returns, as the HTTP server does. The race

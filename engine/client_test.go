@@ -400,6 +400,12 @@ func (p *probed) questions() []question {
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.ConfirmClock(ctx, probeTime, nil) }},
 		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, c.ForgetOfficer(ctx, "binh") }},
+		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Adopt(ctx, engine.Adoption{Procedure: "permit"})
+		}},
+		{"Adopt, in the ward for a date", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Adopt(ctx, engine.Adoption{Procedure: "permit", Districts: []string{"ward"}, On: april})
+		}},
 		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Publish(ctx, national) }},
 	}
 }

@@ -49,6 +49,11 @@ func (e *Engine) currentFile(ctx context.Context, district string) (*organisatio
 	}
 	f, o := state.Timeline.Latest().File(district, names.Officers), kept.Overlay
 	f.Calendar, f.Sessions, f.Closures, f.Worked, f.Announced = kept.Name, o.Sessions, o.Closures, o.Worked, o.Announced
+	for i, p := range f.Procedures {
+		if state.Timeline.Adoption(p.Name) != nil { // no file decides its version any more
+			f.Procedures[i].Version = 0
+		}
+	}
 	if names.District.String() != district {
 		f.Title = names.District
 	}

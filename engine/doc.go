@@ -42,7 +42,7 @@
 //     [Client.ForgetOfficer], [Client.Watch]. To change one, edit its [Client.DistrictFile] and call
 //     [Client.LoadDistrict]; [Client.CancelPlan] drops what waits for a date.
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
-//     [Client.Procedures], [Client.Coverage].
+//     [Client.Procedures], [Client.Adopt], [Client.Coverage].
 //   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe.
 //   - Turn what people type into ids: [Client.Resolve].
 //   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].

@@ -77,6 +77,9 @@ type LoadOptions struct {
 // or else with Config.Procedures. A faulty file gives an ErrInvalid that carries all faults, as a
 // *source.Error.
 //
+// The file need not name versions: a ward keeps the one that it runs, and takes up a new procedure in
+// the version that most wards run, or else the highest. It never undoes a [Client.Adopt].
+//
 // The caller needs the right in the file's district, in every district that it continues, and in
 // every district whose auditors or administrators it changes. A client that was confined to a
 // district by [Client.Within] loads only that district's file. No file may take the administration
@@ -254,6 +257,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	f := parsed.File
 	orgs := &organisations{engine: e, ctx: ctx}
 	orgs.updateBindings(f)
+	before, overruled := orgs.find(f.District), orgs.chooseVersions(parsed, local)
 	machines, publish, err := e.compileProcedures(ctx, f, local)
 	if err != nil {
 		return loaded{}, publishError(err)
@@ -263,13 +267,21 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err != nil {
 		return loaded{}, wrap(err)
 	}
+	known := slices.Clone(older)
+	for _, p := range machines {
+		known = append(known, p.Machine)
+	}
+	awaited, err := orgs.awaitedProcedures(f, known)
+	if err != nil {
+		return loaded{}, wrap(err)
+	}
 	running := func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if version == 0 {
 			return latest.find(name), nil
 		}
 		return machines[name].Machine, machines[name].Definition
 	}
-	faults := parsed.Check(running, orgs.withNames, older...)
+	faults := append(parsed.Check(running, orgs.withNames, slices.Concat(older, awaited)...), overruled...)
 	if err := errors.Join(latest.err, orgs.err); err != nil {
 		return loaded{}, wrap(err)
 	}
@@ -291,7 +303,9 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err := orgs.checkKeepsRight(f, opts.by); err != nil {
 		return loaded{}, err
 	}
-	cal, kept, err := e.loadCalendar(ctx, f, local)
+	adopted, overruledCalendar := e.adoptedCalendar(parsed, local)
+	faults = append(faults, overruledCalendar...)
+	cal, kept, err := e.loadCalendar(ctx, f, local, adopted)
 	if err != nil {
 		return loaded{}, err
 	}
@@ -310,7 +324,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		faults = append(faults, parsed.CheckValidOn(running, opts.on)...)
 		early, err := e.holdBackEarly(ctx, f, orgs.find(f.District), machines, opts.on)
 		if err == nil && len(early) > 0 { // the file must also suit the versions that stay
-			err = parsed.Check(running, orgs.withNames, slices.Concat(older, early)...).Err()
+			err = parsed.Check(running, orgs.withNames, slices.Concat(older, awaited, early)...).Err()
 		}
 		if err = cmp.Or(orgs.err, err); err != nil {
 			return loaded{}, publishError(err)
@@ -348,6 +362,11 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	}
 	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveTitle(ctx, f), e.keepOverlay(ctx, f.District, kept)); err != nil {
 		return out, err
+	}
+	withdrawn, withdrawnErr := e.withdrawalWarnings(ctx, parsed, before)
+	unfit, err := e.scheduleWarnings(ctx, parsed)
+	if out.Warnings = slices.Concat(out.Warnings, withdrawn, unfit); withdrawnErr != nil || err != nil {
+		return out, cmp.Or(withdrawnErr, err)
 	}
 	return out, e.correctOpenCases(ctx, &out)
 }
@@ -453,9 +472,15 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) 
 	return node.File{}, nil
 }
 
-// loadCalendar returns the calendar of a district file, and what it is made of. The base is the one
-// beside the file, else one of that name that was beside an earlier file, else that of Config.Calendars.
-func (e *Engine) loadCalendar(ctx context.Context, f *organisation.File, local node.Lookup) (_ *calendar.Calendar, kept keptOverlay, err error) {
+// loadCalendar returns the calendar of a district file, and what it is made of. The base is the adopted
+// one, which may be nil; else the one beside the file; else one of that name that was beside an earlier
+// file; else that of Config.Calendars.
+func (e *Engine) loadCalendar(
+	ctx context.Context, f *organisation.File, local node.Lookup, adopted *calendar.Data,
+) (_ *calendar.Calendar, kept keptOverlay, err error) {
+	if adopted != nil {
+		return overlaid(adopted, f.Overlay())
+	}
 	if state := e.node.Districts.Cached(f.District); state != nil && state.LatestCalendar() != nil {
 		if kept, err = e.overlayOf(ctx, state); err != nil {
 			return nil, kept, err

@@ -118,10 +118,14 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 	for _, p := range file.Procedures {
 		versions[p.Name] = p.Version
 	}
-	all, err := o.engine.node.Machines.All(o.ctx)
-	for _, m := range all {
-		if version, isOwn := versions[m.Name]; isOwn && version != m.Version {
-			list = append(list, m.Machine)
+	all, err := o.engine.node.Machines.List(o.ctx)
+	for _, p := range all {
+		if version, isOwn := versions[p.Name]; isOwn && version != p.Version {
+			m, err := o.engine.node.Machines.Get(o.ctx, p.Identity)
+			if err != nil {
+				return nil, err
+			}
+			list = append(list, m)
 		}
 	}
 	return list, errors.Join(err, o.err)

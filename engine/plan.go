@@ -48,6 +48,8 @@ type plan struct {
 	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
 	Author Identity `json:"author,omitzero"`
 	Rights []string `json:"rights,omitempty"`
+	// Adoption, if set, is what is planned. Only At and By go with it.
+	Adoption *adoption `json:"adoption,omitempty"`
 
 	note store.Note
 }
@@ -166,6 +168,11 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 	return q.putPlan(ctx, district, id, nil)
 }
 
+// dropPlan removes a stored plan.
+func (e *Engine) dropPlan(ctx context.Context, p *plan) error {
+	return wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+}
+
 // noteRights sets the author of a plan, and the districts of its file that they administer. The
 // operator may have named someone who administers none.
 func (e *Engine) noteRights(ctx context.Context, p *plan) error {
@@ -189,7 +196,7 @@ func (e *Engine) dropIfLapsed(ctx context.Context, p *plan) (bool, error) {
 	if !slices.ContainsFunc(p.Rights, isLost) || orgs.err != nil {
 		return false, wrap(orgs.err)
 	}
-	return true, wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+	return true, e.dropPlan(ctx, p)
 }
 
 func (p *plan) lapsedText() i18n.Text {
@@ -199,11 +206,11 @@ func (p *plan) lapsedText() i18n.Text {
 
 // plannedDates returns the dates of a district's planned files.
 func (e *Engine) plannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
-	notes, err := e.store.Notes(ctx, planKind, district)
+	plans, err := e.loadPlans(ctx, district)
 	dates := []calendar.Date{}
-	for _, n := range notes {
-		if d, ok := dateOfPlan(n.Name); ok && !slices.Contains(dates, d) {
-			dates = append(dates, d)
+	for _, p := range plans {
+		if p.Adoption == nil && !slices.Contains(dates, p.date()) {
+			dates = append(dates, p.date())
 		}
 	}
 	return dates, wrap(err)
@@ -230,7 +237,9 @@ type planSchedule struct {
 // applyPlansOf is tryApplyPlans before a change in a district, or in any for "". While the engine
 // runs, the change waits only for a file that names its district.
 func (e *Engine) applyPlansOf(ctx context.Context, district string, now time.Time) bool {
-	concerns := func(p plan) bool { return !p.At.After(now) && bytes.Contains(p.File, []byte(district)) }
+	concerns := func(p plan) bool {
+		return !p.At.After(now) && (p.Adoption != nil && p.note.District == district || bytes.Contains(p.File, []byte(district)))
+	}
 	if known := e.plans.known.Load(); known != nil && e.plans.isWatched.Load() && !slices.ContainsFunc(*known, concerns) {
 		return false
 	}
@@ -300,6 +309,9 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 			return wrap(err)
 		}
 	}
+	if p.Adoption != nil {
+		return e.applyAdoption(ctx, p)
+	}
 	if lapsed, err := e.dropIfLapsed(ctx, p); err != nil || lapsed {
 		return cmp.Or[error](err, &Error{Kind: ErrDenied, Message: p.lapsedText()})
 	}
@@ -308,7 +320,7 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 		l, err = e.loadPlan(ctx, p, loadOptions{})
 	}
 	if err == nil {
-		err = wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+		err = e.dropPlan(ctx, p)
 	}
 	if err == nil {
 		_, err = e.dropSuperseded(ctx, &l, time.Time{})
@@ -349,8 +361,11 @@ func (e *Engine) dropSuperseded(ctx context.Context, l *loaded, until time.Time)
 			if log.District == l.District && p.At.After(until) {
 				break
 			}
-			if err := e.store.PutNotes(ctx, log.District, []store.Note{{Kind: planKind, Name: p.note.Name}}); err != nil {
-				return nil, wrap(err)
+			if p.Adoption != nil {
+				continue
+			}
+			if err := e.dropPlan(ctx, &p); err != nil {
+				return nil, err
 			}
 			dropped = append(dropped, p)
 		}
@@ -385,7 +400,11 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 			return err
 		case lapsed:
 			warn(&plans[i], plans[i].lapsedText())
-		case p == nil:
+		case plans[i].Adoption != nil && !plans[i].At.After(now): // the file may have made the ward ready
+			if err := e.applyAdoption(ctx, &plans[i]); err != nil && !errors.Is(err, ErrInvalid) {
+				return err
+			}
+		case p == nil && plans[i].Adoption == nil:
 			p = &plans[i]
 		}
 	}

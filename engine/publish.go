@@ -67,7 +67,7 @@ func LookupIn(files iter.Seq[File]) Lookup {
 
 // Publish stores files of procedures and of their children, all or none, and returns their
 // versions. Children are looked up among the files, beside them, in the store, and with
-// Config.Procedures, in that order. A district runs a version once its file names it.
+// Config.Procedures, in that order. No ward runs a new version before [Client.Adopt].
 //
 // Faulty files give an ErrInvalid that carries all faults, as a *source.Error. So does a version
 // that is in two files, or in the store with another identity (C40), because a procedure must not

@@ -23,6 +23,7 @@ const (
 	OpProcedureShow    Operation = "procedure.show"
 	OpProcedureLint    Operation = "procedure.lint"
 	OpProcedurePublish Operation = "procedure.publish"
+	OpProcedureAdopt   Operation = "procedure.adopt"
 	OpDistrictList     Operation = "district.list"
 	OpDistrictShow     Operation = "district.show"
 	OpDistrictHistory  Operation = "district.history"
@@ -89,6 +90,7 @@ var Rights = []Right{
 	{OpProcedureShow, bilingual("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, bilingual("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedurePublish, bilingual("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpProcedureAdopt, bilingual("Áp dụng, thu hồi phiên bản thủ tục hoặc lịch", "Adopt or withdraw a procedure's version or a calendar"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpDistrictList, bilingual("Xem tên các địa phương", "See the names of districts"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpDistrictShow, bilingual("Xem đơn vị, công chức, vai trò, lịch làm việc", "See units, officers, roles and working time"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
 	{OpDistrictHistory, bilingual("Xem các thay đổi về tổ chức", "See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},

@@ -84,12 +84,12 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 		runs = append(runs, source.Read(b).Definition)
 	}
 	roles := map[string][]string{} // by unit
-	var bound, versions strings.Builder
+	var bound, listed strings.Builder
 	for _, d := range runs {
 		if slices.ContainsFunc(runs, func(o *procedure.Definition) bool { return o.Name == d.Name && o.Version > d.Version }) {
 			continue
 		}
-		fmt.Fprintf(&versions, "  %s: {version: %d}\n", d.Name, d.Version)
+		fmt.Fprintf(&listed, "  %s: {}\n", d.Name)
 		for _, r := range d.Roles {
 			if unit := unitOf(r.Name); !slices.Contains(roles[unit], r.Name) {
 				roles[unit] = append(roles[unit], r.Name)
@@ -98,7 +98,7 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 		}
 	}
 	rolesOf := func(unit string) string { return strings.Join(roles[unit], ", ") }
-	return skeleton("district", name, l, "CALENDAR", calendar, "ROLES", bound.String(), "PROCEDURES\n", versions.String(),
+	return skeleton("district", name, l, "CALENDAR", calendar, "ROLES", bound.String(), "PROCEDURES\n", listed.String(),
 		"DESK", rolesOf("trung-tam"), "LEADERS", rolesOf("lanh-dao"), "OFFICE", rolesOf("van-phong"))
 }
 

@@ -17,7 +17,10 @@ var operationDescriptions = map[string]string{
 	"procedure-look-back": "The body is a procedure file, in YAML. Nothing is stored. Steps and time limits are matched by name, " +
 		"and every recorded instant stays as it is. Cases that are confidential to the caller are not counted.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
-		"A district uses the version once its own file names it.",
+		"No district uses the version before it is adopted.",
+	"procedure-adopt": "Checks every district first, and records nothing if one is not ready. If some cannot be written, the error names them: " +
+		"send the same request again. Open cases keep their version. The caller must administer each district. " +
+		"What someone who administers all districts has adopted, only such a person can cancel or undo.",
 
 	"case-list": "Returns one page of the district's cases that match all the filters, watched dossiers included. " +
 		"While `next` is not null, pass it as `after` to get the following page.",

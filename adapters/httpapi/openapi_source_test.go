@@ -73,6 +73,7 @@ func (s *sourceCode) closedSets() []closedSet {
 			"view.Child.Outcome", "view.ChildUpdate.Outcome", "view.Entry.Outcome", "view.State.Outcome"),
 		ofType("Part", "How a party is involved in a finding.", "finding.Part"),
 		ofType("RefusalCode", "Why a command is not possible.", "casefile.Code"),
+		ofType("RolloutStatus", "What an adoption did in a district.", "view.RolloutStatus"),
 		ofType("Severity", "How serious a finding is, the gravest first.", "indicator.Severity"),
 		ofType("TimerChangeKind", "What an entry did to a time limit.", "casefile.TimerChangeKind", "view.TimerChange.Kind"),
 		ofType("ValueUnit", "The unit of a figure in a reading.", "finding.ValueUnit"),

@@ -35,6 +35,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"procedure-show", "an", http.MethodGet, "/procedures/extract", ""},
 	{"procedure-lint", "an", http.MethodPost, "/procedures/lint", extract},
 	{"procedure-publish", "chi", http.MethodPost, "/procedures", extract},
+	{"procedure-adopt", "chi", http.MethodPost, "/adoptions", `{"procedure": "extract", "version": 1, "districts": ["xa-a"], "dry_run": true}`},
 	{"document-send", "an", http.MethodPost, "/documents", "%PDF-1.7 a scan"},
 	{"case-form", "an", http.MethodPost, "/cases/options", `{"procedure": "extract"}`},
 	{"case-open", "an", http.MethodPost, "/cases", `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`},

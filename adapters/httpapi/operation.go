@@ -56,6 +56,8 @@ var operations = []operation{
 		text(
 			"Công bố một thủ tục cho mọi địa phương; thủ tục mà nó gọi đến phải có trước",
 			"Publish a procedure for all districts; publish the procedures it opens first")},
+	{"procedure-adopt", http.MethodPost, "/adoptions", engine.OpProcedureAdopt, handle((*call).adopt),
+		text("Áp dụng một phiên bản của thủ tục, hoặc một lịch, ở nhiều địa phương", "Put a version of a procedure, or a calendar, in force in many districts")},
 
 	// case.go (reads) and command.go (commands and their options)
 	{"case-list", http.MethodGet, "/cases", engine.OpCaseList, handle((*call).listCases),

@@ -43,6 +43,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"procedure-show":      {http.MethodGet, "/procedures/extract", ""},
 	"procedure-lint":      {http.MethodPost, "/procedures/lint", extract},
 	"procedure-look-back": {http.MethodPost, "/procedures/look-back?district={district}", extract},
+	"procedure-adopt":     {http.MethodPost, "/adoptions", `{"procedure": "extract", "districts": ["{district}"], "dry_run": true}`},
 	"case-list":           {http.MethodGet, "/cases?district={district}", ""},
 	"case-open":           {http.MethodPost, "/cases", `{"procedure": "extract", "district": "{district}", "values": {"copies": "two"}}`},
 	"case-form":           {http.MethodPost, "/cases/options", `{"procedure": "extract", "district": "{district}"}`},

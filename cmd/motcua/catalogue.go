@@ -13,8 +13,8 @@ import (
 )
 
 func catalogueCmd(a *app) *cobra.Command {
-	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "List, compare and publish the procedures that all districts share"),
-		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueVerifyCmd(a))
+	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố, áp dụng", "List, compare, publish and adopt the procedures that all districts share"),
+		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueAdoptCmd(a), catalogueVerifyCmd(a))
 }
 
 func catalogueListCmd(a *app) *cobra.Command {
@@ -48,7 +48,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 func catalogueCoverageCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "coverage",
-		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Show which district runs which version, and how punctually"),
+		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao; lịch áp dụng", "Show which district runs which version, how punctually, and what is scheduled"),
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			doc, err := s.Coverage(ctx)
@@ -75,6 +75,9 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 					return err
 				}
 				all, err := s.Procedures(c.Context())
+				for i := 0; err == nil && i < len(all.Procedures); i++ { // only compiling a version shows that it is intact
+					_, err = s.Procedure(c.Context(), all.Procedures[i].Procedure, all.Procedures[i].Version)
+				}
 				s.close()
 				switch {
 				case errors.Is(err, engine.ErrCorrupt):

@@ -110,9 +110,9 @@ func (s *session) earlierVersion(ctx context.Context, of view.VersionRef, isDraf
 // ones.
 func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, error) {
 	name, number, _ := strings.Cut(arg, "@")
-	version, err := strconv.Atoi(number)
-	if number != "" && (err != nil || version < 1) {
-		return view.Procedure{}, cli.BadInput("phiên bản %q không phải số từ 1 trở lên", "invalid version %q; expected a number from 1", number)
+	version, err := parseVersion(number)
+	if number != "" && err != nil {
+		return view.Procedure{}, err
 	}
 	if !isPath(arg) {
 		id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
@@ -136,4 +136,13 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	p := view.NewProcedure(r.machine, r.definition)
 	p.File = r.text
 	return p, nil
+}
+
+// parseVersion parses the number of a version. It returns 0 with an error.
+func parseVersion(number string) (int, error) {
+	version, err := strconv.Atoi(number)
+	if err != nil || version < 1 {
+		return 0, cli.BadInput("phiên bản %q không phải số từ 1 trở lên", "invalid version %q; expected a number from 1", number)
+	}
+	return version, nil
 }

@@ -26,13 +26,13 @@ type districtLoad struct {
 func districtLoadCmd(a *app) *cobra.Command {
 	l := &districtLoad{}
 	c := &cobra.Command{
-		Use:   "load FILE|NAME...",
+		Use:   "load FILE|FOLDER|NAME...",
 		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
 		Example: `  motcua district load phuong-hoan-kiem
   motcua district load ward.yaml --on 2027-07-01`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := l.readFiles(args); err != nil {
+			if err := l.readFiles(withFoldersExpanded(args)); err != nil {
 				return err
 			}
 			if l.DryRun && l.at != "" {
@@ -44,7 +44,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 	f := a.Flags(c)
 	f.Add(&l.By, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
 		"Record this officer as the author (default: the command line)")
-	f.Add(l.parseDate, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
+	f.Add(dateFlag(&l.On), "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
 		"Schedule the file to take effect on this date, such as 2026-07-01")
 	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Only show what the file changes, and which open cases it touches")
 	f.Add(&l.Position, "--position N", "mục của sổ đăng ký ghi ở đầu tệp đã xuất; không nạp nếu từ đó đã có thay đổi",
@@ -53,12 +53,30 @@ func districtLoadCmd(a *app) *cobra.Command {
 	return c
 }
 
-func (l *districtLoad) parseDate(typed string) error {
-	var ok bool
-	if l.On, ok = calendar.ParseTypedDate(typed); !ok && typed != "" {
-		return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "invalid date %q; expected one like 2026-07-01", typed)
+// dateFlag returns the parser of a flag whose value is a date.
+func dateFlag(date *calendar.Date) func(string) error {
+	return func(typed string) error {
+		var ok bool
+		if *date, ok = calendar.ParseTypedDate(typed); !ok && typed != "" {
+			return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "invalid date %q; expected one like 2026-07-01", typed)
+		}
+		return nil
 	}
-	return nil
+}
+
+// withFoldersExpanded replaces each folder among the arguments with its district files, if it has any.
+func withFoldersExpanded(args []string) (files []string) {
+	for _, arg := range args {
+		inside := slices.DeleteFunc(yamlFiles(arg), func(path string) bool {
+			b, err := cli.ReadFile(path)
+			return err == nil && source.KindOf(b) != source.KindDistrict // an error is reported when it is read again
+		})
+		if len(inside) == 0 {
+			inside = []string{arg}
+		}
+		files = append(files, inside...)
+	}
+	return files
 }
 
 // readFiles reads all districts, and the procedures given with them, so that a missing file changes nothing.
@@ -88,14 +106,8 @@ func (l *districtLoad) readFiles(args []string) error {
 }
 
 func (l *districtLoad) run(ctx context.Context, s *session) error {
-	if l.at != "" {
-		at, err := view.ParseInstant(l.at, calendar.Vietnam.Zone())
-		if err == nil {
-			err = s.engine.Advance(ctx, at)
-		}
-		if err != nil {
-			return err
-		}
+	if err := s.advanceTo(ctx, l.at); err != nil {
+		return err
 	}
 	if len(l.procedures) > 0 && !l.DryRun { // a dry run finds them beside the file
 		if _, err := s.Publish(ctx, l.procedures...); err != nil {
@@ -119,4 +131,16 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 		defer s.advise("Để nạp tệp cho một ngày sau, dùng --on NGÀY.", "To load a file for a later date, use --on DATE.")
 	}
 	return s.app.Print(doc)
+}
+
+// advanceTo moves a virtual clock to the time that was typed, if any.
+func (s *session) advanceTo(ctx context.Context, typed string) error {
+	if typed == "" {
+		return nil
+	}
+	at, err := view.ParseInstant(typed, calendar.Vietnam.Zone())
+	if err != nil {
+		return err
+	}
+	return s.engine.Advance(ctx, at)
 }

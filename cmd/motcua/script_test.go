@@ -60,6 +60,7 @@ func runScripts(t *testing.T, empty string) {
 			"exits":     exits,
 			"untouched": untouched,
 			"alter":     alter,
+			"copies":    copies,
 			"sql":       statement,
 			"database": func(ts *testscript.TestScript, neg bool, args []string) { // database NAME sets a variable to a new, empty one
 				if neg || len(args) != 1 {
@@ -118,6 +119,20 @@ func contents(ts *testscript.TestScript, folder string) string {
 		fmt.Fprintf(&list, "%x %s\n", sha256.Sum256(b), f.Name())
 	}
 	return list.String()
+}
+
+// copies COUNT FILE FOLDER writes FOLDER/1.yaml and so on: the file, with its number in place of NUMBER.
+func copies(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: copies COUNT FILE FOLDER")
+	}
+	count, err := strconv.Atoi(args[0])
+	ts.Check(errors.Join(err, os.MkdirAll(ts.MkAbs(args[2]), 0o755)))
+	for i := range count {
+		number := strconv.Itoa(i + 1)
+		text := strings.ReplaceAll(ts.ReadFile(args[1]), "NUMBER", number)
+		ts.Check(os.WriteFile(filepath.Join(ts.MkAbs(args[2]), number+".yaml"), []byte(text), 0o644))
+	}
 }
 
 // statement implements sql STATEMENT, which runs on the database at MOTCUA_DB as its owner.

@@ -78,6 +78,8 @@ func (v *View) apply(f Fact) (err error) {
 		err = v.bindings.apply(owner, name, f.Body)
 	case ProcedureFact:
 		err = v.procedures.apply("", f.Key, f.Body)
+	case AdoptionFact: // no decision reads it
+		_, err = ParseBody[Adoption](f.Body)
 	case TighteningFact:
 		err = v.tightenings.apply(owner, name, f.Body)
 	case ContinuesFact:
@@ -102,7 +104,7 @@ func (v *View) addSuccessor(old, unit string) {
 	}
 }
 
-// ParseBody parses the body of a fact: a Unit, a Leave, the units of a binding as
+// ParseBody parses the body of a fact: a Unit, a Leave, an Adoption, the units of a binding as
 // []string, the version of a procedure as int, or a tightening as []TightenedLimit.
 func ParseBody[T any](body string) (value T, err error) {
 	switch v := any(&value).(type) {

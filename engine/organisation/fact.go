@@ -3,6 +3,7 @@ package organisation
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -17,6 +18,7 @@ const (
 	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
 	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
 	ProcedureFact   Kind = "procedure"    // the version in force; key: the procedure's name
+	AdoptionFact    Kind = "adoption"     // an Adoption; key: the procedure's name, or BaseCalendar
 	TighteningFact  Kind = "tightening"   // a shorter allowance; key: "procedure/name"
 	ContinuesFact   Kind = "continues"    // a merger into this district; key: a district whose open cases this one has taken over
 	ContinuedByFact Kind = "continued by" // a merger into another district; key: the district that has taken over this one's cases
@@ -68,6 +70,9 @@ func (f *File) Facts() []Fact {
 		for _, t := range p.Within {
 			add(TighteningFact, p.Name+"/"+t.Name, t.Items)
 		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(f.Inherited)) {
+		add(AdoptionFact, key, f.Inherited[key])
 	}
 	slices.SortFunc(list, compareFacts)
 	return list

@@ -42,6 +42,9 @@ type File struct {
 	// Roles apply to every procedure that has no binding of its own for them.
 	Roles      []Binding
 	Procedures []Procedure
+	// Inherited are the adoptions that a new district takes over from those that it continues, by
+	// key. No file can state them.
+	Inherited map[string]Adoption
 }
 
 // HasOfficer reports whether the file names a person as an officer or a head.
@@ -153,6 +156,11 @@ const (
 // procedure declares it either, but it counts only in the officer's own district.
 const ListKeeper = "list_keeper"
 
+// IsBuiltInRole reports whether a role is one that no procedure declares.
+func IsBuiltInRole(role string) bool {
+	return role == Auditor || role == Administrator || role == ListKeeper
+}
+
 // Officer is a person in a unit, with the roles they have there. A person may be in
 // several units.
 type Officer struct {
@@ -202,7 +210,8 @@ type Binding struct {
 
 // Procedure is a procedure that the district runs.
 type Procedure struct {
-	Name    string
+	Name string
+	// Version is 0 if the file names none. It must be set before the file is recorded.
 	Version int
 	// Roles replace the district's own bindings of the same roles.
 	Roles []Binding

@@ -70,10 +70,12 @@ func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 		return since
 	}
 	for _, m := range slices.Backward(t.moments) {
-		if m.view.Version(procedure) != version {
+		if !m.isIdle && m.view.Version(procedure) != version {
 			break
 		}
-		since = m.at
+		if !m.isIdle {
+			since = m.at
+		}
 	}
 	return since
 }
@@ -145,7 +147,7 @@ func (t *Timeline) Facts() []Fact {
 // recorded. The file must have passed Check.
 func (t *Timeline) Preview(f *File) (*View, error) {
 	v := t.Latest()
-	return v.with(v.position, v.zone, Diff(t.Facts(), f.Facts()))
+	return v.with(v.position, v.zone, t.DiffFile(f))
 }
 
 // With returns a new timeline with changes recorded at an instant. position is the

@@ -299,6 +299,12 @@ func (v *View) Procedures() []string {
 	return names
 }
 
+// OnlyOversees reports whether the district runs no procedure and binds no role of one, as the
+// offices of a province do.
+func (v *View) OnlyOversees() bool {
+	return len(v.procedures) == 0 && !slices.ContainsFunc(v.bindings, func(b row[[]string]) bool { return !IsBuiltInRole(b.name) })
+}
+
 // Tightened returns the district's shorter limits for a clock or state of a procedure,
 // one for each declared limit, or nil if it has none.
 func (v *View) Tightened(procedure, name string) []TightenedLimit {
@@ -306,6 +312,15 @@ func (v *View) Tightened(procedure, name string) []TightenedLimit {
 		return *items
 	}
 	return nil
+}
+
+// TightenedNames returns the clocks and states of a procedure whose limits the district has
+// shortened, sorted.
+func (v *View) TightenedNames(procedure string) (names []string) {
+	for at, _ := v.tightenings.search(procedure, ""); at < len(v.tightenings) && v.tightenings[at].owner == procedure; at++ {
+		names = append(names, v.tightenings[at].name)
+	}
+	return names
 }
 
 // Vacancies returns the sorted, disjoint intervals within [from, to) in which nobody

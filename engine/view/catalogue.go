@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -50,103 +49,6 @@ func (c Catalogue) Text(lang i18n.Lang) string {
 		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), FormatCount(len(v.Districts)))
 	}
 	p.Table("", 3, rows...)
-	return p.String()
-}
-
-// Coverage reports which districts run which procedures, and how well.
-type Coverage struct {
-	Districts  []string            `json:"districts"`         // the ids of all districts that are compared
-	Titles     map[string]string   `json:"district_titles"`   // their names, by id
-	Procedures []ProcedureCoverage `json:"procedures"`        // one element for each published procedure
-	Common     []string            `json:"common"`            // the procedures that all districts run in the same version
-	Missing    Missing             `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
-}
-
-// ProcedureCoverage is one procedure across all districts.
-type ProcedureCoverage struct {
-	Procedure string             `json:"procedure"` // the name of the procedure
-	Title     string             `json:"title"`     // the title of its latest version
-	Districts []DistrictCoverage `json:"districts"` // the districts that run it
-	Lacking   []string           `json:"lacking"`   // the ids of the districts that do not run it
-	// Best is the id of the district with the highest on-time share among those with enough settled
-	// cases, or null.
-	Best *string `json:"best"`
-}
-
-// DistrictCoverage is one procedure in one district. Its counts are 0 unless the caller may see
-// the district's report.
-type DistrictCoverage struct {
-	District string     `json:"district"` // the id of the district
-	Version  int        `json:"version"`  // the version under which it opens new cases
-	Identity string     `json:"identity"` // the SHA-256, in hexadecimal, of that version's rules
-	Since    *time.Time `json:"since"`    // when it took that version up; null if from the beginning
-	Allowances
-	CaseCounts
-	OnTime *float64 `json:"on_time"` // the share of Settled that was in time, from 0 to 1; null if there are none
-}
-
-// CaseCounts counts the cases of a procedure.
-type CaseCounts struct {
-	Cases       int64 `json:"cases"`        // the number of cases, open and ended
-	Late        int64 `json:"late"`         // the number of open cases in which an office is late
-	Settled     int64 `json:"settled"`      // the number of cases that people filed and that were settled under a time limit
-	SettledLate int64 `json:"settled_late"` // how many of Settled were settled after the due in force
-}
-
-// Plus returns the sum of two counts.
-func (c CaseCounts) Plus(o CaseCounts) CaseCounts {
-	return CaseCounts{c.Cases + o.Cases, c.Late + o.Late, c.Settled + o.Settled, c.SettledLate + o.SettledLate}
-}
-
-// Text returns one row per procedure, followed by the differing versions and the tightened
-// allowances.
-func (c Coverage) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.WriteString(c.Missing.Text(lang))
-	if len(c.Districts) == 0 {
-		p.Line("%s", p.Say("Chưa nạp địa phương nào.", "No district is loaded."))
-		return p.String()
-	}
-	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
-		p.Say("địa phương chưa có", "missing in"), p.Say("địa phương", "districts"),
-		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
-	for _, x := range c.Procedures {
-		var versions []string
-		var sum CaseCounts
-		for _, d := range x.Districts {
-			versions = append(versions, fmt.Sprint(d.Version))
-			sum = sum.Plus(d.CaseCounts)
-		}
-		slices.Sort(versions)
-		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
-			truncate(joinTitles(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
-			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
-	}
-	p.Table("", 4, rows...)
-	p.Line("")
-	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Identical in every district"),
-		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
-	for _, x := range c.Procedures {
-		runs := map[int][]string{}
-		for _, d := range x.Districts {
-			runs[d.Version] = append(runs[d.Version], d.District)
-		}
-		if len(runs) < 2 {
-			continue
-		}
-		var versions []string
-		for _, v := range slices.Sorted(maps.Keys(runs)) {
-			versions = append(versions, fmt.Sprintf("%d (%s)", v, joinTitles(c.Titles, runs[v])))
-		}
-		p.Line("%s %s: %s", p.Say("Khác phiên bản:", "Versions differ:"), x.Title, strings.Join(versions, ", "))
-	}
-	for _, x := range c.Procedures {
-		for _, d := range x.Districts {
-			for _, s := range d.Tightened {
-				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
-			}
-		}
-	}
 	return p.String()
 }
 

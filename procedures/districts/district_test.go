@@ -97,9 +97,9 @@ func TestEveryDistrictRunsEverything(t *testing.T) {
 	for name, f := range files {
 		for _, m := range all {
 			if !slices.ContainsFunc(f.Procedures, func(p organisation.Procedure) bool {
-				return p.Name == m.Name && p.Version == m.Version
+				return p.Name == m.Name && p.Version == 0
 			}) {
-				t.Errorf("%s does not run %s version %d", name, m.Name, m.Version)
+				t.Errorf("%s does not run %s, or names a version", name, m.Name)
 			}
 			for _, s := range m.States {
 				if s.Owner == "" {

@@ -123,37 +123,37 @@ roles:
   infrastructure: [chuyen-mon]
   consulted: [cong-an, chuyen-mon]
 procedures:
-  alcohol-retail-licence: {version: 1}
-  assigned-task: {version: 2}
-  birth-bundle: {version: 3}
-  birth-registration: {version: 3}
-  certified-copy: {version: 1}
-  certified-signature: {version: 1}
-  civil-status-correction: {version: 1}
-  civil-status-extract: {version: 1}
-  consultation: {version: 1}
-  death-bundle: {version: 2}
-  death-registration: {version: 3}
-  denunciation: {version: 1}
-  disability-level: {version: 1}
-  first-complaint: {version: 2}
-  first-land-certificate: {version: 1}
-  funeral-support: {version: 2}
-  health-insurance-card: {version: 2}
-  house-construction-permit: {version: 2}
-  household-business: {version: 2}
-  household-business-closing: {version: 1}
-  identity-card: {version: 2}
-  land-transfer: {version: 1}
-  land-use-change: {version: 1}
-  marital-status-certificate: {version: 2}
-  marriage-foreign-element: {version: 1}
-  marriage-registration: {version: 1}
-  martyr-worship-allowance: {version: 1}
-  register-copy: {version: 1}
-  residence-registration: {version: 2}
-  residence-removal: {version: 2}
-  social-allowance: {version: 1}
-  survivor-benefit: {version: 2}
-  task-opinion: {version: 1}
-  verification-request: {version: 1}
+  alcohol-retail-licence: {}
+  assigned-task: {}
+  birth-bundle: {}
+  birth-registration: {}
+  certified-copy: {}
+  certified-signature: {}
+  civil-status-correction: {}
+  civil-status-extract: {}
+  consultation: {}
+  death-bundle: {}
+  death-registration: {}
+  denunciation: {}
+  disability-level: {}
+  first-complaint: {}
+  first-land-certificate: {}
+  funeral-support: {}
+  health-insurance-card: {}
+  house-construction-permit: {}
+  household-business: {}
+  household-business-closing: {}
+  identity-card: {}
+  land-transfer: {}
+  land-use-change: {}
+  marital-status-certificate: {}
+  marriage-foreign-element: {}
+  marriage-registration: {}
+  martyr-worship-allowance: {}
+  register-copy: {}
+  residence-registration: {}
+  residence-removal: {}
+  social-allowance: {}
+  survivor-benefit: {}
+  task-opinion: {}
+  verification-request: {}

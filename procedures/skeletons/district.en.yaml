@@ -40,5 +40,5 @@ units:                       # offices, their heads, and their officers with the
 
 roles:                       # a role of the procedures → the unit that has it
 ROLES
-procedures:                  # the procedures run here, and the version that new cases get
+procedures:                  # the procedures run here; motcua catalogue adopt changes their versions
 PROCEDURES

@@ -40,5 +40,5 @@ units:                       # đơn vị, trưởng đơn vị, công chức v�
 
 roles:                       # vai trò của thủ tục → đơn vị thực hiện
 ROLES
-procedures:                  # thủ tục và phiên bản áp dụng cho hồ sơ mới
+procedures:                  # các thủ tục ở đây; đổi phiên bản bằng motcua catalogue adopt
 PROCEDURES

@@ -173,6 +173,8 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, func(key string, old, now *int) string {
 			return r.nowAndBefore(r.Say("thủ tục ", "procedure ")+titleOf(r.procedures, key), r.version(old), r.version(now))
 		})
+	case organisation.AdoptionFact:
+		return describeAs(ch, r.adoption)
 	case organisation.TighteningFact:
 		return describeAs(ch, r.tightening)
 	case organisation.ContinuesFact:
@@ -251,6 +253,15 @@ func (r *changeDescriber) version(n *int) string {
 		return ""
 	}
 	return r.Say("phiên bản ", "version ") + fmt.Sprint(*n)
+}
+
+func (r *changeDescriber) adoption(key string, _, a *organisation.Adoption) string {
+	what := r.Say("thủ tục ", "procedure ") + titleOf(r.procedures, key)
+	if a.Calendar != nil {
+		what = r.Say("lịch ", "calendar ") + a.Calendar.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + a.Calendar.Edition
+	}
+	return what + r.Say(": theo danh mục, không còn theo tệp của địa phương", ": follows the catalogue, and no longer the district's file") +
+		textIf(a.IsCommon, r.Say("; do cấp quản lý mọi địa phương quyết định", "; decided by those who administer all districts"))
 }
 
 func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {

@@ -23,6 +23,8 @@ type Machines struct {
 	byIdentity map[string]Published
 	identities map[versionKey]string
 	byFileHash map[[32]byte]Published // those published by this process
+	listed     []Listed               // the result of List for the first listedDefs of defs
+	listedDefs int
 }
 
 type versionKey struct {
@@ -38,7 +40,7 @@ func newMachines(s store.Definitions) *Machines {
 func (m *Machines) forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.defs = nil
+	m.defs, m.listed, m.listedDefs = nil, nil, 0
 	clear(m.byIdentity)
 	clear(m.identities)
 	clear(m.byFileHash)
@@ -143,31 +145,42 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	return Published{}, fmt.Errorf("procedure %q version %d: %w", name, number, store.ErrNotFound)
 }
 
-// All returns every stored version in its latest wording, sorted by procedure and version.
-func (m *Machines) All(ctx context.Context) ([]Published, error) {
+// Listed is a stored version as a list shows it.
+type Listed struct {
+	source.Heading
+	Identity, Wording string
+}
+
+// List returns every stored version in its latest wording, sorted by procedure and version. It
+// compiles nothing. The result is shared and must not be changed.
+func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	defs, err := m.definitions(ctx)
-	if err != nil {
-		return nil, err
+	m.mu.RLock()
+	list, done := m.listed, m.listedDefs
+	m.mu.RUnlock()
+	if err != nil || done >= len(defs) {
+		return list, err
 	}
-	var all []Published
-	seen := map[string]bool{}
-	for i, d := range slices.Backward(defs) {
-		if seen[d.Identity] {
-			continue
-		}
-		seen[d.Identity] = true
-		found := m.cached(d.Identity)
-		if found.Machine == nil || found.Wording != d.Wording {
-			if found, err = m.compileAndCache(defs, i); err != nil {
-				return nil, err
-			}
-		}
-		all = append(all, found)
+	latest := make(map[string]Listed, len(defs))
+	for _, l := range list {
+		latest[l.Identity] = l
 	}
-	slices.SortFunc(all, func(a, b Published) int {
+	for _, d := range defs[done:] {
+		h := source.ReadHeading(d.Source)
+		h.Name, h.Version = d.Procedure, versionOf(d)
+		latest[d.Identity] = Listed{h, d.Identity, d.Wording}
+	}
+	list = slices.SortedFunc(maps.Values(latest), func(a, b Listed) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Version, b.Version))
 	})
-	return all, nil
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.listed, m.listedDefs = list, len(defs)
+	maps.DeleteFunc(m.byIdentity, func(identity string, p Published) bool { // another process has reworded it
+		l, isStored := latest[identity]
+		return isStored && l.Wording != p.Wording
+	})
+	return list, nil
 }
 
 // Versions returns the stored versions of a procedure in ascending order.

@@ -324,20 +324,30 @@ func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, fra
 			return nil, fmt.Errorf("%w: %s: %s", ErrInvalidFile, fault.Path, fault.Text.EN)
 		}
 	}
-	var changes []Record
-	if old := s.LatestCalendar(); old == nil || old.Version() != cal.Version() {
-		changes = append(changes, Record{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal})
-	}
+	changes := s.calendarChange(cal)
 	if old := s.LatestFramework(); framework != nil && (old == nil || old.Version() != framework.Version()) {
 		changes = append(changes, Record{Kind: FrameworkKind, Key: framework.Version(), Body: framework.JSON()})
 	}
-	return s.chain(append(changes, recordsOf(organisation.Diff(s.Timeline.Facts(), f.Facts()))...), by, at)
+	return s.chain(append(changes, recordsOf(s.Timeline.DiffFile(f))...), by, at)
 }
 
 // RecordsForFacts is like RecordsForFile for single changes of the organisation. None of
 // them may repeat a fact that is already in force.
 func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(recordsOf(facts), by, at)
+}
+
+// RecordsForCalendar is like RecordsForFacts, and also puts a calendar in force unless it is.
+func (s *State) RecordsForCalendar(cal *calendar.Calendar, facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
+	return s.chain(append(s.calendarChange(cal), recordsOf(facts)...), by, at)
+}
+
+// calendarChange returns the record that puts a calendar in force, or none if it is.
+func (s *State) calendarChange(cal *calendar.Calendar) []Record {
+	if old := s.LatestCalendar(); old != nil && old.Version() == cal.Version() {
+		return nil
+	}
+	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal}}
 }
 
 // RecordsForGap is like RecordsForFile for the confirmation of a gap.

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // DistrictFile is a district file that has been read, with the positions of its keys.
@@ -47,6 +49,12 @@ func District(file string, b []byte) DistrictFile {
 // Faults returns the faults that [District] found.
 func (d DistrictFile) Faults() Faults { return slices.Clone(d.reader.faults).sorted() }
 
+// Warning returns a warning at a path of the file, such as "procedures.permit".
+func (d DistrictFile) Warning(path string, message i18n.Text) Fault {
+	at := d.reader.positions.At(path)
+	return Fault{File: d.reader.file, Line: at.Line, Col: at.Col, Fault: procedure.Fault{Code: "C04", Path: path, Warning: true}, Message: message}
+}
+
 func districtKeys(f *organisation.File) mapping {
 	return mapping{
 		required("language", language),
@@ -63,7 +71,7 @@ func districtKeys(f *organisation.File) mapping {
 		required("units", entries(&f.Units, unit)),
 		key("leave", items(&f.Leave, leaveKeys)),
 		required("roles", with(&f.Roles, (*reader).bindings)),
-		required("procedures", entries(&f.Procedures, districtProcedureKeys)),
+		key("procedures", with(&f.Procedures, (*reader).districtProcedures)),
 	}
 }
 
@@ -199,10 +207,32 @@ func (r *reader) bindings(n *node, path string) []organisation.Binding {
 	return list
 }
 
+// districtProcedures reads a list of names, or a map from each name to what the district sets for
+// it, which may be nothing.
+func (r *reader) districtProcedures(n *node, path string) (list []organisation.Procedure) {
+	if n.kind == listNode {
+		r.list(n, path, func(v *node, at string) {
+			p := organisation.Procedure{Name: r.name(v, at)}
+			if p.Name != "" && !slices.ContainsFunc(list, func(o organisation.Procedure) bool { return o.Name == p.Name }) {
+				list, r.positions[pathOf(&p)] = append(list, p), r.positions.At(at)
+			}
+		})
+		return list
+	}
+	r.entries(n, path, func(name string, v *node, at string) {
+		p := organisation.Procedure{Name: name}
+		if v.kind != emptyNode {
+			districtProcedureKeys(&p, name).decode(r, v, at)
+		}
+		list = append(list, p)
+	})
+	return list
+}
+
 func districtProcedureKeys(p *organisation.Procedure, name string) mapping {
 	p.Name = name
 	return mapping{
-		required("version", positiveInt(&p.Version)),
+		key("version", positiveInt(&p.Version)),
 		key("roles", with(&p.Roles, (*reader).bindings)),
 		key("within", entries(&p.Within, tightening)),
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // ProcedureLookup returns a version of a procedure, compiled and as its file has it, or two
-// nils if there is none. Version 0 asks for a procedure that other districts run and whose
-// result this district may need; for that, only the machine is used.
+// nils if there is none. Version 0 asks for the latest: the file names none, or only other
+// districts run the procedure and this one may need its result.
 type ProcedureLookup func(name string, version int) (*procedure.Machine, *procedure.Definition)
 
 // Check checks the file against its procedures and against the districts in force. It returns
@@ -26,9 +26,9 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 //   - every duty has an officer;
 //   - every removed unit has a successor.
 //
-// inForce may be nil if no district is in force. The roles of the older machines are accepted
-// too.
-func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, older ...*procedure.Machine) Faults {
+// inForce may be nil if no district is in force. The roles of the other machines are accepted
+// too: open cases may still need them, or a version that is yet to be adopted.
+func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Faults {
 	r, f := new(*d.reader), d.File
 	r.faults = slices.Clone(r.faults) // leave d as it is
 	if r.faults.ErrorCount() > 0 && f.District == "" {
@@ -37,26 +37,21 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	if inForce == nil {
 		inForce = func(string) (*organisation.View, map[string]organisation.Person) { return nil, nil }
 	}
-	c := &districtCheck{reader: r, file: f, roles: map[string]bool{organisation.Auditor: true, organisation.Administrator: true, organisation.ListKeeper: true}}
+	c := &districtCheck{reader: r, file: f, others: others, roles: map[string]bool{organisation.Auditor: true, organisation.Administrator: true, organisation.ListKeeper: true}}
 	if c.current, _ = inForce(f.District); c.current == nil {
 		c.current = new(organisation.View)
 	}
-	for _, m := range older {
+	for _, m := range others {
 		for _, role := range m.Roles {
 			c.roles[role.Name] = true
 		}
 	}
 	for i := range f.Procedures {
 		p := &f.Procedures[i]
-		path := pathOf(p)
 		m, d := procedures(p.Name, p.Version)
 		if m == nil {
 			c.rolesIncomplete = true
-			if !r.hasFault(path, path) {
-				c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
-					"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file in the same folder",
-					p.Version, excerpt(p.Name)).Code = "C03" // an undeclared name
-			}
+			c.reportUnknown(p)
 			continue
 		}
 		c.checkBindings(p, m)
@@ -71,7 +66,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	c.checkContinued(inForce)
 	c.checkDependencies(procedures)
 	c.checkRoleNames()
-	if r.faults.ErrorCount() == 0 { // otherwise these checks would repeat an earlier fault
+	if r.faults.ErrorCount() == len(c.unbound) { // otherwise these checks would repeat an earlier fault
 		for i := range f.Procedures {
 			if m, _ := procedures(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
 				c.checkStaffing(&f.Procedures[i], m)
@@ -114,6 +109,22 @@ type districtCheck struct {
 	current         *organisation.View // the district as it is in force; empty for a new one
 	roles           map[string]bool    // of all its procedures
 	rolesIncomplete bool               // a procedure was not found, so roles may be missing
+	others          []*procedure.Machine
+	unbound         []string // the roles that were reported as not bound
+}
+
+// reportUnknown reports a procedure that was not found, as an undeclared name.
+func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
+	switch path := pathOf(p); {
+	case c.hasFault(path, path):
+	case p.Version == 0:
+		c.report(path, "không có thủ tục «%s»; sửa tên, hoặc để tệp của thủ tục bên cạnh tệp này",
+			"there is no procedure «%s»; correct the name, or put the procedure's file in the same folder", excerpt(p.Name)).Code = "C03"
+	default:
+		c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
+			"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file in the same folder",
+			p.Version, excerpt(p.Name)).Code = "C03"
+	}
 }
 
 // checkBindings checks the bindings of one procedure's roles.
@@ -125,24 +136,29 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 		c.roles[role.Name] = true
 	}
 	for _, b := range p.Roles {
-		if !slices.Contains(names, b.Role) {
+		inOtherVersion := func(o *procedure.Machine) bool { return o.Name == m.Name && o.Role(b.Role) != nil }
+		if !slices.Contains(names, b.Role) && !slices.ContainsFunc(c.others, inOtherVersion) {
 			c.fault("C03", path+".roles."+b.Role, excerpt(b.Role)).Hint = didYouMean(b.Role, names)
 		}
 	}
+	isFaulty := c.hasFault(path, path) // which may be why a binding is missing
 	for _, name := range names {
 		at, units := c.boundUnits(p, name)
-		if units == nil {
-			if !c.hasFault(at, at) {
-				c.report(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
-					"role «%s» of the procedure is not bound to a unit; bind it under roles", name)
-			}
-			continue
+		if units == nil && !isFaulty && (at == path || !c.hasFault(at, at)) && !slices.Contains(c.unbound, name) {
+			c.unbound = append(c.unbound, name)
+			c.report(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
+				"role «%s» of the procedure is not bound to a unit; bind it under roles", name)
 		}
-		for _, u := range units {
-			if strings.Contains(u, ":") && acts(m, name) {
-				c.report(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
-					"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district", name, u)
-			}
+		c.checkLocal(at, m, name, units)
+	}
+}
+
+// checkLocal checks that a role which holds or moves cases is bound within the district.
+func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string, units []string) {
+	for _, u := range units {
+		if strings.Contains(u, ":") && acts(m, role) {
+			c.report(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
+				"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district", role, u)
 		}
 	}
 }

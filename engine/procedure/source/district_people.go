@@ -16,14 +16,9 @@ import (
 func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Machine) {
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
-		var vacant []*organisation.Unit
-		for _, id := range units {
-			if u := c.unit(id); u != nil && len(u.OfficersInRole(role.Name)) == 0 {
-				vacant = append(vacant, u)
-			}
-		}
-		if len(vacant) == 0 || len(vacant) < len(units) && !holds(m, role.Name) || !acts(m, role.Name) || c.hasFault(at, at) {
-			continue // the role has no work, or another unit can make its moves
+		vacant := c.vacantUnits(m, role.Name, units)
+		if len(vacant) == 0 || c.hasFault(at, at) {
+			continue
 		}
 		inForce := c.current.Version(p.Name) == p.Version && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
 		for _, u := range vacant {
@@ -31,6 +26,20 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 		}
 	}
 	c.checkSeparation(p, m)
+}
+
+// vacantUnits returns those of a role's units in which nobody has it. It returns none if the role
+// has no work, or another unit can make its moves.
+func (c *districtCheck) vacantUnits(m *procedure.Machine, role string, units []string) (vacant []*organisation.Unit) {
+	for _, id := range units {
+		if u := c.unit(id); u != nil && len(u.OfficersInRole(role)) == 0 {
+			vacant = append(vacant, u)
+		}
+	}
+	if len(vacant) < len(units) && !holds(m, role) || !acts(m, role) {
+		return nil
+	}
+	return vacant
 }
 
 // reportVacant reports that no officer of u has a role that is bound to it.

@@ -36,7 +36,7 @@ func catalogue(t testing.TB) ProcedureLookup {
 		known[name] = read{m, d}
 	}
 	compiledCatalogue = func(name string, version int) (*procedure.Machine, *procedure.Definition) {
-		if k, ok := known[name]; ok && k.m.Version == version {
+		if k, ok := known[name]; ok && (version == 0 || k.m.Version == version) {
 			return k.m, k.d
 		}
 		return nil, nil

@@ -1,0 +1,255 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Adoption says what to put in force, where and when.
+type Adoption struct {
+	Procedure string
+	// Version is one that is published, or that Config.Procedures has. 0 means the highest, and with
+	// Cancel or Withdraw every version.
+	Version int
+	// Calendar is adopted in place of a procedure. Each ward keeps its own hours and closures on top
+	// of it, and the dues of open cases are counted again.
+	Calendar *calendar.Calendar
+	// Districts are the ids of the wards. If empty, it is the client's district. For a client that has
+	// none it is every ward that runs the procedure or uses a calendar of that name, and every ward
+	// if the procedure is new to all.
+	Districts []string
+	// On is the date from which new cases get the version. 0 means the date from which the version
+	// says it applies, or now. An earlier date than either is refused.
+	On calendar.Date
+	// Cancel drops what is scheduled, and leaves what is in force.
+	Cancel bool
+	// Withdraw takes a version out of force and off the schedule. Each ward returns to the version
+	// that it ran before, or else the next lower one. If there is none, or Version is 0, it stops
+	// running the procedure.
+	Withdraw bool
+	// DryRun checks and answers, but writes nothing.
+	DryRun bool
+	// Progress, if set, is called after each ward that is written, never concurrently.
+	Progress func(done, total int)
+}
+
+// Adopt puts a version of a procedure, or a calendar, in force in many wards. Open cases keep their
+// version. From then on no district file changes it in those wards.
+//
+// It checks every ward first. If one refuses, because nobody there fills a role or it has shortened a
+// limit beyond what the version allows, nothing is recorded and the error is an ErrInvalid. If some
+// wards cannot be written, the others are, and the error is an ErrUnavailable; the same call finishes
+// them. Either error names the wards, and comes with a document that has the details.
+//
+// A later date is kept as a plan of each ward, and recorded like that of [LoadOptions.On]. It is
+// passed over where the ward has meanwhile taken a higher version or dropped the procedure. Other
+// changes do not touch it, not even that its author leaves.
+//
+// The caller needs OpProcedureAdopt in each ward. What was adopted by someone who may also publish,
+// and so answers for all wards, can be cancelled or undone only by such a person.
+func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
+	checkCtx, q, err := c.beginChange(ctx) // writing must see every new record, so it uses no cache
+	if err == nil {
+		err = cmp.Or(q.check(checkCtx, OpProcedureAdopt, c.who.District, ""), a.check())
+	}
+	if err != nil {
+		return view.Rollout{}, err
+	}
+	r := &rollout{call: q, Adoption: a, isCommon: q.check(checkCtx, OpProcedurePublish, "", "") == nil}
+	for _, step := range []func(context.Context) error{r.findSubject, r.findWards, r.checkWards} {
+		if err := step(ctx); err != nil {
+			return view.Rollout{}, err
+		}
+	}
+	if err = r.refusal(ctx); err == nil && !a.DryRun {
+		err = r.write(ctx)
+	}
+	doc, readErr := r.describe(ctx, err == nil)
+	return doc, cmp.Or(err, readErr)
+}
+
+func (a *Adoption) check() error {
+	switch {
+	case (a.Procedure == "") == (a.Calendar == nil) || a.Version < 0:
+		return newError(ErrInvalid, "nêu một phiên bản của thủ tục, hoặc một lịch", "name either a version of a procedure or a calendar")
+	case a.Cancel && (a.Withdraw || a.On != 0):
+		return newError(ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
+	case a.Withdraw && a.Calendar != nil:
+		return newError(ErrInvalid, "không thu hồi được lịch làm việc", "a calendar cannot be withdrawn").
+			withHint("áp dụng bản đúng của lịch", "adopt the right edition instead")
+	}
+	return nil
+}
+
+// rollout is one call of Adopt.
+type rollout struct {
+	*call
+	Adoption
+	isCommon     bool // the caller answers for all wards
+	isEverywhere bool // the procedure is brought to all wards
+	subject      node.Published
+	wards        []*wardRollout
+}
+
+// findSubject reads the version, after recording the plans whose date has come.
+func (r *rollout) findSubject(ctx context.Context) (err error) {
+	if r.now, err = r.Now(ctx); err != nil {
+		return err
+	}
+	if !r.DryRun {
+		r.tryApplyPlans(ctx, r.now)
+	}
+	if r.Calendar != nil {
+		return nil
+	}
+	r.subject, err = r.published(ctx, r.Procedure, r.Version)
+	if errors.Is(err, ErrNotFound) && !r.Cancel && !r.Withdraw {
+		err = r.publishShipped(ctx, err)
+	}
+	if err == nil && !r.Cancel && !r.Withdraw {
+		r.Version = r.subject.Version
+	}
+	return err
+}
+
+// publishShipped publishes the version from Config.Procedures, as loading a district file would. It
+// does so before any ward is checked, since wards can bind only the roles of published procedures.
+func (r *rollout) publishShipped(ctx context.Context, missing error) error {
+	version := cmp.Or(r.Version, declaredVersion(r.Procedure, r.config.Procedures))
+	file, err := r.findProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	if err != nil || file.Text == nil {
+		return missing
+	}
+	compiled, publish, err := r.node.Machines.Prepare(ctx, []node.File{file}, nil, r.config.Procedures)
+	if err == nil && !r.DryRun {
+		err = publish(ctx)
+	}
+	if err != nil {
+		return publishError(err)
+	}
+	r.subject = compiled[0]
+	return nil
+}
+
+// findWards finds the wards that the call is about, and checks the right in each.
+func (r *rollout) findWards(ctx context.Context) error {
+	names := slices.Compact(slices.Sorted(slices.Values(r.Districts)))
+	if own := r.client.district; own != "" && len(names) == 0 {
+		names = []string{own}
+	} else if r.client.isConfined && !slices.Equal(names, []string{own}) {
+		return newError(ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
+	}
+	isNamed := len(names) > 0
+	var err error
+	if !isNamed {
+		if names, err = r.Engine.wards(ctx); err != nil {
+			return err
+		}
+	}
+	for _, name := range names {
+		w, err := r.readWard(ctx, name)
+		if err != nil {
+			return err
+		}
+		r.wards = append(r.wards, w)
+	}
+	if !isNamed {
+		r.keepConcerned()
+	} else if err := r.checkRights(ctx); err != nil { // before anything is said about them
+		return err
+	}
+	if r.Cancel || r.Withdraw {
+		r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !r.takesBack(w) })
+	}
+	if len(r.wards) == 0 {
+		return r.errNoWard()
+	}
+	return r.checkRights(ctx)
+}
+
+func (r *rollout) checkRights(ctx context.Context) error {
+	for _, w := range r.wards {
+		err := r.call.check(ctx, OpProcedureAdopt, w.district, "")
+		if errors.Is(err, ErrDenied) {
+			return &Error{
+				Kind: ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.districtTitle(ctx, w.district)),
+				Hint: bilingual("nêu những địa phương mình quản trị", "name the districts that you do"),
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepConcerned keeps the wards that are meant when none is named.
+func (r *rollout) keepConcerned() {
+	if r.Cancel || r.Withdraw {
+		return
+	}
+	isConcerned := func(w *wardRollout) bool { return w.From != 0 }
+	// A procedure that was being brought to all wards has reached some if that was broken off.
+	wasBrought := func(w *wardRollout) bool { return w.From == r.Version && w.last.IsEverywhere }
+	if r.Calendar != nil {
+		isConcerned = func(w *wardRollout) bool { return baseName(w.state.LatestCalendar().Data()) == r.Calendar.Name() }
+	} else if r.isEverywhere = !slices.ContainsFunc(r.wards, isConcerned) || slices.ContainsFunc(r.wards, wasBrought); r.isEverywhere {
+		isConcerned = func(w *wardRollout) bool { return !w.state.Timeline.Latest().OnlyOversees() }
+	}
+	r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !isConcerned(w) })
+}
+
+// takesBack reports whether there is something to cancel or withdraw in a ward.
+func (r *rollout) takesBack(w *wardRollout) bool {
+	return len(w.replaced) > 0 || r.Withdraw && r.isInForce(w)
+}
+
+// isInForce reports whether a ward runs the version that the call names.
+func (r *rollout) isInForce(w *wardRollout) bool {
+	return w.From != 0 && (r.Version == 0 || r.Version == w.From)
+}
+
+func (r *rollout) errNoWard() error {
+	what := r.subjectText()
+	err := &Error{Kind: ErrNotFound}
+	switch {
+	case r.Cancel:
+		err.Message = i18n.Textf("%v không có trong lịch áp dụng", "%v is not scheduled", what)
+		err.Hint = bilingual("phiên bản đã có hiệu lực thì phải thu hồi", "a version that is in force already must be withdrawn")
+	case r.Withdraw:
+		err.Message = i18n.Textf("%v không có hiệu lực, cũng không có trong lịch áp dụng", "%v is neither in force nor scheduled", what)
+	default:
+		err.Message = i18n.Textf("chưa địa phương nào dùng %v", "no district uses %v", what)
+		err.Hint, err.Noun = bilingual("nêu các địa phương", "name the districts"), NounDistrict
+	}
+	return err
+}
+
+// subjectText names what the call is about.
+func (r *rollout) subjectText() i18n.Text {
+	switch {
+	case r.Calendar != nil:
+		return i18n.Textf("lịch «%s»", "calendar «%s»", r.Calendar.Name())
+	case r.Version == 0:
+		return i18n.Textf("«%v»", "«%v»", r.subject.Title)
+	}
+	return i18n.Textf("phiên bản %d của «%v»", "version %d of «%v»", r.Version, r.subject.Title)
+}
+
+// version returns another version of the procedure, or the subject.
+func (r *rollout) version(ctx context.Context, number int) (node.Published, error) {
+	p, err := r.node.Machines.Find(ctx, r.Procedure, number)
+	if errors.Is(err, store.ErrNotFound) && number == r.Version { // shipped, in a dry run
+		return r.subject, nil
+	}
+	return p, wrap(err)
+}

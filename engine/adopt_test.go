@@ -1,0 +1,363 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// letterFile returns a version of a short procedure. Its last step belongs to the role signer.
+func letterFile(version int, signer string) engine.File {
+	return engine.File{Name: "letter.yaml", Text: fmt.Appendf(nil, `language: 1
+procedure: letter
+version: %d
+title: Thư | Letter
+legal: {basis: [Luật]}
+roles: {%s}
+open: {title: Nộp | File, by: desk, to: work}
+states:
+  work: {owner: desk, duty: Soạn | Draft, within: %d working days, moves: {pass: {title: Trình | Pass, to: sign}}}
+  sign: {owner: %s, duty: Ký | Sign, within: 1 working day, moves: {sign: {title: Ký | Sign, to: done}}}
+  done: {title: Xong | Done, outcome: done}
+`, version, "desk: Một cửa | Desk, "+signer+": Người ký | Signatory", 10-version, signer)}
+}
+
+// commune returns the file of a ward that runs the letter. Quan administers it, and so does the province's Van.
+func commune(name string) string {
+	return `language: 1
+district: ` + name + `
+calendar: weekdays
+units:
+  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], chi: [boss], quan: [administrator]}}
+roles: {desk: desk, boss: desk, administrator: [desk, "province:office"]}
+procedures: [letter]
+`
+}
+
+// testProvince has the wards a, b and c on version 1 of the letter. Versions 2 and 3 are published.
+type testProvince struct{ *city }
+
+func newProvince(t testing.TB, s store.Store) testProvince {
+	p := testProvince{reopen(t, s, nil)}
+	p.Client = p.Within("")
+	must(t, p.Advance(t.Context(), monday))
+	p.publish(letterFile(1, "boss"))
+	p.load("language: 1\ndistrict: province\ncalendar: weekdays\nunits: {office: {title: Sở, officers: {van: [administrator]}}}\nroles: {administrator: office}")
+	for _, name := range []string{"a", "b", "c"} {
+		p.load(commune(name))
+	}
+	p.publish(letterFile(2, "boss"), letterFile(3, "boss"))
+	return p
+}
+
+func virtualProvince(t testing.TB) testProvince {
+	return newProvince(t, memory.New(memory.Config{Virtual: true}))
+}
+
+func (p testProvince) publish(files ...engine.File) {
+	p.t.Helper()
+	must(p.t, errOf(p.Publish(p.t.Context(), files...)))
+}
+
+// adopt adopts a version of the letter, or the calendar, which must succeed.
+func (p testProvince) adopt(a engine.Adoption) view.Rollout {
+	p.t.Helper()
+	if a.Calendar == nil {
+		a.Procedure = "letter"
+	}
+	doc, err := p.Adopt(p.t.Context(), a)
+	must(p.t, err)
+	return doc
+}
+
+func (p testProvince) coverage() view.Coverage {
+	p.t.Helper()
+	doc, err := p.Coverage(p.t.Context())
+	must(p.t, err)
+	return doc
+}
+
+// expect checks the versions of the letter in the wards, such as "a1 b2".
+func (p testProvince) expect(want string) {
+	p.t.Helper()
+	var got []string
+	for _, x := range p.coverage().Procedures {
+		for _, d := range x.Districts {
+			if x.Procedure == "letter" {
+				got = append(got, fmt.Sprint(d.District, d.Version))
+			}
+		}
+	}
+	if strings.Join(got, " ") != want {
+		p.t.Fatalf("in force: %v, want %s", got, want)
+	}
+}
+
+func (p testProvince) file(ward string) {
+	p.t.Helper()
+	must(p.t, errOf(p.Within(ward).OpenCase(p.t.Context(), engine.Opening{Procedure: "letter", Command: engine.Command{Actor: "an"}})))
+}
+
+// dayAfter returns the date n days after monday.
+func dayAfter(n int) calendar.Date { return calendar.DateOf(monday.AddDate(0, 0, n).Date()) }
+
+func (p testProvince) skipTo(n int) {
+	p.t.Helper()
+	must(p.t, p.Advance(p.t.Context(), monday.AddDate(0, 0, n)))
+}
+
+// edited returns a text with each of the pairs of old and new replaced.
+func edited(text string, pairs ...string) string { return strings.NewReplacer(pairs...).Replace(text) }
+
+func wantText(t testing.TB, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("no %q in:\n%s", part, text)
+		}
+	}
+}
+
+func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
+	p := virtualProvince(t)
+	p.file("a")
+	wantText(t, p.adopt(engine.Adoption{Version: 2}).Text(i18n.EN), "in force from now: a, b, c", "Open cases that stay under version 1: 1")
+	p.file("a")
+	p.file("b")
+	for file, warning := range map[string]string{
+		commune("a"): "",
+		edited(commune("a"), "[letter]", "{letter: {version: 1}}"): "version 2 of «letter» was adopted and stays in force; remove «version: 1»",
+		edited(commune("a"), "procedures: [letter]", ""):           "",
+	} {
+		l := p.load(file)
+		if l.Records != 0 || (warning == "") != (len(l.Warnings) == 0) {
+			t.Errorf("%d records, %v", l.Records, l.Warnings)
+		}
+		wantText(t, strings.Join(l.Warnings, ""), warning)
+	}
+	p.load(commune("d")) // a new ward gets what the others run, not the highest
+	p.expect("a2 b2 c2 d2")
+	must(t, p.Settle(t.Context()))
+	wantText(t, p.coverage().Text(i18n.EN), "Open cases: Letter: 1 under version 1, 2 under version 2")
+	p.checkAudit()
+}
+
+func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
+	p := virtualProvince(t)
+	next := letterFile(4, "chair")
+	next.Text = []byte(edited(string(next.Text), "work: {owner: desk", "work: {owner: expert", "roles: {", "roles: {expert: Chuyên viên | Expert, "))
+	p.publish(next)
+	ready := func(name string) string {
+		return edited(commune(name), "chi: [boss]", "chi: [boss, chair, expert]", "roles: {", "roles: {chair: desk, expert: desk, ")
+	}
+	p.load(ready("a"))
+	p.load(edited(ready("b"), ", chair, expert]", ", chair]", "[letter]", "{letter: {within: {work: 8 working days}}}"))
+	doc, err := p.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 4})
+	if !errors.Is(err, engine.ErrInvalid) || len(doc.Districts[2].Unfilled) != 2 {
+		t.Fatalf("%+v, %v", doc, err)
+	}
+	wantText(t, err.Error(), "«b»: give to an officer: Expert («expert»); allowance of «work» is looser",
+		"«c»: bind to a unit where someone has the role: Signatory («chair»), Expert («expert»)")
+	p.expect("a1 b1 c1")
+
+	_, err = p.tryLoad(edited(commune("d"), "[letter]", "{letter: {version: 4}}", "an: [desk]", "an: [boss]"), engine.LoadOptions{})
+	wantText(t, fmt.Sprint(err), "role «expert» of the procedure is not bound", "role «chair» of the procedure is not bound", "has role «desk»")
+}
+
+// Whichever write fails, the wards that are named are exactly those left, and repeating finishes them.
+func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
+	for call := 1; call <= 3; call++ {
+		faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+		p := newProvince(t, faulty)
+		p.publish(engine.File{Name: "note.yaml", Text: []byte(edited(string(letterFile(1, "boss").Text), "letter", "note"))})
+		a := engine.Adoption{Procedure: "note", Version: 1} // new to all wards
+		faulty.Inject(storetest.Fault{Op: "Append", Call: call})
+		_, err := p.Adopt(t.Context(), a)
+		if !errors.Is(err, engine.ErrUnavailable) {
+			t.Fatal(err)
+		}
+		wantText(t, err.Error(), "done in 2 of 3 districts; left: "+"abc"[call-1:call]+";")
+		must(t, errOf(p.Adopt(t.Context(), a)))
+		if common := p.coverage().Common; len(common) != 2 {
+			t.Errorf("call %d: in all wards: %v", call, common)
+		}
+		p.checkAudit()
+	}
+}
+
+func TestAdoptOnADate(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(engine.Adoption{Version: 2, On: dayAfter(9)})
+	p.adopt(engine.Adoption{Version: 2, On: dayAfter(3)}) // in its place
+	p.adopt(engine.Adoption{Version: 3, On: dayAfter(5)})
+	p.adopt(engine.Adoption{Version: 3, Cancel: true})
+	if s := p.coverage().Scheduled; len(s) != 1 || s[0].On != dayAfter(3) || len(s[0].Districts) != 3 {
+		t.Fatalf("%+v", s)
+	}
+	p.load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
+	must(t, errOf(p.tryLoad(edited(commune("b"), "chi:", "cam:"), engine.LoadOptions{On: dayAfter(4)})))
+	p.adopt(engine.Adoption{Version: 3, Districts: []string{"c"}})
+	p.skipTo(2)
+	p.expect("a1 b1 c3")
+	p.skipTo(10)
+	p.expect("a2 b2 c3")
+	for ward, officer := range map[string]string{"a": "dao", "b": "cam"} {
+		if d, err := p.Within(ward).District(t.Context()); err != nil || d.Units[0].Officers[officer] == nil {
+			t.Errorf("%s has lost %s: %v", ward, officer, err)
+		}
+	}
+	if s := p.coverage().Scheduled; len(s) != 0 {
+		t.Errorf("%+v", s)
+	}
+	p.checkAudit()
+}
+
+func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
+	p := virtualProvince(t)
+	dated := letterFile(4, "chair")
+	dated.Text = []byte(edited(string(dated.Text), "[Luật]", `[Luật], from: "`+dayAfter(7).String()+`"`))
+	p.publish(dated)
+	ready := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
+	p.load(ready)
+	for on, why := range map[calendar.Date]string{dayAfter(6): "applies only from 09/03/2026", dayAfter(-1): "is past"} {
+		_, err := p.Within("a").Adopt(t.Context(), engine.Adoption{Procedure: "letter", On: on})
+		wantText(t, fmt.Sprint(err), why)
+	}
+	wantText(t, p.adopt(engine.Adoption{Districts: []string{"a"}}).Text(i18n.EN), "in force from 09/03/2026")
+
+	// A ward that unbinds a role is told, and gets the version once it has mended that.
+	wantText(t, strings.Join(p.load(commune("a")).Warnings, ""), "scheduled for 09/03/2026, but version 4", "«chair»")
+	if err := p.Advance(t.Context(), monday.AddDate(0, 0, 8)); !errors.Is(err, engine.ErrInvalid) {
+		t.Fatal(err)
+	}
+	wantText(t, p.coverage().Text(i18n.EN), "version 4: a; due, but not recorded yet")
+	p.load(ready)
+	p.expect("a4 b1 c1")
+}
+
+func TestAdoptWithdrawsABadVersion(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}})
+	p.adopt(engine.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
+	p.file("a")
+	wantText(t, p.adopt(engine.Adoption{Version: 3, Withdraw: true}).Text(i18n.EN),
+		"back to version 1 from now: a", "no longer scheduled: b", "Open cases that stay under version 3: 1")
+	p.load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
+	p.skipTo(3)
+	p.expect("a1 b1 c1")
+	wantText(t, p.coverage().Text(i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
+
+	p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b"}})
+	wantText(t, strings.Join(p.load(commune("b")).Warnings, ""), "«letter» was withdrawn")
+	p.expect("a1 c1")
+	p.checkAudit()
+}
+
+func TestAdoptWhoMay(t *testing.T) {
+	p := virtualProvince(t)
+	quan, van := p.As(engine.Identity{District: "a", Officer: "quan"}), p.As(engine.Identity{District: "province", Officer: "van"}).Within("")
+	for i, step := range []struct {
+		who     *engine.Client
+		what    engine.Adoption
+		allowed bool
+	}{
+		{p.As(engine.Identity{District: "a", Officer: "an"}), engine.Adoption{Version: 2}, false},
+		{quan.Within(""), engine.Adoption{Version: 2}, false},
+		{quan, engine.Adoption{Version: 2, Districts: []string{"b"}}, false},
+		{quan, engine.Adoption{Version: 2}, true},
+		{quan, engine.Adoption{Version: 2, Withdraw: true}, true}, // his own decision
+		{van, engine.Adoption{Version: 2, On: dayAfter(1)}, true},
+		{quan, engine.Adoption{Cancel: true}, false},
+		{quan, engine.Adoption{Version: 2, On: dayAfter(30)}, false},
+		{van, engine.Adoption{Version: 2}, true},
+		{quan, engine.Adoption{Version: 1}, false},
+		{quan, engine.Adoption{Withdraw: true}, false},
+		{quan, engine.Adoption{Version: 3}, true}, // a ward may go ahead
+		{van, engine.Adoption{Version: 3, Withdraw: true}, true},
+		{quan, engine.Adoption{Version: 3}, false},
+	} {
+		step.what.Procedure = "letter"
+		if _, err := step.who.Adopt(t.Context(), step.what); step.allowed && err != nil || !step.allowed && !errors.Is(err, engine.ErrDenied) {
+			t.Fatalf("step %d: %v", i, err)
+		}
+	}
+	p.expect("a2 b2 c2")
+	history, err := p.Within("b").DistrictHistory(t.Context())
+	if last := history.Changes[len(history.Changes)-1]; err != nil || last.By != "province:van" {
+		t.Errorf("%+v, %v", last, err)
+	}
+}
+
+func TestAdoptFollowsAMerger(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(engine.Adoption{Version: 2, Districts: []string{"a"}})
+	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}, On: dayAfter(2)})
+	p.load(edited(commune("m"), "[letter]", "{letter: {version: 1}}") + "continues: [a]\n")
+	p.expect("b1 c1 m2")
+	p.skipTo(3)
+	p.expect("b1 c1 m3")
+	p.checkAudit()
+}
+
+func TestAdoptACalendar(t *testing.T) {
+	p := virtualProvince(t)
+	own := commune("a") + `closures: [{date: "2026-03-04", title: Lễ hội | Festival}]` + "\n"
+	p.load(own)
+	p.file("a")
+	base, _ := procedures.Calendar("weekdays")
+	data := base.Data()
+	data.Edition, data.Closures = "2", []calendar.Closure{{Date: dayAfter(3), Title: i18n.Verbatim("Bão")}}
+	next, err := calendar.New(data)
+	must(t, err)
+	p.adopt(engine.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
+	wantText(t, p.adopt(engine.Adoption{Calendar: next, Districts: []string{"a"}}).Text(i18n.EN), "Dues of open cases that have moved: 1")
+	wantText(t, p.coverage().Text(i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
+	if l := p.load(own); l.Records != 0 || len(l.Warnings) != 0 {
+		t.Errorf("the file undoes it: %+v", l)
+	}
+	p.skipTo(1)
+	wantText(t, p.adopt(engine.Adoption{Calendar: next}).Text(i18n.EN), "in force already: a, b", "in force from now: c")
+	for ward, isOpen := range map[string]bool{"a": false, "b": true, "c": true} {
+		if cal, err := p.Within(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
+			t.Errorf("%s: %v", ward, err)
+		}
+	}
+	p.checkAudit()
+}
+
+// In any order of adoptions, files with any version, planned files and passing days, a ward runs the
+// version that was last adopted.
+func TestAdoptIsUndoneByNoFile(t *testing.T) {
+	for seed := range uint64(8) {
+		p, r, today := virtualProvince(t), rand.New(rand.NewPCG(seed, 0)), 0
+		want := p.adopt(engine.Adoption{Version: 2}).Version
+		for range 15 {
+			version := 1 + r.IntN(3)
+			file := edited(commune("a"), "[letter]", []string{"[]", "[letter]", fmt.Sprintf("{letter: {version: %d}}", version)}[r.IntN(3)])
+			switch r.IntN(4) {
+			case 0:
+				want = p.adopt(engine.Adoption{Version: version}).Version
+			case 1:
+				p.load(file)
+			case 2:
+				must(t, errOf(p.tryLoad(file, engine.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
+			default:
+				today++
+				p.skipTo(today)
+			}
+			p.expect(fmt.Sprintf("a%[1]d b%[1]d c%[1]d", want))
+		}
+		p.checkAudit()
+	}
+}

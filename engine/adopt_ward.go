@@ -1,0 +1,310 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// wardRollout is the part of a rollout in one ward.
+type wardRollout struct {
+	adoption
+	district, by string
+	state        *register.State
+	last         organisation.Adoption // zero if there was none
+	replaced     []plan                // the plans that it cancels or replaces
+	on           calendar.Date         // 0 for now
+	status       view.RolloutStatus
+	machine      node.Published // of To
+	obstacles    source.Obstacles
+	movedDues    int
+	err          error // why it was not written
+}
+
+// readWard reads what a ward runs and has scheduled.
+func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, error) {
+	state, err := r.node.Districts.Refresh(ctx, district)
+	if err != nil {
+		return nil, notFound(err, noDistrict(district))
+	}
+	org := state.Timeline.Latest()
+	if by := org.ContinuedBy(); by != "" {
+		return nil, &Error{
+			Kind: ErrInvalid, Message: i18n.Textf("«%s» nay thuộc «%s»", "«%s» is now part of «%s»", district, by),
+			Hint: bilingual("nêu địa phương đó", "name that district"),
+		}
+	}
+	w := &wardRollout{district: district, state: state, last: deref(state.Timeline.Adoption(r.Procedure))}
+	w.adoption = adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
+	for _, log := range append([]string{district}, org.Continues()...) {
+		plans, err := r.loadPlans(ctx, log)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		w.replaced = append(w.replaced, slices.DeleteFunc(plans, func(p plan) bool { return !r.replaces(p.Adoption) })...)
+	}
+	return w, nil
+}
+
+// replaces reports whether the call takes the place of a scheduled adoption. a may be nil.
+func (r *rollout) replaces(a *adoption) bool {
+	if a == nil || a.Procedure != r.Procedure {
+		return false
+	}
+	if r.Calendar != nil {
+		return a.Calendar.Edition == r.Calendar.Data().Edition
+	}
+	return r.Version == 0 || r.Version == cmp.Or(a.Withdraws, a.To)
+}
+
+// checkWards decides what is to happen in each ward, and finds what stands in the way.
+func (r *rollout) checkWards(ctx context.Context) (err error) {
+	for _, w := range r.wards {
+		if w.by, err = r.authorIn(ctx, w.district); err != nil {
+			return err
+		}
+		if r.Cancel || r.Withdraw && !r.isInForce(w) {
+			w.status, w.To = view.RolloutCancelled, w.From
+		} else if err := r.checkWard(ctx, w); err != nil {
+			return err
+		}
+		isCommon := func(p plan) bool { return p.Adoption.IsCommon }
+		if !r.isCommon && (slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state)) {
+			return &Error{Kind: ErrDenied, Hint: bilingual("đề nghị cấp đó thay đổi", "ask them to change it"), Message: i18n.Textf(
+				"ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
+				"in %v this would undo a decision of those who administer all districts", r.districtTitle(ctx, w.district))}
+		}
+	}
+	return nil
+}
+
+func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
+	w.IsCommon, w.IsEverywhere = r.isCommon, r.isEverywhere
+	if r.Calendar != nil {
+		w.Calendar, w.FromEdition = new(r.Calendar.Data()), w.state.LatestCalendar().Data().Edition
+	}
+	if r.Withdraw {
+		if w.To, err = r.versionBefore(ctx, w); err != nil {
+			return err
+		}
+		w.Withdraws = r.Version
+	}
+	if w.To != 0 {
+		if w.machine, err = r.version(ctx, w.To); err != nil {
+			return err
+		}
+	}
+	if w.on, err = r.dateIn(w); err != nil {
+		return err
+	}
+	isSame := w.To == w.From
+	if r.Calendar != nil {
+		isSame, err = r.checkCalendar(ctx, w)
+	} else if w.To != 0 && !isSame {
+		w.obstacles = source.CheckAdoption(w.state.Timeline.Latest(), w.machine.Machine, w.machine.Definition)
+	}
+	switch o := &w.obstacles; {
+	case len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0:
+		w.status = view.RolloutRefused
+	case isSame && (w.on == 0 || r.On == 0 || r.Calendar != nil):
+		w.status, w.on = view.RolloutUnchanged, 0
+	case w.on != 0:
+		w.status = view.RolloutScheduled
+	default:
+		w.status = view.RolloutAdopted
+	}
+	return err
+}
+
+// versionBefore returns the version to which a ward returns after a withdrawal, or 0.
+func (r *rollout) versionBefore(ctx context.Context, w *wardRollout) (int, error) {
+	if r.Version == 0 {
+		return 0, nil
+	}
+	published, err := r.node.Machines.Versions(ctx, r.Procedure)
+	withdrawn := w.state.Timeline.Withdrawn(r.Procedure)
+	for _, v := range slices.Backward(append(published, w.state.Timeline.Versions(r.Procedure)...)) {
+		if v != 0 && v < r.Version && !slices.Contains(withdrawn, v) {
+			return v, wrap(err)
+		}
+	}
+	return 0, wrap(err)
+}
+
+// dateIn returns the date on which a ward's adoption takes effect, or 0 for now.
+func (r *rollout) dateIn(w *wardRollout) (calendar.Date, error) {
+	var legal calendar.Date
+	if w.To != 0 {
+		legal = w.machine.Legal.From
+	}
+	on, today := cmp.Or(r.On, legal), w.state.LatestCalendar().DateOf(r.now)
+	switch {
+	case r.On != 0 && r.On < today:
+		return 0, &Error{
+			Kind: ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", view.FormatDate(r.On)),
+			Hint: bilingual("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
+		}
+	case on < legal:
+		return 0, &Error{
+			Kind: ErrInvalid, Hint: bilingual("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
+			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", w.To, w.machine.Title, view.FormatDate(legal)),
+		}
+	case on <= today || r.On == 0 && r.now.IsZero(): // a virtual clock that has not started knows no today
+		return 0, nil
+	}
+	return on, nil
+}
+
+// refusal returns an error that names the wards which refuse, and why. Wards with the same reasons
+// share a line.
+func (r *rollout) refusal(ctx context.Context) error {
+	var reasons []i18n.Text
+	wards := map[i18n.Text][]i18n.Text{}
+	for _, w := range r.wards {
+		if w.status != view.RolloutRefused {
+			continue
+		}
+		why := obstaclesText(w.obstacles, w.machine)
+		if wards[why] == nil {
+			reasons = append(reasons, why)
+		}
+		wards[why] = append(wards[why], r.wardLabel(ctx, w.district))
+	}
+	if reasons == nil {
+		return nil
+	}
+	lines := []i18n.Text{i18n.Textf("%v: chưa ghi gì, vì có địa phương chưa sẵn sàng", "%v: nothing was recorded, because some districts are not ready", r.subjectText())}
+	for _, why := range reasons {
+		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(wards[why], ", "), why))
+	}
+	return &Error{Kind: ErrInvalid, Message: i18n.Join(lines, "\n")}
+}
+
+// wardLabel returns the title of a ward with its id.
+func (e *Engine) wardLabel(ctx context.Context, district string) i18n.Text {
+	return (&candidate{id: district, title: e.districtTitle(ctx, district)}).label()
+}
+
+// obstaclesText says in one line what keeps a ward from running a version.
+func obstaclesText(o source.Obstacles, p node.Published) i18n.Text {
+	var parts []i18n.Text
+	add := func(roles []string, vi, en string) {
+		var all candidates
+		for _, role := range roles {
+			all.add(role, false, p.Role(role).Title)
+		}
+		if len(all) > 0 {
+			parts = append(parts, i18n.Textf(vi, en, all.list(len(all))))
+		}
+	}
+	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")
+	add(o.Vacant, "cần giao cho một người: %v", "give to an officer: %v")
+	return i18n.Join(append(parts, o.Others...), "; ")
+}
+
+// parallelWards is how many wards are written at once. Each waits until no node relies on its old register.
+const parallelWards = 8
+
+// write records or schedules the adoption in all wards, and names those in which that failed.
+func (r *rollout) write(ctx context.Context) error {
+	var (
+		group errgroup.Group
+		mu    sync.Mutex
+		done  int
+	)
+	if group.SetLimit(parallelWards); r.virtual {
+		group.SetLimit(1) // each record moves the clock
+	}
+	for _, w := range r.wards {
+		group.Go(func() error {
+			if w.err = ctx.Err(); w.err == nil {
+				w.err = r.writeWard(ctx, w)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if done++; r.Progress != nil {
+				r.Progress(done, len(r.wards))
+			}
+			return w.err
+		})
+	}
+	cause := group.Wait()
+	if cause == nil {
+		return nil
+	}
+	var left []string
+	for _, w := range r.wards {
+		if w.err != nil {
+			w.status, left = view.RolloutLeft, append(left, w.district)
+		}
+	}
+	return &Error{
+		Kind: ErrUnavailable, Err: cause, Hint: bilingual("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
+		Message: i18n.Textf("%v: đã xong ở %d trên %d địa phương; còn lại: %s", "%v: done in %d of %d districts; left: %s",
+			r.subjectText(), len(r.wards)-len(left), len(r.wards), strings.Join(left, ", ")),
+	}
+}
+
+func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
+	var kept string // the name of the new plan
+	switch w.status {
+	case view.RolloutScheduled:
+		kept = w.planName(w.on)
+		err = r.putPlan(ctx, w.district, kept, &plan{At: w.state.LatestCalendar().Midnight(w.on), By: w.by, Adoption: &w.adoption})
+	case view.RolloutAdopted, view.RolloutUnchanged:
+		w.movedDues, err = r.recordAdoption(ctx, w.district, &w.adoption, w.by)
+	}
+	for i := 0; err == nil && i < len(w.replaced); i++ {
+		if p := &w.replaced[i]; p.note.District != w.district || p.note.Name != kept {
+			err = r.dropPlan(ctx, p)
+		}
+	}
+	return err
+}
+
+// describe returns the document of a rollout. If it went well, that counts the open cases which stay
+// under the versions that it replaces.
+func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, error) {
+	lang := r.client.lang
+	doc := view.Rollout{Procedure: r.Procedure, Version: r.Version, IsWithdrawal: r.Withdraw, IsDryRun: r.DryRun}
+	if r.Calendar != nil {
+		doc.Calendar, doc.Title = calendarEdition(r.Calendar.Data()), r.Calendar.Data().Title.In(lang)
+	} else {
+		doc.Title = r.subject.Title.In(lang)
+	}
+	var errs []error
+	for _, w := range r.wards {
+		d := view.RolloutDistrict{
+			District: w.district, Title: r.districtTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To, MovedDues: w.movedDues,
+		}
+		if w.on != 0 {
+			d.On = &w.on
+		}
+		for _, role := range slices.Concat(w.obstacles.Unbound, w.obstacles.Vacant) {
+			d.Unfilled = append(d.Unfilled, view.UnfilledRole{Role: role, Title: w.machine.Role(role).Title.In(lang)})
+		}
+		for _, why := range w.obstacles.Others {
+			d.Problems = append(d.Problems, why.In(lang))
+		}
+		if wentWell && w.From != 0 && w.From != w.To {
+			open, err := r.openByVersion(ctx, w.district, time.Time{}, Query{Procedure: r.Procedure})
+			d.OpenCases, errs = open[w.From], append(errs, err)
+		}
+		doc.Districts = append(doc.Districts, d)
+	}
+	return doc, errors.Join(errs...)
+}

@@ -1,0 +1,250 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// minSettled is the number of settled cases that a district needs to be compared.
+const minSettled = 20
+
+// Coverage says which ward runs which version of each procedure, how punctually, and what is
+// scheduled. It covers all wards, whatever the client's, except offices that only oversee others. It
+// has figures only for those whose reports the caller may see, and counts open cases also in those
+// where the caller may adopt.
+func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
+	ctx, q, err := c.beginQuery(ctx)
+	if err == nil {
+		err = q.check(ctx, OpProcedureShow, "", "")
+	}
+	if err != nil {
+		return view.Coverage{}, err
+	}
+	published, err := q.node.Machines.List(ctx)
+	if err != nil {
+		return view.Coverage{}, wrap(err)
+	}
+	wards, err := q.coveredWards(ctx)
+	if err != nil {
+		return view.Coverage{}, err
+	}
+	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
+	for _, w := range wards {
+		doc.Districts, doc.Titles[w.name] = append(doc.Districts, w.name), w.Title()
+	}
+	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
+		return view.Coverage{}, err
+	}
+	for len(published) > 0 {
+		n := 1
+		for n < len(published) && published[n].Name == published[0].Name {
+			n++
+		}
+		p, err := q.coverageOf(ctx, published[:n], wards)
+		if err != nil {
+			return view.Coverage{}, err
+		}
+		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(wards) > 0 && v.Districts == len(wards) }) {
+			doc.Common = append(doc.Common, p.Procedure)
+		}
+		doc.Procedures, published = append(doc.Procedures, p), published[n:]
+	}
+	doc.Calendars, doc.Missing = q.calendarsOf(wards), q.missingWards()
+	return doc, nil
+}
+
+// coveredWard is a ward with the counts of its cases, by procedure.
+type coveredWard struct {
+	*describe.District
+	name        string
+	counts      map[string]view.CaseCounts
+	open        map[string]int // empty if the caller may not see them
+	showFigures bool
+}
+
+func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error) {
+	all, err := c.answeringWards(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for _, d := range all {
+		if !d.Organisation().OnlyOversees() {
+			names = append(names, d.Register.District)
+			wards = append(wards, coveredWard{District: d, name: d.Register.District, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+		}
+	}
+	counts, err := c.countCases(ctx, names, store.Grouping{Procedure: true}, nil)
+	if err != nil {
+		return nil, err
+	}
+	for i := range wards {
+		w := &wards[i]
+		report, reportErr := c.reach(ctx, OpReport, w.name)
+		adopt, err := c.reach(ctx, OpProcedureAdopt, w.name)
+		if err = cmp.Or(reportErr, err); err != nil {
+			return nil, err
+		}
+		w.showFigures = report > ReachNothing
+		for _, n := range counts[w.name] {
+			w.counts[n.Procedure] = w.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
+			if n.Outcome == "" && max(report, adopt) > ReachNothing {
+				w.open[n.Procedure] += int(n.Cases)
+			}
+		}
+	}
+	return wards, nil
+}
+
+// coverageOf returns the coverage of one procedure, given its versions in ascending order.
+func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard) (view.ProcedureCoverage, error) {
+	latest := versions[len(versions)-1]
+	name := latest.Name
+	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.client.lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
+	uses, open, withdrawn, bestShare := map[int]int{}, map[int]int{}, map[int]bool{}, -1.0
+	for i := range wards {
+		w := &wards[i]
+		running := w.Organisation().Version(name)
+		if err := c.addOpenCases(ctx, open, w, versions); err != nil {
+			return doc, err
+		}
+		if w.Register.Timeline.Adoption(name) != nil || running != 0 && running < latest.Version {
+			for _, v := range w.Register.Timeline.Withdrawn(name) {
+				withdrawn[v] = true
+			}
+		}
+		at := slices.IndexFunc(versions, func(v node.Listed) bool { return v.Version == running })
+		if at < 0 {
+			doc.Lacking = append(doc.Lacking, w.name)
+			continue
+		}
+		x, err := c.districtCoverage(ctx, w, &versions[at])
+		if err != nil {
+			return doc, err
+		}
+		if x.Settled >= minSettled && *x.OnTime > bestShare {
+			doc.Best, bestShare = &w.name, *x.OnTime
+		}
+		if !w.showFigures {
+			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
+		}
+		doc.Districts, uses[running] = append(doc.Districts, x), uses[running]+1
+	}
+	for _, v := range versions {
+		doc.Versions = append(doc.Versions, view.VersionCoverage{
+			Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: withdrawn[v.Version] && uses[v.Version] == 0,
+		})
+	}
+	return doc, nil
+}
+
+func (c *call) districtCoverage(ctx context.Context, w *coveredWard, v *node.Listed) (view.DistrictCoverage, error) {
+	x := view.DistrictCoverage{District: w.name, Version: v.Version, Identity: v.Identity, CaseCounts: w.counts[v.Name]}
+	if since := adopted(w.District, v.Name); !since.IsZero() {
+		x.Since = &since
+	}
+	if x.Settled > 0 {
+		x.OnTime = new(float64(x.Settled-x.SettledLate) / float64(x.Settled))
+	}
+	m, err := c.ifTightened(ctx, w.District, v)
+	x.Allowances = w.Allowances(m)
+	return x, err
+}
+
+// addOpenCases adds a ward's open cases of a procedure to open, by version. Summaries have no version,
+// so it reads the cases, but only those that are older than the version in force.
+func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWard, versions []node.Listed) error {
+	name := versions[0].Name
+	total, running := w.open[name], w.Organisation().Version(name)
+	switch {
+	case total == 0:
+		return nil
+	case len(versions) == 1:
+		open[versions[0].Version] += total
+		return nil
+	}
+	older := Query{Procedure: name}
+	if running != 0 && len(w.Continued) == 0 {
+		older.Opened.Until = w.Register.Timeline.InForceSince(name).Add(calendar.Tick)
+	}
+	found, err := c.client.engine.openByVersion(ctx, w.name, c.client.at, older)
+	for version, n := range found {
+		open[version], total = open[version]+n, total-n
+	}
+	open[running] += max(total, 0)
+	return err
+}
+
+// scheduledAdoptions returns what waits for its date in the wards, the earliest first.
+func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, published []node.Listed) ([]view.ScheduledAdoption, error) {
+	list := []view.ScheduledAdoption{}
+	if c.present != nil { // plans leave no history
+		return list, nil
+	}
+	plans, err := c.client.engine.loadPlans(ctx, "")
+	if _, err := node.Missing(err); err != nil {
+		return nil, wrap(err)
+	}
+	type key struct {
+		on                  calendar.Date
+		procedure, calendar string
+		to, withdraws       int
+	}
+	places := map[key]int{}
+	for _, p := range plans {
+		a, ward := p.Adoption, cmp.Or(c.continuedBy(ctx, p.note.District), p.note.District)
+		at, isCovered := slices.BinarySearchFunc(wards, ward, func(w coveredWard, name string) int { return cmp.Compare(w.name, name) })
+		if a == nil || !isCovered || a.isOvertaken(wards[at].Register) {
+			continue
+		}
+		s := c.describeScheduled(a, wards[at].Calendar().DateOf(p.At), published)
+		s.IsOverdue = c.now.Sub(p.At) > time.Minute
+		k := key{s.On, s.Procedure, s.Calendar, s.Version, s.Withdraws}
+		if _, isListed := places[k]; !isListed {
+			places[k], list = len(list), append(list, s)
+		}
+		if in := &list[places[k]].Districts; !slices.Contains(*in, ward) {
+			*in = append(*in, ward)
+		}
+	}
+	return list, nil
+}
+
+func (c *call) describeScheduled(a *adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
+	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
+	if a.Calendar != nil {
+		s.Calendar, s.Title = calendarEdition(*a.Calendar), a.Calendar.Title.In(c.client.lang)
+		return s
+	}
+	at, _ := slices.BinarySearchFunc(published, a, func(p node.Listed, a *adoption) int {
+		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
+	})
+	if at < len(published) {
+		s.Title = published[at].Title.In(c.client.lang)
+	}
+	return s
+}
+
+// calendarsOf groups wards by their base calendar, the most used first.
+func (c *call) calendarsOf(wards []coveredWard) []view.CalendarCoverage {
+	list := []view.CalendarCoverage{}
+	for _, w := range wards {
+		data := w.Calendar().Data()
+		edition := calendarEdition(data)
+		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
+		if at < 0 {
+			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.client.lang)})
+		}
+		list[at].Districts = append(list[at].Districts, w.name)
+	}
+	slices.SortStableFunc(list, func(a, b view.CalendarCoverage) int { return cmp.Compare(len(b.Districts), len(a.Districts)) })
+	return list
+}

@@ -1,0 +1,51 @@
+package source
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Heading is what a list shows of a procedure.
+type Heading struct {
+	Name    string
+	Version int
+	Code    string
+	Title   i18n.Text
+}
+
+// headingKeys are the top-level keys that make up a Heading.
+var headingKeys = []string{"procedure", "version", "code", "title"}
+
+// ReadHeading returns the heading of a procedure file that has no errors. It parses only the lines
+// of these keys if it can, which is some thirty times faster than [Read]. For a faulty file the
+// result may be incomplete.
+func ReadHeading(b []byte) Heading {
+	d := &procedure.Definition{}
+	r, _ := decodeFile("", headingLines(b), headerKeys(d))
+	if len(r.faults) > 0 || d.Name == "" || d.Version == 0 || d.Title.IsZero() {
+		d = Read(b).Definition
+	}
+	return Heading{Name: d.Name, Version: d.Version, Code: d.Code, Title: d.Title}
+}
+
+// headingLines returns the lines of the heading's keys. It returns none if a line at the margin is
+// not a plain key, since the file is then laid out in some other way.
+func headingLines(b []byte) (lines []byte) {
+	isWanted := false
+	for line := range bytes.Lines(b) {
+		if !bytes.ContainsAny(line[:1], " #-\r\n") {
+			key, _, _ := bytes.Cut(line, []byte(":"))
+			if bytes.ContainsFunc(key, func(c rune) bool { return (c < 'a' || c > 'z') && c != '_' }) {
+				return nil
+			}
+			isWanted = slices.Contains(headingKeys, string(key))
+		}
+		if isWanted {
+			lines = append(lines, line...)
+		}
+	}
+	return lines
+}

@@ -1,0 +1,27 @@
+package source_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures"
+)
+
+// The heading of a file without errors is what reading all of it gives.
+func FuzzReadHeading(f *testing.F) {
+	for _, name := range procedures.Names() {
+		b, _ := procedures.Load(name)
+		f.Add(b)
+	}
+	const rest = "states: {done: {title: Xong, outcome: done}}\n"
+	f.Add([]byte("{procedure: p, version: 2, title: Thư, code: A,\n" + rest + "}"))
+	f.Add([]byte("procedure: p\r\nversion: 2\r\ntitle: >-\r\n  Thư |\r\n  Letter\r\ncode:\r\n- A\r\n- B\r\n" + rest))
+	f.Add([]byte("\ufeff---\nprocedure: p\nversion: 2\ntitle: Thư\n\"code\": A\n" + rest))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		got := source.ReadHeading(b)
+		d, _, faults := source.Parse("", b)
+		if want := (source.Heading{Name: d.Name, Version: d.Version, Code: d.Code, Title: d.Title}); faults.Err() == nil && got != want {
+			t.Errorf("%+v, want %+v", got, want)
+		}
+	})
+}

@@ -1,0 +1,225 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// A district file says which procedures a ward runs, and need not say in which version. The version is
+// the first of these that exists:
+//
+//   - the one that was adopted, whatever the file says;
+//   - the one that the file names;
+//   - the one that the ward runs;
+//   - the one that most wards run;
+//   - the highest that is published, beside the file, or shipped.
+
+// timelines returns the registers that decide the versions of a file's ward: its own, or those of the
+// districts that it continues if it is new.
+func (o *organisations) timelines(f *organisation.File) (list []*organisation.Timeline) {
+	logs := []string{f.District}
+	if o.find(f.District) == nil {
+		logs = f.Continues
+	}
+	for _, log := range logs {
+		if o.find(log) != nil {
+			list = append(list, o.engine.node.Districts.Cached(log).Timeline)
+		}
+	}
+	return list
+}
+
+// inForce returns the versions that a file's ward runs, and its adoptions. Of districts that merge, it
+// takes an adopted version before any other, and then the highest.
+func (o *organisations) inForce(f *organisation.File) (versions map[string]int, adoptions map[string]organisation.Adoption) {
+	versions, adoptions = map[string]int{}, map[string]organisation.Adoption{}
+	timelines := o.timelines(f)
+	for _, t := range timelines {
+		for key, a := range t.Adoptions() {
+			if v, known := versions[key]; !known || t.Latest().Version(key) > v {
+				versions[key], adoptions[key] = t.Latest().Version(key), a
+			}
+		}
+	}
+	for _, t := range timelines {
+		for _, name := range t.Latest().Procedures() {
+			if _, isAdopted := adoptions[name]; !isAdopted {
+				versions[name] = max(versions[name], t.Latest().Version(name))
+			}
+		}
+	}
+	return versions, adoptions
+}
+
+// chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
+// those that were withdrawn. It warns where the file says otherwise.
+func (o *organisations) chooseVersions(file source.DistrictFile, local node.Lookup) (warnings source.Faults) {
+	f := file.File
+	running, adoptions := o.inForce(f)
+	f.Inherited = maps.Clone(adoptions)
+	warn := func(name, vi, en string, args ...any) {
+		warnings = append(warnings, file.Warning(strings.TrimSuffix("procedures."+name, "."), i18n.Textf(vi, en, args...)))
+	}
+	var list []organisation.Procedure
+	for _, p := range f.Procedures {
+		_, isAdopted := adoptions[p.Name]
+		delete(adoptions, p.Name)
+		named := p.Version
+		if isAdopted || named == 0 {
+			p.Version = running[p.Name]
+		}
+		switch {
+		case isAdopted && p.Version == 0:
+			warn(p.Name, "«%s» đã bị thu hồi, và tệp không đưa nó trở lại; bỏ khỏi tệp, hoặc áp dụng lại",
+				"«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", p.Name)
+			continue
+		case named != 0 && named != p.Version:
+			warn(p.Name, "phiên bản %d của «%s» đã được áp dụng và vẫn giữ nguyên; bỏ «version: %d» khỏi tệp",
+				"version %d of «%s» was adopted and stays in force; remove «version: %d» from the file", p.Version, p.Name, named)
+		case p.Version == 0:
+			p.Version = o.firstVersion(p.Name, local)
+		case named == 0:
+			if later := o.unpublishedVersion(p.Name, local); later > p.Version {
+				warn(p.Name, "«%s» đã có phiên bản %d, nhưng hồ sơ mới vẫn theo phiên bản %d cho đến khi nó được áp dụng",
+					"there is a version %[2]d of «%[1]s», but new cases get version %[3]d until it is adopted", p.Name, later, p.Version)
+			}
+		}
+		list = append(list, p)
+	}
+	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), func(name string) bool { return running[name] == 0 })
+	if len(unlisted) > 0 && len(f.Procedures) > 0 {
+		names := strings.Join(firstN(unlisted, maxSuggestions), ", ") + strings.Repeat(", …", min(1, max(0, len(unlisted)-maxSuggestions)))
+		warn("", "không có trong tệp, nhưng đã được áp dụng và còn hiệu lực đến khi bị thu hồi: %s",
+			"not in the file, but adopted and in force until withdrawn: %s", names)
+	}
+	for _, name := range unlisted {
+		list = append(list, organisation.Procedure{Name: name, Version: running[name]})
+	}
+	f.Procedures = list
+	return warnings
+}
+
+// publishedVersions returns the stored versions of a procedure in ascending order.
+func (o *organisations) publishedVersions(name string) []int {
+	versions, err := o.engine.node.Machines.Versions(o.ctx, name)
+	o.err = cmp.Or(o.err, err)
+	return versions
+}
+
+// unpublishedVersion returns the version of a procedure's file, beside a district's or shipped, if that is
+// above all that are published. Otherwise it returns 0.
+func (o *organisations) unpublishedVersion(name string, local node.Lookup) int {
+	version := cmp.Or(declaredVersion(name, local), declaredVersion(name, o.engine.config.Procedures))
+	if version <= slices.Max(append(o.publishedVersions(name), 0)) {
+		return 0
+	}
+	return version
+}
+
+// declaredVersion returns the version in the file of a procedure, or 0. find may be nil.
+func declaredVersion(name string, find func(string) ([]byte, error)) int {
+	if find == nil {
+		return 0
+	}
+	text, err := find(name)
+	if err != nil || text == nil {
+		return 0
+	}
+	if h := source.ReadHeading(text); h.Name == name {
+		return h.Version
+	}
+	return 0
+}
+
+// firstVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
+func (o *organisations) firstVersion(name string, local node.Lookup) int {
+	versions := o.publishedVersions(name)
+	if later := o.unpublishedVersion(name, local); later != 0 {
+		versions = append(versions, later)
+	}
+	if len(versions) < 2 {
+		return slices.Max(append(versions, 0))
+	}
+	wards, err := o.engine.wards(o.ctx)
+	o.err = cmp.Or(o.err, err)
+	uses := map[int]int{}
+	for _, ward := range wards {
+		if state := o.engine.node.Districts.Cached(ward); state != nil {
+			uses[state.Timeline.Latest().Version(name)]++
+		}
+	}
+	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) })
+}
+
+// awaitedProcedures returns published procedures that have those roles of a file which none of the
+// known ones has. A ward fills its roles before it can adopt a procedure.
+func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedure.Machine) (awaited []*procedure.Machine, err error) {
+	var roles []string
+	for _, b := range f.Roles {
+		roles = append(roles, b.Role)
+	}
+	for _, u := range f.Units {
+		for _, officer := range u.Officers {
+			roles = append(roles, officer.Roles...)
+		}
+	}
+	explains := func(m *procedure.Machine) bool {
+		before := len(roles)
+		roles = slices.DeleteFunc(roles, func(role string) bool { return m.Role(role) != nil })
+		return len(roles) < before
+	}
+	for _, m := range known {
+		explains(m)
+	}
+	if roles = slices.DeleteFunc(roles, organisation.IsBuiltInRole); len(roles) == 0 {
+		return nil, nil
+	}
+	published, err := o.engine.node.Machines.List(o.ctx)
+	for i := 0; err == nil && len(roles) > 0 && i < len(published); i++ {
+		var m *procedure.Machine
+		if m, err = o.engine.node.Machines.Get(o.ctx, published[i].Identity); err == nil && explains(m) {
+			awaited = append(awaited, m)
+		}
+	}
+	return awaited, err
+}
+
+// withdrawalWarnings names the open cases under the versions that a file has left for earlier ones.
+// before is the ward before the file was recorded, or nil.
+func (e *Engine) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
+	for _, p := range file.Procedures {
+		if before == nil || before.Version(p.Name) <= p.Version {
+			continue
+		}
+		left := before.Version(p.Name)
+		open, readErr := e.openByVersion(ctx, file.District, time.Time{}, Query{Procedure: p.Name})
+		if err = errors.Join(err, readErr); open[left] > 0 {
+			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.Textf(
+				"hồ sơ «%s» đang giải quyết vẫn theo phiên bản %d: %d; nếu phiên bản đó có lỗi, hãy chuyển chúng sang phiên bản %d",
+				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d", p.Name, left, open[left], p.Version)))
+		}
+	}
+	return warnings, err
+}
+
+// openByVersion counts the open cases of a ward that match a query, whoever may see them. at is as for [Client.At].
+func (e *Engine) openByVersion(ctx context.Context, ward string, at time.Time, q Query) (map[int]int, error) {
+	q.Open, q.Own = true, true
+	list, err := e.Operator().Within(ward).At(at).Cases(ctx, q)
+	open := map[int]int{}
+	for i := range list.Cases {
+		open[list.Cases[i].Version]++
+	}
+	return open, err
+}

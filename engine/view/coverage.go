@@ -1,0 +1,216 @@
+package view
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Coverage reports which districts run which procedures, and how well.
+type Coverage struct {
+	Districts  []string            `json:"districts"`         // the ids of all districts that are compared
+	Titles     map[string]string   `json:"district_titles"`   // their names, by id
+	Procedures []ProcedureCoverage `json:"procedures"`        // one element for each published procedure
+	Common     []string            `json:"common"`            // the procedures that all districts run in the same version
+	Scheduled  []ScheduledAdoption `json:"scheduled"`         // what waits for its date, the earliest first
+	Calendars  []CalendarCoverage  `json:"calendars"`         // the calendars in use, the most used first
+	Missing    Missing             `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
+}
+
+// ProcedureCoverage is one procedure across all districts.
+type ProcedureCoverage struct {
+	Procedure string             `json:"procedure"` // the name of the procedure
+	Title     string             `json:"title"`     // the title of its latest version
+	Districts []DistrictCoverage `json:"districts"` // the districts that run it
+	Versions  []VersionCoverage  `json:"versions"`  // its published versions, in ascending order
+	Lacking   []string           `json:"lacking"`   // the ids of the districts that do not run it
+	// Best is the id of the district with the highest on-time share among those with enough settled
+	// cases, or null.
+	Best *string `json:"best"`
+}
+
+// VersionCoverage is one version across all districts.
+type VersionCoverage struct {
+	Version     int  `json:"version"`    // the number of the version
+	Districts   int  `json:"districts"`  // the number of districts that open new cases under it
+	OpenCases   int  `json:"open_cases"` // the number of open cases under it, in the districts whose figures the caller may see
+	IsWithdrawn bool `json:"withdrawn"`  // districts have gone back from it, and none runs it
+}
+
+// ScheduledAdoption is a version or a calendar that comes into force on a date.
+type ScheduledAdoption struct {
+	On        calendar.Date `json:"on"`                  // the date from which it is in force
+	Procedure string        `json:"procedure,omitempty"` // the name of the procedure; omitted for a calendar
+	Version   int           `json:"version"`             // the version that the districts get; 0 if they stop running it, and for a calendar
+	Withdraws int           `json:"withdraws,omitempty"` // the version that is withdrawn then, if any
+	Calendar  string        `json:"calendar,omitempty"`  // the calendar, as name@edition; omitted for a procedure
+	Title     string        `json:"title"`               // the title of either
+	Districts []string      `json:"districts"`           // the ids of the districts that still wait for it
+	// IsOverdue reports that the date has come, but it is not recorded yet: no engine has run, or
+	// the districts have ceased to be ready for it.
+	IsOverdue bool `json:"overdue"`
+}
+
+// What says what is scheduled, without the title.
+func (s ScheduledAdoption) What(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	switch _, edition, _ := strings.Cut(s.Calendar, "@"); {
+	case s.Calendar != "":
+		return p.Say("bản ", "edition ") + edition
+	case s.Version == 0:
+		return p.Say("thôi áp dụng", "no longer run")
+	case s.Withdraws != 0:
+		return p.Say("trở lại ", "back to ") + p.version(s.Version)
+	}
+	return p.version(s.Version)
+}
+
+// CalendarCoverage is a base calendar with the districts that use it.
+type CalendarCoverage struct {
+	Calendar  string   `json:"calendar"`  // its name and edition, as name@edition
+	Title     string   `json:"title"`     // its title, in the reader's language
+	Districts []string `json:"districts"` // the ids of the districts
+}
+
+// RunBy returns the ids of the districts that run a version.
+func (c *ProcedureCoverage) RunBy(version int) (districts []string) {
+	for i := range c.Districts {
+		if c.Districts[i].Version == version {
+			districts = append(districts, c.Districts[i].District)
+		}
+	}
+	return districts
+}
+
+// DistrictCoverage is one procedure in one district. Its counts are 0 unless the caller may see
+// the district's report.
+type DistrictCoverage struct {
+	District string     `json:"district"` // the id of the district
+	Version  int        `json:"version"`  // the version under which it opens new cases
+	Identity string     `json:"identity"` // the SHA-256, in hexadecimal, of that version's rules
+	Since    *time.Time `json:"since"`    // when it took that version up; null if from the beginning
+	Allowances
+	CaseCounts
+	OnTime *float64 `json:"on_time"` // the share of Settled that was in time, from 0 to 1; null if there are none
+}
+
+// CaseCounts counts the cases of a procedure.
+type CaseCounts struct {
+	Cases       int64 `json:"cases"`        // the number of cases, open and ended
+	Late        int64 `json:"late"`         // the number of open cases in which an office is late
+	Settled     int64 `json:"settled"`      // the number of cases that people filed and that were settled under a time limit
+	SettledLate int64 `json:"settled_late"` // how many of Settled were settled after the due in force
+}
+
+// Plus returns the sum of two counts.
+func (c CaseCounts) Plus(o CaseCounts) CaseCounts {
+	return CaseCounts{c.Cases + o.Cases, c.Late + o.Late, c.Settled + o.Settled, c.SettledLate + o.SettledLate}
+}
+
+// Text returns one row per procedure, followed by the differing versions and calendars, the schedule,
+// the open cases of each version, and the tightened allowances.
+func (c Coverage) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.WriteString(c.Missing.Text(lang))
+	if len(c.Districts) == 0 {
+		p.Line("%s", p.Say("Chưa nạp địa phương nào.", "No district is loaded."))
+		return p.String()
+	}
+	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
+		p.Say("địa phương chưa có", "missing in"), p.Say("địa phương", "districts"),
+		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
+	for _, x := range c.Procedures {
+		var versions []string
+		var sum CaseCounts
+		for _, d := range x.Districts {
+			versions = append(versions, fmt.Sprint(d.Version))
+			sum = sum.Plus(d.CaseCounts)
+		}
+		slices.Sort(versions)
+		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
+			truncate(joinTitles(c.Titles, x.Lacking[:min(len(x.Lacking), 32)]), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
+			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
+	}
+	p.Table("", 4, rows...)
+	p.Line("")
+	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Identical in every district"),
+		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
+	c.writeDifferences(&p)
+	for _, s := range c.Scheduled {
+		p.Line("%s %s: %s, %s: %s%s", p.Say("Đã lên lịch cho", "Scheduled for"), FormatDate(s.On), s.Title, s.What(lang), c.places(&p, s.Districts),
+			textIf(s.IsOverdue, p.Say("; đã đến ngày mà chưa ghi được", "; due, but not recorded yet")))
+	}
+	c.writeOpenCases(&p)
+	for _, x := range c.Procedures {
+		for _, d := range x.Districts {
+			for _, s := range d.Tightened {
+				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
+			}
+		}
+	}
+	return p.String()
+}
+
+func (c Coverage) places(p *Printer, districts []string) string {
+	titles := make([]string, len(districts))
+	for i, d := range districts {
+		titles[i] = titleOf(c.Titles, d)
+	}
+	return p.places(titles)
+}
+
+func (c Coverage) writeDifferences(p *Printer) {
+	for _, x := range c.Procedures {
+		used := slices.DeleteFunc(slices.Clone(x.Versions), func(v VersionCoverage) bool { return v.Districts == 0 })
+		if len(used) > 1 {
+			p.Line("%s %s: %s", p.Say("Khác phiên bản:", "Versions differ:"), x.Title, joinMapped(used, ", ", func(v VersionCoverage) string {
+				return fmt.Sprintf("%d (%s)", v.Version, c.places(p, x.RunBy(v.Version)))
+			}))
+		}
+		for _, v := range x.Versions {
+			if v.IsWithdrawn {
+				p.Line("%s %s, %s", p.Say("Đã thu hồi:", "Withdrawn:"), x.Title, p.version(v.Version))
+			}
+		}
+	}
+	if len(c.Calendars) > 1 {
+		p.Line("%s %s", p.Say("Khác lịch làm việc:", "Calendars differ:"), joinMapped(c.Calendars, ", ", func(x CalendarCoverage) string {
+			return fmt.Sprintf("%s (%s)", x.Calendar, c.places(p, x.Districts))
+		}))
+	}
+}
+
+func (c Coverage) writeOpenCases(p *Printer) {
+	for _, x := range c.Procedures {
+		open := slices.DeleteFunc(slices.Clone(x.Versions), func(v VersionCoverage) bool { return v.OpenCases == 0 })
+		if len(open) > 0 {
+			p.Line("%s %s: %s", p.Say("Đang giải quyết:", "Open cases:"), x.Title, joinMapped(open, ", ", func(v VersionCoverage) string {
+				return FormatCount(v.OpenCases) + p.Say(" theo ", " under ") + p.version(v.Version)
+			}))
+		}
+	}
+}
+
+// WriteCSV writes a table for Excel, with one row for each procedure in each district. The version
+// is empty where the district lacks it. A procedure that no district runs is left out.
+func (c Coverage) WriteCSV(out io.Writer, lang i18n.Lang) error {
+	if _, err := io.WriteString(out, "\ufeff"); err != nil { // without it Excel garbles Vietnamese
+		return err
+	}
+	p, w := Printer{Lang: lang}, NewCSV(out)
+	_ = w.Write(p.Say("Thủ tục", "Procedure"), p.Say("Địa phương", "District"), p.Say("Phiên bản", "Version")) // Flush reports failures
+	for _, x := range c.Procedures {
+		for _, d := range x.Districts {
+			_ = w.Write(x.Title, titleOf(c.Titles, d.District), fmt.Sprint(d.Version))
+		}
+		for i := 0; len(x.Districts) > 0 && i < len(x.Lacking); i++ {
+			_ = w.Write(x.Title, titleOf(c.Titles, x.Lacking[i]), "")
+		}
+	}
+	return w.Flush()
+}
