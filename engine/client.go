@@ -304,8 +304,11 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 		if err != nil {
 			return doc, err
 		}
-		if reach > ReachNothing {
-			doc.Positions[d.Name] = d.Log
+		if reach == ReachNothing {
+			continue
+		}
+		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {
+			doc.Zone, _ = c.Zone(ctx, d.Name) // a ward that does not answer must not hide the others
 		}
 	}
 	if c.projector != nil {

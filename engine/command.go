@@ -199,6 +199,9 @@ type Result struct {
 	Entry casefile.Entry
 	// Replayed is set if the command had been accepted before.
 	Replayed bool
+	// BeyondCalendar names the clocks, and procedure.VisitClock for the step, whose limits end after
+	// the district's calendar does. They have no due, and make nobody late, until it has a longer one.
+	BeyondCalendar []string
 
 	after     *casefile.Case // the case after the decision; nil for a replay
 	machine   *procedure.Machine

@@ -294,6 +294,8 @@ type Roster struct {
 	// Epoch is the id of the district's latest epoch, or "". A credential from another one may have
 	// been revoked in the hours that were lost; see [Engine.BeginEpoch].
 	Epoch string
+	// Zone is the district's local time.
+	Zone calendar.Zone
 }
 
 // HasServedSince reports whether an officer has had a post without a break from an instant
@@ -329,7 +331,7 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 			return nil, err
 		}
 		e.node.Districts.PinEpoch(ctx, state)
-		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID}
+		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID, Zone: state.Zone()}
 	}
 	return all, nil
 }

@@ -142,7 +142,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		c.node.AttachPapers(ctx, res.Entry)
 		return Result{
 			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
-			Entry: c.entryToShow(*res.Entry), after: res.After, machine: tx.Loaded.Machine,
+			Entry: c.entryToShow(*res.Entry), BeyondCalendar: res.After.BeyondCalendar(), after: res.After, machine: tx.Loaded.Machine,
 		}, nil
 	}
 }
@@ -284,6 +284,7 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 	if r.opening != nil {
 		doc.Notice = q.duplicateNotice(ctx, d, r.opening, doc.Notice)
 	}
+	doc.Notice = d.WithCalendarNotice(doc.Notice)
 	if doc.Overdue {
 		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
 	}
@@ -299,6 +300,12 @@ func (c *call) caseAfter(ctx context.Context, r *Result) (loadedCase, error) {
 	if isHidden, err := c.hides(ctx, k); err != nil || isHidden {
 		return loadedCase{}, cmp.Or[error](err, noCase(r.Case))
 	}
+	return c.foldAfter(ctx, r)
+}
+
+// foldAfter is caseAfter without its checks of rights.
+func (c *call) foldAfter(ctx context.Context, r *Result) (loadedCase, error) {
+	k := keyOf(r.District, r.Case)
 	last := r.Entry.Seq
 	for entry, err := range c.journal(ctx, k, last) {
 		if err != nil {
@@ -380,10 +387,16 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	if err != nil {
 		return Result{}, wrap(err)
 	}
-	return Result{
+	result := Result{
 		Command: r.id.String(), District: r.key.District, Case: first.Case.String(), Number: row.Number.String(),
-		Entry: c.entryToShow(entry), Replayed: true,
-	}, nil
+		Entry: entry, Replayed: true,
+	}
+	after, err := c.foldAfter(ctx, &result)
+	if err != nil {
+		return Result{}, err
+	}
+	result.Entry, result.BeyondCalendar = c.entryToShow(entry), after.BeyondCalendar()
+	return result, nil
 }
 
 // loopPolicyError returns the refusal that a RefusedByPolicy entry records.

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"embed"
+	"slices"
 	"sync"
 
 	"github.com/motcua/motcua/engine/finding"
@@ -17,16 +18,20 @@ var frameworkFiles embed.FS
 var shippedFrameworks sync.Map
 
 // Framework returns a shipped indicator framework: "standard" for the engine's own cases,
-// "lists" for the daily lists of official systems, or "logs" for foreign event logs. An empty
-// name means "standard". Any other name gives an ErrNotFound.
+// "general" for the same without Vietnamese law, "lists" for the daily lists of official systems,
+// or "logs" for foreign event logs. An empty name means "standard", though a district outside
+// Viet Nam that names none gets "general". Any other name gives an ErrNotFound.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")
 	if f, ok := shippedFrameworks.Load(name); ok {
 		return f.(*finding.Framework), nil
 	}
+	if name == "general" {
+		return generalFramework()
+	}
 	b, err := frameworkFiles.ReadFile("indicators/" + name + ".yaml")
 	if err != nil {
-		const have = "lists, logs, standard"
+		const have = "general, lists, logs, standard"
 		return nil, newError(ErrNotFound, "không có bộ chỉ số «"+name+"»; có: "+have, "no indicator framework «"+name+"»; available: "+have)
 	}
 	f, err := ReadFramework(name+".yaml", b)
@@ -35,6 +40,31 @@ func Framework(name string) (*finding.Framework, error) {
 	}
 	return f, err
 }
+
+// vietnameseIndicators are those of "standard" that hold a case to a Vietnamese rule, or compute
+// a Vietnamese score.
+var vietnameseIndicators = []string{
+	"repeated-supplement", "late-supplement", "piecemeal-supplement", "late-apology", "second-apology", "missing-apology",
+	"task-statuses", "progress-766", "one-door-9",
+}
+
+// generalFramework returns "standard" without those, its legal sources and its manifestations.
+var generalFramework = sync.OnceValues(func() (*finding.Framework, error) {
+	b, _ := frameworkFiles.ReadFile("indicators/standard.yaml") // embedded: cannot fail
+	standard, err := ReadFramework("standard.yaml", b)
+	if err != nil {
+		return nil, err
+	}
+	all := standard.Data()
+	d := indicator.Data{Name: "general", Edition: all.Edition, Title: all.Title, Levels: all.Levels}
+	for _, x := range all.Indicators {
+		if x.Source, x.Measures = nil, nil; !slices.Contains(vietnameseIndicators, x.ID) {
+			d.Indicators = append(d.Indicators, x)
+		}
+	}
+	f, _ := finding.NewFramework(d) // a part of a framework has no faults
+	return f, nil
+})
 
 // ReadFramework reads the file of an indicator framework. file is used only to label faults.
 // The error is a *source.Error with all faults.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
@@ -27,7 +26,7 @@ func (e *Engine) Hold(ctx context.Context) (*view.ClockHold, error) {
 	}
 	_, err := e.node.Now(ctx)
 	if hold, ok := errors.AsType[*node.HoldError](err); ok {
-		return &view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted}, nil
+		return &view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}, nil
 	}
 	return nil, wrap(err)
 }
@@ -44,7 +43,7 @@ func (e *Engine) checkClock(ctx context.Context) error {
 // errHeld is the error of a change during a hold.
 func errHeld(hold *node.HoldError) *Error {
 	return &Error{
-		Kind: ErrUnavailable, Noun: NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted}.Doubt(),
+		Kind: ErrUnavailable, Noun: NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
 		Hint: bilingual("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
 			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
 	}
@@ -77,7 +76,7 @@ func (c *Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func
 	if err != nil {
 		return view.ClockConfirmed{}, err
 	}
-	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen}, q.recordConfirmation(ctx, hold)
+	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, q.recordConfirmation(ctx, hold)
 }
 
 // checkStated checks that there is a hold, and that a stated time bears out the machine's clock.
@@ -85,7 +84,7 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 	if hold == nil {
 		return newError(ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")
 	}
-	format := func(t time.Time) string { return view.FormatTime(t, calendar.Vietnam.Zone()) }
+	format := func(t time.Time) string { return view.FormatTime(t, hold.Zone) }
 	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
 		return newError(ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
 			"the machine's clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, put it right")

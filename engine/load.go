@@ -309,7 +309,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err != nil {
 		return loaded{}, err
 	}
-	framework, err := e.loadIndicators(f)
+	framework, err := e.loadIndicators(f, cal)
 	if err != nil {
 		return loaded{}, err
 	}
@@ -513,8 +513,12 @@ func (e *Engine) loadCalendar(
 	return cal, kept, nil
 }
 
-func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error) {
+// loadIndicators returns the framework that a district file names, or the default for its calendar.
+func (e *Engine) loadIndicators(f *organisation.File, cal *calendar.Calendar) (*finding.Framework, error) {
 	framework, err := e.config.Indicators(f.Indicators)
+	if standard, _ := Framework(""); f.Indicators == "" && framework == standard && !cal.Zone().IsVietnam() {
+		framework, err = generalFramework()
+	}
 	if err != nil {
 		return nil, invalid(err)
 	}

@@ -121,8 +121,9 @@ func (e *Engine) sealCovering(ctx context.Context, district string, position int
 			return then, k.Seal, wrap(err)
 		}
 		if k.Epoch == now.Epoch { // otherwise a restore may have lost what it covers
+			zone, _ := e.Zone(ctx, district) // UTC will do for a message
 			return nil, seal.Seal{}, (&Error{Kind: ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
-				"the database disagrees with the seal received at %s", k.Received.Truncate(time.Second))}).
+				"the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
 				withHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
 		}
 	}

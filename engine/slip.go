@@ -31,14 +31,15 @@ type SlipQuery struct {
 	Limit       int
 }
 
-// Slip fills in a slip, on the form that was in force when its case was received. The forms are
-// prescribed, so their text is Vietnamese. If the case has no such slip, the error is ErrNotFound.
+// Slip fills in a slip, on the form that was in force when its case was received. In Viet Nam the
+// forms are prescribed, so their text is Vietnamese. Elsewhere it is in the client's language.
+// If the case has no such slip, the error is ErrNotFound.
 //
 // A slip that names the applicant needs the right to read personal values; the control sheet
 // names none. The register names only the applicants whom the caller may read, and leaves out
 // child cases and watched dossiers.
 func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error) {
-	if c = c.In(i18n.VI); sq.Kind == view.SlipRegister {
+	if sq.Kind == view.SlipRegister {
 		return c.registerSlip(ctx, &sq)
 	}
 	ctx, q, err := c.beginCaseQuery(ctx)
@@ -49,6 +50,9 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
 	if err != nil || found.dossier != nil { // an official system prints its own slips
 		return s, cmp.Or[error](err, noSlip)
+	}
+	if err := q.useLanguageOfForms(ctx, found.District); err != nil {
+		return s, err
 	}
 	d, err := q.readCase(ctx, found.Key)
 	if err == nil && sq.Kind != view.SlipControl {
@@ -67,12 +71,25 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	return s, err
 }
 
+// useLanguageOfForms makes the rest of a call Vietnamese if the district's forms are prescribed.
+func (c *call) useLanguageOfForms(ctx context.Context, district string) error {
+	zone, err := c.Zone(ctx, district)
+	if zone.IsVietnam() {
+		c.client = c.client.In(i18n.VI)
+		clear(c.described)
+	}
+	return err
+}
+
 func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, err error) {
 	ctx, q, err := c.beginQuery(ctx)
 	if err != nil {
 		return s, err
 	}
 	name, err := q.districtFor(ctx, OpCaseList)
+	if err == nil {
+		err = q.useLanguageOfForms(ctx, name)
+	}
 	if err != nil {
 		return s, err
 	}

@@ -75,6 +75,14 @@ func CalendarSkeleton(name string, l i18n.Lang, first int) ([]byte, error) {
 		"UNDECIDED", strings.Join(undecided, ", "), "CLOSURES\n", closures.String(), "WORKED\n", worked.String()), nil
 }
 
+// ZonedCalendarSkeleton is [CalendarSkeleton] for any country: a calendar in an IANA time zone, whose
+// holidays are left to fill in. The error is a *source.Error if there is no such zone.
+func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]byte, error) {
+	b := skeleton("zoned-calendar", name, l, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(first+1), "ZONE", strconv.Quote(zone))
+	_, err := source.Calendar(name+".yaml", b)
+	return b, err
+}
+
 // DistrictSkeleton returns the commented file of a small ward that uses the named calendar and
 // runs the given procedures, or certified copies if none are given. Each role is bound to the
 // unit that its name suggests, so the file loads without changes.

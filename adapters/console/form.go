@@ -168,7 +168,7 @@ func (req *request) newField(f *view.FormField) formField {
 		switch procedure.Type(*f.Type) {
 		case procedure.Integer, procedure.Money, procedure.Decimal:
 			field.Name, field.Input = numberPrefix+f.Name, "number"
-			if unit := req.say("đồng", "VND"); procedure.Type(*f.Type) == procedure.Money && !strings.Contains(f.Title, "("+unit+")") {
+			if unit := req.say("đồng", "VND"); procedure.Type(*f.Type) == procedure.Money && req.cal.Zone().IsVietnam() && !strings.Contains(f.Title, "("+unit+")") {
 				field.Unit = unit
 			}
 		case procedure.Date:

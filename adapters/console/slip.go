@@ -81,7 +81,7 @@ func RenderSlip(w io.Writer, slip *view.Slip, site string) error {
 	if err != nil {
 		return err
 	}
-	return execute(w, "slipAlone", i18n.VI, p)
+	return execute(w, "slipAlone", slip.Language, p)
 }
 
 // registerPageSize is the number of cases on a page of the register.

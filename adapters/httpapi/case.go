@@ -5,7 +5,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -99,8 +98,10 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
 	}
-	if err := dates.Apply(&q, calendar.Vietnam.Zone()); err != nil {
-		return doc, err
+	if dates != (engine.DateFilters{}) {
+		if err := dates.Apply(&q, c.zone(in.District)); err != nil {
+			return doc, err
+		}
 	}
 	return c.within(in.District).Cases(c.ctx(), q)
 }

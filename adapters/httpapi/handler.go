@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 	"strconv"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -106,11 +105,11 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 
 // prepare narrows the client by the [AsOfParam] that an input embeds, before its handler runs.
 func (c *call) prepare(in any) error {
-	p, ok := in.(interface{ instant() (time.Time, error) })
-	if !ok {
+	p, ok := in.(interface{ asOf() string })
+	if !ok || p.asOf() == "" {
 		return nil
 	}
-	at, err := p.instant()
+	at, err := view.ParseAsOf(p.asOf(), c.zone(c.r.PathValue("district")))
 	c.client = c.client.At(at)
 	return err
 }
@@ -120,8 +119,13 @@ type AsOfParam struct {
 	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
 }
 
-func (p *AsOfParam) instant() (time.Time, error) {
-	return view.ParseAsOf(p.At, calendar.Vietnam.Zone())
+func (p *AsOfParam) asOf() string { return p.At }
+
+// zone returns the local time of a district or, for "", of the one that the query names, or else of
+// the caller's. If it cannot be read, the request fails later, when its rights have been checked.
+func (c *call) zone(district string) calendar.Zone {
+	zone, _ := c.engine.Zone(c.ctx(), cmp.Or(district, c.r.URL.Query().Get("district"), c.caller.District))
+	return zone
 }
 
 // DistrictParam is embedded in the input of operations with {district} in their path.

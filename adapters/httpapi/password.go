@@ -33,7 +33,9 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	page, lang := signInPage{}, Language(r)
 	info, err := s.Access.PasswordInfo(r.Context(), who)
 	if err == nil {
-		page.PasswordSetAt = calendar.Vietnam.Local(info.Since).Format("02/01/2006 15:04")
+		var zone calendar.Zone
+		zone, err = s.engine.Zone(r.Context(), who.District)
+		page.PasswordSetAt = view.FormatTime(info.Since, zone)
 	}
 	if err == nil && info.By.Officer != "" {
 		var rosters engine.Officers

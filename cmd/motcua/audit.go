@@ -47,7 +47,7 @@ disagrees.`),
 			}
 			seals, err := openSeals(folder)
 			if err == nil && until != "" {
-				seals, err = receivedUntil(seals, until)
+				seals, err = a.receivedUntil(c.Context(), seals, until)
 			}
 			if err != nil {
 				return err
@@ -110,11 +110,16 @@ func openSeals(folder string) (seal.Archive, error) {
 }
 
 // receivedUntil applies the flag --until.
-func receivedUntil(seals seal.Archive, until string) (seal.Archive, error) {
+func (a *app) receivedUntil(ctx context.Context, seals seal.Archive, until string) (seal.Archive, error) {
 	if seals == nil {
 		return nil, cli.MissingFlag("--seals")
 	}
-	at, err := view.ParseAsOf(until, calendar.Vietnam.Zone())
+	var zone calendar.Zone // a database that cannot say is left to the audit
+	if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
+		zone, _ = s.engine.Zone(ctx, "")
+		s.close()
+	}
+	at, err := view.ParseAsOf(until, zone)
 	return seal.Until(seals, at), err
 }
 

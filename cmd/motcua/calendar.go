@@ -22,7 +22,7 @@ func calendarCmd(a *app) *cobra.Command {
 func calendarFlag(a *app, cmd *cobra.Command) *string {
 	name := "vietnam"
 	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu",
-		"Use this calendar: a built-in one such as weekdays, a file, or a version named in a journal")
+		"Use this calendar: a built-in one such as england or weekdays, a file, or a version named in a journal")
 	return &name
 }
 

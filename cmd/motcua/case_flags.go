@@ -140,6 +140,9 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 		return err
 	}
 	s.Client = s.Within(f.district)
+	if f.At, err = s.commandTime(ctx, f.at); err != nil { // again, now that the district and its zone are known
+		return err
+	}
 	return f.resolveNames(ctx, s)
 }
 

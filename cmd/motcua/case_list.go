@@ -80,10 +80,13 @@ type listFlags struct {
 // list is the action of all three verbs. Its arguments, if any, are the text to search for.
 func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 	f.Text = strings.Join(args, " ")
-	if err := f.dates.Apply(&f.Query, calendar.Vietnam.Zone()); err != nil {
-		return err
-	}
 	err := s.within(ctx, &f.district)
+	if err == nil && f.dates != (engine.DateFilters{}) {
+		var zone calendar.Zone
+		if zone, err = s.engine.Zone(ctx, f.district); err == nil {
+			err = f.dates.Apply(&f.Query, zone)
+		}
+	}
 	if err == nil && f.viewer != "" {
 		err = s.viewAs(ctx, f.district, f.viewer)
 	}

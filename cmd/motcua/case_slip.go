@@ -22,7 +22,7 @@ func caseSlipCmd(a *app) *cobra.Command {
 mới nhất thuộc loại ấy; với --out thì ghi ra một trang theo đúng mẫu, để mở bằng trình duyệt và in.`,
 			`Print what is filled in on the latest slip of a kind: receipt (the default), supplement_request, refusal,
 apology, stop_notice or control_sheet. With --out, write the prescribed form as a page to print from a
-browser. The forms are Vietnamese.`),
+browser. In Viet Nam the forms are always Vietnamese.`),
 		Example: "  motcua case slip 0001\n  motcua case slip 0001 receipt --out receipt.html --server https://motcua.phuong.example",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {

@@ -11,8 +11,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func clockCmd(a *app) *cobra.Command {
@@ -35,7 +33,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 		Example: "  motcua clock confirm 2027-03-01 08:30",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
-			stated, err := view.ParseInstant(strings.Join(args, " "), calendar.Vietnam.Zone())
+			stated, err := s.parseInstant(ctx, strings.Join(args, " "))
 			if err != nil {
 				return err
 			}
@@ -43,7 +41,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 				if cli.IsPostgres(a.DB) {
 					return nil
 				}
-				file := filepath.Join(filepath.Dir(a.DB), calendar.Vietnam.Local(stated).Format(server.BeforeConfirmLayout))
+				file := filepath.Join(filepath.Dir(a.DB), stated.Format(server.BeforeConfirmLayout))
 				_, err := a.Backup(ctx, s.engine, file, engine.BackupOptions{})
 				if err == nil {
 					fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)

@@ -105,8 +105,29 @@ func (l *districtLoad) readFiles(args []string) error {
 	return nil
 }
 
+// zoneOf returns the local time of the first district file, or else of the database. Faults are left to the load.
+func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.Zone {
+	for _, file := range districts {
+		f := source.District(file.Name, file.Text).File
+		if f == nil {
+			continue
+		}
+		cal, err := procedures.Calendar(f.Calendar)
+		if file.Beside != nil {
+			if b, missing := file.Beside(f.Calendar); missing == nil && source.KindOf(b) == source.KindCalendar {
+				cal, err = source.Calendar(f.Calendar, b)
+			}
+		}
+		if err == nil {
+			return cal.Zone()
+		}
+	}
+	zone, _ := s.engine.Zone(ctx, "")
+	return zone
+}
+
 func (l *districtLoad) run(ctx context.Context, s *session) error {
-	if err := s.advanceTo(ctx, l.at); err != nil {
+	if err := s.advanceTo(ctx, l.at, l.districts...); err != nil {
 		return err
 	}
 	if len(l.procedures) > 0 && !l.DryRun { // a dry run finds them beside the file
@@ -134,11 +155,11 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 }
 
 // advanceTo moves a virtual clock to the time that was typed, if any.
-func (s *session) advanceTo(ctx context.Context, typed string) error {
+func (s *session) advanceTo(ctx context.Context, typed string, districts ...engine.File) error {
 	if typed == "" {
 		return nil
 	}
-	at, err := view.ParseInstant(typed, calendar.Vietnam.Zone())
+	at, err := view.ParseInstant(typed, s.zoneOf(ctx, districts))
 	if err != nil {
 		return err
 	}

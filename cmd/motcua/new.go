@@ -27,18 +27,25 @@ func procedureNewCmd(a *app) *cobra.Command {
 		})
 }
 
-// calendarNewCmd writes a calendar of two years with the national holidays.
+// calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or without any for another zone.
 func calendarNewCmd(a *app) *cobra.Command {
-	first := time.Now().Year()
+	first, zone := time.Now().Year(), ""
 	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Create NAME.yaml with a starter working calendar"),
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
 			if err != nil {
 				err = cli.BadInput("không có ngày nghỉ của năm %d và năm sau", "the holidays of %d and the following year are not known", first)
 			}
+			if zone != "" && zone != "Asia/Ho_Chi_Minh" {
+				if text, err = procedures.ZonedCalendarSkeleton(name, a.Lang, first, zone); err != nil {
+					err = cli.BadInput("không có múi giờ %q trong năm %d; dùng tên IANA, như Asia/Bangkok",
+						"there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, first)
+				}
+			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
 	a.Flags(c).Add(&first, "--from YEAR", "năm đầu trong hai năm của lịch", "Cover this year and the next")
+	a.Flags(c).Add(&zone, "--zone ZONE", "múi giờ ngoài Việt Nam, như Europe/London; tự điền ngày lễ", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return c
 }
 

@@ -27,10 +27,34 @@ func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope
 // within resolves the district that the user typed, if any, and confines the session to it.
 func (s *session) within(ctx context.Context, typed *string) error {
 	err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
+	if err != nil {
+		return err
+	}
+	s.Client = s.Within(*typed)
+	return s.setHome(ctx, *typed)
+}
+
+// setHome makes the session read typed times, and that of its query, in the local time of a district.
+func (s *session) setHome(ctx context.Context, district string) error {
+	if s.home = district; s.asOf == "" {
+		return nil
+	}
+	zone, err := s.engine.Zone(ctx, district)
 	if err == nil {
-		s.Client = s.Within(*typed)
+		s.at, err = view.ParseAsOf(s.asOf, zone)
+		s.Client = s.At(s.at)
 	}
 	return err
+}
+
+// parseInstant parses a typed instant, and returns it in local time.
+func (s *session) parseInstant(ctx context.Context, typed string) (time.Time, error) {
+	zone, err := s.engine.Zone(ctx, s.home)
+	if err != nil {
+		return time.Time{}, err
+	}
+	at, err := view.ParseInstant(typed, zone)
+	return zone.Local(at), err
 }
 
 // locate returns the district and the id of the case that the user typed.
@@ -39,6 +63,9 @@ func (s *session) locate(ctx context.Context, typed string) (district, id string
 		return "", "", err
 	}
 	district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{Case: typed}, "")
+	if err == nil {
+		err = s.setHome(ctx, district)
+	}
 	return district, id, err
 }
 
@@ -73,14 +100,14 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	if typed == "" {
 		return time.Time{}, nil
 	}
-	at, err := view.ParseInstant(typed, calendar.Vietnam.Zone())
+	at, err := s.parseInstant(ctx, typed)
 	if err != nil {
 		return at, err
 	}
 	health, err := s.engine.Health(ctx)
-	day := calendar.DateOf(calendar.Vietnam.Local(at).Date())
+	day := calendar.DateOf(at.Date())
 	if err == nil && health.IsVirtual && slices.ContainsFunc(health.Planned, func(on calendar.Date) bool { return on <= day }) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))
 	}
-	return at, err
+	return at.UTC(), err
 }

@@ -103,7 +103,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if err != nil {
 		return err
 	}
-	doc := cli.DescribeBackup(a.DB, result)
+	doc := cli.DescribeBackup(ctx, to.engine, a.DB, result)
 	doc.Epochs = epochs
 	switch {
 	case result.Missing > 0:

@@ -24,6 +24,8 @@ type session struct {
 	engine *engine.Engine
 	app    *app
 	store  store.Store
+	home   string    // the district in whose local time the user types; see [engine.Engine.Zone]
+	asOf   string    // at, as it was typed
 	at     time.Time // of a query; zero means now
 	isPast bool      // the query is about an instant, an entry or a backup
 }
@@ -117,8 +119,7 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 // openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
 // that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
-	at, err := view.ParseAsOf(asOf, calendar.Vietnam.Zone())
-	if err != nil {
+	if _, err := view.ParseAsOf(asOf, calendar.Zone{}); err != nil {
 		return nil, err
 	}
 	s, err := a.open(ctx, a.DB, cli.ReadOnly)
@@ -126,6 +127,9 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 		return nil, err
 	}
 	health, err := s.engine.Health(ctx)
+	if s.asOf = asOf; err == nil {
+		err = s.setHome(ctx, "")
+	}
 	if err != nil {
 		s.close()
 		return nil, err
@@ -133,7 +137,7 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	if health.Hold != nil {
 		fmt.Fprint(a.Err, health.Hold.Text(a.Lang))
 	}
-	s.Client, s.at, s.isPast = s.At(at), at, asOf != "" || !health.Backup.At.IsZero()
+	s.isPast = asOf != "" || !health.Backup.At.IsZero()
 	return s, nil
 }
 

@@ -84,7 +84,7 @@ func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
 	return view.Token{
 		ID: g.name[:idLength], District: g.district, DistrictTitle: roster.Title.In(c.lang),
 		Officer: g.Officer, Service: g.Service, Name: name, Made: g.Created, Until: g.Expires,
-		IsSuspended: g.Epoch != roster.Epoch,
+		IsSuspended: g.Epoch != roster.Epoch, Zone: roster.Zone,
 	}
 }
 

@@ -40,6 +40,22 @@ func (t *Timer) Paused() bool {
 	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
 }
 
+// BeyondCalendar returns the names of the limits that run but have no due, because they end
+// after the calendar does. They get one when the district has a longer calendar.
+func (c *Case) BeyondCalendar() (timers []string) {
+	add := func(t *Timer) {
+		isCounted := t.Limit.Unit != 0 || t.Limit.Until != "" && c.Value(t.Limit.Until).Type != ""
+		if t.Active && !t.Paused() && t.Due.IsZero() && isCounted {
+			timers = append(timers, t.Name)
+		}
+	}
+	add(&c.Visit)
+	for i := range c.Clocks {
+		add(&c.Clocks[i])
+	}
+	return timers
+}
+
 // isInRun reports whether t, which may be nil, is active in the given run.
 func (t *Timer) isInRun(run int) bool { return t != nil && t.Active && t.Run == run }
 

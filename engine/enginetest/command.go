@@ -130,7 +130,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 // printReplay prints the first answer if the command had been accepted before.
 func (r *runner) printReplay(result engine.Result, err error) error {
 	if err == nil && result.Replayed {
-		fmt.Fprintf(&r.out, "  answered before: %s\n", describe(&result.Entry))
+		fmt.Fprintf(&r.out, "  answered before: %s\n", r.describe(&result.Entry))
 	}
 	return err
 }

@@ -35,6 +35,8 @@
 // named by as=, and a child case by its name in the procedure; without @CASE a line refers
 // to the first case. Values with spaces need double quotes.
 //
+// Times are local to the calendar of the district that was loaded last.
+//
 // Without district.yaml, every procedure is in force on the calendar vietnam. Each role is
 // bound to a unit of the same name (with "-" for "_"), which has a head of that name and
 // a second officer, NAME-2.

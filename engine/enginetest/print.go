@@ -38,7 +38,7 @@ func (r *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
 		if c.isOpened = true; c != r.cases[0] {
 			prefix = "@" + c.name + " "
 		}
-		fmt.Fprintf(&r.out, "  %s%s\n", prefix, describe(&entry))
+		fmt.Fprintf(&r.out, "  %s%s\n", prefix, r.describe(&entry))
 	}
 	return nil
 }
@@ -77,10 +77,10 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 		fmt.Fprintf(&r.out, "  %s = %s\n", v.State, *v.Outcome)
 	} else {
 		holder := formatHolder(v.Holder.Unit, deref(v.Holder.Officer))
-		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, holder, deref(v.Duty), formatDue(&v.Case))
+		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, holder, deref(v.Duty), r.formatDue(&v.Case))
 	}
 	for _, k := range v.Clocks {
-		fmt.Fprintf(&r.out, "  clock %s\n", formatClock(&k))
+		fmt.Fprintf(&r.out, "  clock %s\n", r.formatClock(&k))
 	}
 	for _, cycle := range v.Cycles {
 		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Message)
@@ -96,13 +96,13 @@ func formatHolder(unit, officer string) string {
 }
 
 // formatDue formats the dates of an open case: those of its step, and an earlier one of a clock.
-func formatDue(v *view.Case) string {
+func (r *runner) formatDue(v *view.Case) string {
 	var parts []string
 	if v.StepTarget != nil {
-		parts = append(parts, "target "+formatTime(*v.StepTarget))
+		parts = append(parts, "target "+r.formatTime(*v.StepTarget))
 	}
 	if v.StepDue != nil {
-		parts = append(parts, "due "+formatTime(*v.StepDue))
+		parts = append(parts, "due "+r.formatTime(*v.StepDue))
 	}
 	if v.Wait != nil {
 		parts = append(parts, "waits: "+*v.Wait)
@@ -111,19 +111,19 @@ func formatDue(v *view.Case) string {
 		parts = append(parts, "vacant")
 	}
 	if v.Holder.Back != nil {
-		parts = append(parts, *v.Holder.Officer+" is back "+formatTime(*v.Holder.Back))
+		parts = append(parts, *v.Holder.Officer+" is back "+r.formatTime(*v.Holder.Back))
 	}
 	if v.Due != nil && *v.DueOf != procedure.VisitClock {
-		parts = append(parts, "first "+*v.DueOf+" "+formatTime(*v.Due))
+		parts = append(parts, "first "+*v.DueOf+" "+r.formatTime(*v.Due))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func formatClock(k *view.Clock) string {
+func (r *runner) formatClock(k *view.Clock) string {
 	words := []string{k.Name + ":"}
 	add := func(name string, t *time.Time) {
 		if t != nil {
-			words = append(words, name+" "+formatTime(*t))
+			words = append(words, name+" "+r.formatTime(*t))
 		}
 	}
 	if !k.Running {
@@ -165,19 +165,16 @@ func (r *runner) findings(ctx context.Context, c *namedCase) error {
 	}
 	for i := range v.Findings {
 		f := &v.Findings[i]
-		fmt.Fprintf(&r.out, "  %s %s, entries %v: %s\n", f.Indicator, formatTime(f.At), f.Entries, f.Message)
+		fmt.Fprintf(&r.out, "  %s %s, entries %v: %s\n", f.Indicator, r.formatTime(f.At), f.Entries, f.Message)
 	}
 	return nil
 }
 
-// local is the time zone of all scenarios.
-var local = time.FixedZone("", 7*60*60)
-
 // describe formats an entry as one line: what happened, who holds the case afterwards, and
 // every due that it set. Scenario files depend on this format.
-func describe(e *casefile.Entry) string {
+func (r *runner) describe(e *casefile.Entry) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d %s %s", e.Seq, formatTime(e.At), e.Kind)
+	fmt.Fprintf(&b, "%d %s %s", e.Seq, r.formatTime(e.At), e.Kind)
 	word := func(format string, args ...any) {
 		if !strings.HasPrefix(format, ";") {
 			b.WriteByte(' ')
@@ -196,12 +193,12 @@ func describe(e *casefile.Entry) string {
 	if e.Outcome != "" {
 		word("= %s", e.Outcome)
 	}
-	describeDeadline(word, e)
+	r.describeDeadline(word, e)
 	if e.Child.ID != "" {
-		word("child %s", formatChildEvent(&e.Child))
+		word("child %s", r.formatChildEvent(&e.Child))
 	}
 	if !e.Effective.IsZero() && !e.Effective.Equal(e.At) {
-		word("effective %s", formatTime(e.Effective))
+		word("effective %s", r.formatTime(e.Effective))
 	}
 	if e.Actor != casefile.Engine {
 		word("by %s", e.Actor)
@@ -216,7 +213,7 @@ func describe(e *casefile.Entry) string {
 		word("lacks %s", strings.Join(e.Lacks, ","))
 	}
 	for i := range e.TimerChanges {
-		word("; %s", formatTimerChange(&e.TimerChanges[i]))
+		word("; %s", r.formatTimerChange(&e.TimerChanges[i]))
 	}
 	describeHandover(word, e)
 	for i := range e.ChildRequests {
@@ -228,7 +225,7 @@ func describe(e *casefile.Entry) string {
 	return b.String()
 }
 
-func describeDeadline(word func(string, ...any), e *casefile.Entry) {
+func (r *runner) describeDeadline(word func(string, ...any), e *casefile.Entry) {
 	m := &e.Deadline
 	if m.Timer != "" {
 		word("%s", m.Timer)
@@ -249,7 +246,7 @@ func describeDeadline(word func(string, ...any), e *casefile.Entry) {
 		word("citing %v", e.Cites)
 	}
 	if s := &e.Suspension; e.Kind == casefile.Suspended && !s.Due.IsZero() {
-		word("until %s", formatTime(s.Due))
+		word("until %s", r.formatTime(s.Due))
 	}
 }
 
@@ -264,10 +261,10 @@ func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	}
 }
 
-func formatChildEvent(a *casefile.FamilyEvent) string {
+func (r *runner) formatChildEvent(a *casefile.FamilyEvent) string {
 	var parts []string
 	if a.Outcome != "" {
-		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+formatTime(a.EndedAt))
+		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+r.formatTime(a.EndedAt))
 	}
 	if a.Event != "" {
 		parts = append(parts, "takes "+a.Event)
@@ -278,19 +275,19 @@ func formatChildEvent(a *casefile.FamilyEvent) string {
 	return strings.Join(parts, ", ")
 }
 
-func formatTimerChange(t *casefile.TimerChange) string {
+func (r *runner) formatTimerChange(t *casefile.TimerChange) string {
 	words := []string{t.Timer, string(t.Kind)}
 	if t.Kind == casefile.TimerStart && t.Run > 1 && t.Timer != procedure.VisitClock {
 		words = append(words, fmt.Sprintf("run %d", t.Run))
 	}
 	switch {
 	case t.Kind == casefile.TimerPromise:
-		words = append(words, formatTime(t.Promised), timely(t.Timely))
+		words = append(words, r.formatTime(t.Promised), timely(t.Timely))
 	case !t.Due.IsZero():
-		words = append(words, "due "+formatTime(t.Due))
+		words = append(words, "due "+r.formatTime(t.Due))
 	}
 	if !t.Target.IsZero() {
-		words = append(words, "target "+formatTime(t.Target))
+		words = append(words, "target "+r.formatTime(t.Target))
 	}
 	if t.Timer == procedure.VisitClock && t.Due.IsZero() && t.Kind == casefile.TimerStart {
 		words = append(words, "without a limit")
@@ -307,8 +304,8 @@ func timely(yes bool) string {
 
 // formatTime formats an instant in local time, with seconds and microseconds only if they
 // are not zero.
-func formatTime(t time.Time) string {
-	t = t.In(local)
+func (r *runner) formatTime(t time.Time) string {
+	t = r.calendar.Local(t)
 	switch {
 	case t.Nanosecond() != 0:
 		return t.Format("02/01/2006 15:04:05.000000")

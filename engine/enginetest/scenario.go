@@ -50,7 +50,7 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 		if strings.TrimSpace(text) == "" || strings.HasPrefix(text, "#") {
 			continue
 		}
-		l, err := parseLine(i+1, text)
+		l, err := parseLine(i+1, text, r.calendar.Zone())
 		if err == nil {
 			err = r.runLine(ctx, l)
 		}
@@ -178,7 +178,7 @@ func readDefinitions(dir string) ([]*procedure.Definition, error) {
 func withShipped(defs []*procedure.Definition, script []byte, load func(string) ([]byte, error)) ([]*procedure.Definition, error) {
 	var names []string
 	for i, text := range strings.Split(string(script), "\n") {
-		l, err := parseLine(i+1, text)
+		l, err := parseLine(i+1, text, calendar.Zone{})
 		if err == nil && l.verb == "open" && l.actor != "" && len(l.args) > 0 {
 			names = append(names, l.args[0])
 		}
@@ -233,14 +233,14 @@ const (
 	timeLayout = "15:04:05.999999"
 )
 
-func parseLine(n int, text string) (line, error) {
+func parseLine(n int, text string, zone calendar.Zone) (line, error) {
 	words, err := splitWords(text)
 	if err != nil {
 		return line{}, err
 	}
 	l := line{number: n}
 	if len(words) >= 3 {
-		if at, ok := parseInstant(words[0], words[1]); ok {
+		if at, ok := parseInstant(words[0], words[1], zone); ok {
 			l.at, words = at, words[2:]
 		}
 	}
@@ -262,12 +262,15 @@ func parseLine(n int, text string) (line, error) {
 }
 
 // parseInstant parses a local date and time.
-func parseInstant(day, clock string) (time.Time, bool) {
+func parseInstant(day, clock string, zone calendar.Zone) (time.Time, bool) {
 	if strings.Count(clock, ":") == 1 {
 		clock += ":00"
 	}
-	t, err := time.ParseInLocation(dayLayout+" "+timeLayout, day+" "+clock, local)
-	return t.UTC(), err == nil
+	t, err := time.Parse(dayLayout+" "+timeLayout, day+" "+clock)
+	if err != nil {
+		return t, false
+	}
+	return calendar.ParseInstant(t.Format("2006-01-02T"+timeLayout), zone)
 }
 
 // splitWords splits a line at spaces outside double quotes, and drops the quotes.

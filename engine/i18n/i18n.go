@@ -65,11 +65,8 @@ func Parse(s string) (Text, bool) {
 	return Text{VI: vi, EN: en}, true
 }
 
-// vietnam is the time zone in which messages show instants.
-var vietnam = time.FixedZone("", 7*60*60)
-
 // Textf is fmt.Sprintf in both languages. A Text or error argument is formatted in the
-// language of each message, and a time.Time in Vietnamese local time.
+// language of each message, and a time.Time in its own location, which is named if it is UTC.
 func Textf(vi, en string, args ...any) Text {
 	in := func(l Lang, format string) string {
 		localised := slices.Clone(args)
@@ -80,7 +77,11 @@ func Textf(vi, en string, args ...any) Text {
 			case error:
 				localised[i] = ErrorText(v).In(l)
 			case time.Time:
-				localised[i] = v.In(vietnam).Format("02/01/2006 15:04:05.999999")
+				layout := "02/01/2006 15:04:05.999999"
+				if v.Location() == time.UTC {
+					layout += " UTC"
+				}
+				localised[i] = v.Format(layout)
 			}
 		}
 		return fmt.Sprintf(format, localised...)
@@ -122,6 +123,14 @@ func (t Text) In(l Lang) string {
 
 // IsZero reports whether the text is empty in both languages.
 func (t Text) IsZero() bool { return t == Text{} }
+
+// HasVietnamese reports whether the text is given in both languages, or has a letter that
+// hardly any language but Vietnamese has.
+func (t Text) HasVietnamese() bool {
+	return t.VI != t.EN || strings.ContainsFunc(strings.ToLower(t.VI), func(r rune) bool {
+		return 'ạ' <= r && r <= 'ỹ' || strings.ContainsRune("đơư", r)
+	})
+}
 
 // String formats the text as files do: "Vietnamese | English", or once if both are
 // equal.

@@ -20,8 +20,13 @@ const (
 
 var legalRules = []LegalRule{OneNewDate, OneSupplement, TimelyApology}
 
-// checkLaw checks the general rules (L01 to L03).
+// checkLaw checks the general rules (L01 to L03). They are Vietnamese law, so a procedure is held
+// to them only if it has Vietnamese texts, or names one of the rules.
 func (c *compiler) checkLaw() {
+	inVietnamese := func(s StateDef) bool { return s.Title.HasVietnamese() || s.Duty.HasVietnamese() }
+	if len(c.def.Legal.Differs) == 0 && !c.def.Title.HasVietnamese() && !slices.ContainsFunc(c.def.States, inVietnamese) {
+		return
+	}
 	c.checkRule(OneSupplement, c.m.repeatedIssues(SupplementRequest, "L01"))
 	c.checkRule(TimelyApology, c.m.lateApology())
 	c.checkRule(OneNewDate, c.m.repeatedIssues(Apology, "L03"))

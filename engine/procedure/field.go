@@ -29,8 +29,9 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 // Type is the type of a field.
 type Type string
 
-// The types of fields. Money is in whole đồng, which has no smaller coin. A Decimal is exact; see
-// [ParseDecimal]. A PersonalNumber is a citizen's identification number of twelve digits.
+// The types of fields. Money is a whole amount: of đồng in Viet Nam, and elsewhere of what the field's
+// title names. A Decimal is exact; see [ParseDecimal]. A PersonalNumber is the twelve digits that
+// identify a Vietnamese citizen; other countries' numbers are Strings.
 const (
 	String  Type = "string"
 	Integer Type = "integer"
@@ -54,7 +55,7 @@ func (t Type) Text() i18n.Text {
 	case Integer:
 		return i18n.Text{VI: "số nguyên, như 12", EN: "a whole number, such as 12"}
 	case Money:
-		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole number of đồng without separators, such as 150000"}
+		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole amount without separators, such as 150000"}
 	case Decimal:
 		return i18n.Text{VI: "số có nhiều nhất 9 chữ số phần nguyên và 6 chữ số phần lẻ", EN: "a number of at most 9 digits and 6 decimals, such as 1250.5"}
 	case PersonalNumber:
@@ -73,7 +74,7 @@ func (t Type) Text() i18n.Text {
 func (t Type) TypedText() i18n.Text {
 	switch t {
 	case Money:
-		return i18n.Text{VI: "số đồng không có phần lẻ, như 150.000 hoặc 150000", EN: "a whole number of đồng, such as 150,000 or 150000"}
+		return i18n.Text{VI: "số đồng không có phần lẻ, như 150.000 hoặc 150000", EN: "a whole amount, such as 150,000 or 150000"}
 	case Decimal:
 		return i18n.Text{VI: "số có dấu phẩy trước phần lẻ, như 1.250,5", EN: "a number with a point before its decimals, such as 1,250.5"}
 	case Date:

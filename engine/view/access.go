@@ -29,6 +29,9 @@ type Token struct {
 	IsSuspended bool `json:"suspended,omitempty"`
 	// Service is what the program may do, if it is a service.
 	Service *Service `json:"service,omitempty"`
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Service is a program with users of its own, and what it may do in a district.
@@ -67,8 +70,8 @@ func (v Tokens) Text(lang i18n.Lang) string {
 		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Issued"), p.Say("Dùng đến", "Valid until"),
 	}}
 	for _, t := range v.Tokens {
-		until := FormatTime(t.Until, calendar.Vietnam.Zone()) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
-		rows.Row(t.ID, textIf(t.Service != nil, p.Say("dịch vụ ", "service "))+t.Name, t.DistrictTitle, FormatTime(t.Made, calendar.Vietnam.Zone()), until)
+		until := FormatTime(t.Until, t.Zone) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
+		rows.Row(t.ID, textIf(t.Service != nil, p.Say("dịch vụ ", "service "))+t.Name, t.DistrictTitle, FormatTime(t.Made, t.Zone), until)
 	}
 	p.Table("", len(rows[0]), rows...)
 	for _, t := range v.Tokens {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -23,6 +24,9 @@ type AsOf struct {
 	// Unsettled is the error of the cases that could not be brought up to At, or nil. The
 	// document shows them as they were written.
 	Unsettled error `json:"-"`
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Text returns one line, and a second one for an audit copy.
@@ -36,7 +40,7 @@ func (a AsOf) Text(lang i18n.Lang) string {
 	if n := len(a.Positions); n != 1 {
 		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, total)
 	}
-	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At), logs)
+	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At, a.Zone), logs)
 	if a.ForAudit {
 		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.",
 			"Audit copy: personal values, reasons, notes and documents are left out."))

@@ -67,6 +67,9 @@ type SealCover struct {
 	Unsealed []string `json:"unsealed"`
 	// Undated reports that a district has a virtual clock, whose dates no seal can vouch for.
 	Undated bool `json:"virtual_clock"`
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Check names one of the checks of an audit.
@@ -181,7 +184,7 @@ func (v Audit) Claim() i18n.Text {
 func (c *SealCover) claim(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	fmt.Fprintf(&p, p.Say("Không thay đổi từ %s, theo %s", "Unchanged since %s, by %s"),
-		calendar.Vietnam.Local(c.Since).Format(p.Say("15:04 ngày 02/01/2006", "15:04 on 2 January 2006")),
+		c.Zone.Local(c.Since).Format(p.Say("15:04 ngày 02/01/2006", "15:04 on 2 January 2006")),
 		p.Count(int(c.Count), "niêm phong", "seal", "seals"))
 	if c.Gone > 0 {
 		fmt.Fprintf(&p, p.Say(", trừ %s đã mất khi khôi phục", ", except for %s lost in a restore"),
@@ -345,13 +348,16 @@ type Backup struct {
 	IsRepeat bool `json:"repeated,omitempty"`
 	// Epochs are those that a restore has begun.
 	Epochs []Epoch `json:"epochs,omitempty"`
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Text returns one line, and more for epochs and missing papers.
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; verified by reading back."), c.To, p.Cases(int(c.Cases)),
-		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
+		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At, c.Zone),
 		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân của người nộp, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
 	if c.IsRepeat {
 		p.Line("%s", p.Say("Bản sao này đã được khôi phục từ trước; không ghi gì thêm.", "This backup had been restored already; nothing was changed."))

@@ -49,6 +49,9 @@ type Case struct {
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`
+	// BeyondCalendar names the clocks, and "visit" for the step, whose limits end after the calendar
+	// does, so that they have no due yet. It is omitted if there are none.
+	BeyondCalendar []string `json:"beyond_calendar,omitempty"`
 	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
 	// Subject is what the case is about: its field named subject, unless that is personal. It is

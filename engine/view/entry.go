@@ -145,12 +145,15 @@ type Event struct {
 
 	// IsConfidential reports that the event must not be passed on to another caller.
 	IsConfidential bool `json:"-"`
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Text returns one line: position, time, case number and description.
 func (e Event) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, FormatTime(e.Entry.At, calendar.Vietnam.Zone()), e.Number, e.Entry.Message)
+	p.Line("%6d  %s  %s  %s", e.Position, FormatTime(e.Entry.At, e.Zone), e.Number, e.Entry.Message)
 	return p.String()
 }
 

@@ -11,6 +11,9 @@ import (
 type ClockHold struct {
 	Seen    time.Time `json:"seen"`    // what the clock shows
 	Trusted time.Time `json:"trusted"` // the latest instant that is known to have come; answers are as of it
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Doubt names both times and the consequence, as a clause.
@@ -18,7 +21,7 @@ func (h ClockHold) Doubt() i18n.Text {
 	return i18n.Textf(
 		"đồng hồ của máy chỉ %s, trong khi giờ tin được gần nhất là %s, nên hệ thống tạm không ghi gì",
 		"the machine's clock shows %s, but the last time that could be trusted is %s, so nothing is recorded for now",
-		FormatTime(h.Seen, calendar.Vietnam.Zone()), FormatTime(h.Trusted, calendar.Vietnam.Zone()))
+		FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }
 
 // Text returns one line that also says what the answers are as of.
@@ -32,12 +35,15 @@ func (h ClockHold) Text(lang i18n.Lang) string {
 type ClockConfirmed struct {
 	From time.Time `json:"from"` // the last trusted instant before it
 	To   time.Time `json:"to"`   // what the clock showed when it was confirmed
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // Text returns one line.
 func (c ClockConfirmed) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("Đã xác nhận đồng hồ: từ %s đến %s. Thời hạn trong khoảng ấy vẫn tính đủ.", "The clock is confirmed: from %s to %s. Time limits have run meanwhile."),
-		FormatTime(c.From, calendar.Vietnam.Zone()), FormatTime(c.To, calendar.Vietnam.Zone()))
+		FormatTime(c.From, c.Zone), FormatTime(c.To, c.Zone))
 	return p.String()
 }

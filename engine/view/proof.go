@@ -71,6 +71,9 @@ type ProofCheck struct {
 	// AfterRestore reports that the witness has an earlier seal over the same positions, from before
 	// a restore. The entries may then differ from those that it covered.
 	AfterRestore bool `json:"after_restore"`
+
+	// Zone is the local time in which the text shows instants.
+	Zone calendar.Zone `json:"-"`
 }
 
 // VerifiedEntry is what an entry of a proof says. Officers and units are ids.
@@ -99,13 +102,13 @@ func (v ProofCheck) Text(lang i18n.Lang) string {
 		"Proved: a seal of %s covers the following %s of case %s (%s, version %d)."),
 		v.District, p.Count(len(v.Entries), "mục", "entry", "entries"), v.Number, v.Procedure, v.Version)
 	for _, e := range v.Entries {
-		p.Line("%3d  %s  %s", e.Seq, FormatTime(e.At, calendar.Vietnam.Zone()), e.describe(&p))
+		p.Line("%3d  %s  %s", e.Seq, FormatTime(e.At, v.Zone), e.describe(&p, v.Zone))
 		for name, value := range sortedByKey(e.Values) {
 			p.Line("       %s: %q", name, value)
 		}
 	}
 	if v.Received != nil {
-		p.Line(p.Say("Người giữ niêm phong đã nhận niêm phong này lúc %s.", "The witness received this seal at %s."), FormatTime(*v.Received, calendar.Vietnam.Zone()))
+		p.Line(p.Say("Người giữ niêm phong đã nhận niêm phong này lúc %s.", "The witness received this seal at %s."), FormatTime(*v.Received, v.Zone))
 	} else {
 		p.Line(p.Say("Ai cũng tạo được một niêm phong. Niêm phong này chỉ có giá trị nếu người giữ niêm phong cũng có nó, hoặc biết khóa của nó:",
 			"Anybody can make a seal. This one counts only if a witness has it too, or knows its key:"))
@@ -119,7 +122,7 @@ func (v ProofCheck) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (e *VerifiedEntry) describe(p *Printer) string {
+func (e *VerifiedEntry) describe(p *Printer, at calendar.Zone) string {
 	parts := []string{strings.TrimSpace(string(e.Kind)+" "+e.Event) + textIf(e.Actor != "", p.Say(" bởi ", " by ")+e.Actor)}
 	if e.Channel == casefile.ChannelCommandLine {
 		parts = append(parts, p.Say("từ dòng lệnh", "from the command line"))
@@ -129,7 +132,7 @@ func (e *VerifiedEntry) describe(p *Printer) string {
 	}
 	parts = append(parts, p.Say("bước ", "state ")+e.State+textIf(e.Unit != "", p.Say(" tại ", " at ")+e.Unit))
 	if e.Due != nil {
-		parts = append(parts, p.Say("hạn ", "due ")+FormatDue(*e.Due, calendar.Vietnam.Zone()))
+		parts = append(parts, p.Say("hạn ", "due ")+FormatDue(*e.Due, at))
 	}
 	return strings.Join(parts, "; ")
 }

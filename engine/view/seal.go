@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -89,12 +88,13 @@ type Witnessed struct {
 	Seals []WitnessedSeal `json:"seals"`
 }
 
-// Text returns one line for each district.
+// Text returns one line for each district. A witness has no calendars, so times are the machine's.
 func (w Witnessed) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
+	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
 	for _, s := range w.Seals {
-		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), FormatTime(deref(s.Earlier), calendar.Vietnam.Zone())
-		p.Line("%s  %s: %s", FormatTime(s.Received, calendar.Vietnam.Zone()), s.District, strings.NewReplacer(
+		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), format(deref(s.Earlier))
+		p.Line("%s  %s: %s", format(s.Received), s.District, strings.NewReplacer(
 			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),
 		).Replace(witnessTexts[s.Status].In(lang)))
 	}

@@ -25,17 +25,17 @@ const (
 	SlipRegister   = SlipKind("register")
 )
 
-// SlipForm is a prescribed form.
+// SlipForm is the form of a slip. Only those of Viet Nam are prescribed.
 type SlipForm struct {
-	Kind      SlipKind `json:"kind"`        // which slip it is
-	Number    string   `json:"form_number"` // the number of the form in Source
-	Source    string   `json:"source"`      // the circular that prescribes it
-	Title     string   `json:"title"`       // its heading
-	HeadSigns bool     `json:"head_signs"`  // whether the head of the office signs, rather than the author
+	Kind      SlipKind  `json:"kind"`        // which slip it is
+	Number    string    `json:"form_number"` // the number of the form in Source, or ""
+	Source    string    `json:"source"`      // the circular that prescribes it; "" outside Viet Nam
+	Title     string    `json:"title"`       // its heading
+	HeadSigns bool      `json:"head_signs"`  // whether the head of the office signs, rather than the author
+	Language  i18n.Lang `json:"language"`    // of the text: "vi" if the form is prescribed, or else the reader's
 }
 
-// Slip is a form, filled in. The form is prescribed, so its text is always Vietnamese. Unknown
-// values are "".
+// Slip is a form, filled in. Unknown values are "".
 type Slip struct {
 	SlipForm
 	Case      string         `json:"case"`                // the case number
@@ -72,7 +72,14 @@ type Slip struct {
 func (s Slip) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s", s.Title)
-	var rows Table
+	p.Table("", 2, s.Rows(lang)...)
+	p.Table("  ", 3, mapSlice(s.Handovers, func(h SlipHandover) []string { return []string{h.At, h.From + " → " + h.To, h.Result} })...)
+	return p.String()
+}
+
+// Rows returns a label and a value for each thing that is filled in, but for the handovers.
+func (s Slip) Rows(lang i18n.Lang) (rows Table) {
+	p := Printer{Lang: lang}
 	row := func(vi, en, text string) {
 		if text != "" {
 			rows.Row(p.Say(vi, en)+":", text)
@@ -93,9 +100,7 @@ func (s Slip) Text(lang i18n.Lang) string {
 	row("Hạn", "Due", s.Due)
 	row("Tám chữ cái để tra cứu", "Code for the look-up", s.Code)
 	row("Người ký", "Signed by", s.Signer)
-	p.Table("", 2, rows...)
-	p.Table("  ", 3, mapSlice(s.Handovers, func(h SlipHandover) []string { return []string{h.At, h.From + " → " + h.To, h.Result} })...)
-	return p.String()
+	return rows
 }
 
 // SlipHandover is a row of the control sheet: one unit hands the case to another.

@@ -134,8 +134,8 @@ func FormatTime(t time.Time, at calendar.Zone) string {
 }
 
 // formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
-func formatAsOf(t time.Time) string {
-	return FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), calendar.Vietnam.Zone())
+func formatAsOf(t time.Time, at calendar.Zone) string {
+	return FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), at)
 }
 
 // FormatSpans formats opening hours, each with a leading space.
@@ -161,7 +161,7 @@ func FormatDate(d calendar.Date) string {
 func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	t, ok := calendar.ParseTypedInstant(s, at)
 	if !ok {
-		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
+		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00Z",
 			"cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00Z", s)
 	}
 	return t, nil

@@ -15,14 +15,15 @@ import (
 // the papers and the progress of the options.
 func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options engine.BackupOptions) (view.Backup, error) {
 	result, err := a.backup(ctx, from, to, options)
-	return DescribeBackup(to, result), err
+	return DescribeBackup(ctx, from, to, result), err
 }
 
 // DescribeBackup returns the document of a copy that was written to a database.
-func DescribeBackup(to string, r engine.BackupResult) view.Backup {
+func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r engine.BackupResult) view.Backup {
+	zone, _ := eng.Zone(ctx, "") // the copy is made, and must not seem to have failed
 	return view.Backup{
 		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
-		Missing: r.Missing, Documents: r.Papers, IsRepeat: r.IsRepeat,
+		Missing: r.Missing, Documents: r.Papers, IsRepeat: r.IsRepeat, Zone: zone,
 	}
 }
 

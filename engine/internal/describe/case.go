@@ -77,7 +77,7 @@ func (c *Case) Summary() view.Case {
 	doc.Holder, doc.Duty, doc.WaitsFor = c.currentHolder(), orNull(status.Duty.In(c.Lang)), orNull(string(f.Wait))
 	doc.Due, doc.DueOf, doc.DueIsTarget = timeOrNull(status.Due), orNull(status.DueTimer), status.IsTarget
 	doc.BindingDue, doc.DueText = timeOrNull(status.Limit), c.dueText(&status)
-	doc.DueIsProvisional = view.IsProvisional(cal, status.Due)
+	doc.DueIsProvisional, doc.BeyondCalendar = view.IsProvisional(cal, status.Due), f.BeyondCalendar()
 	if doc.Task = f.Task(c.Machine); doc.Task != "" {
 		doc.TaskID = f.ID + "_" + strconv.Itoa(f.Visits)
 	}
@@ -409,6 +409,20 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 		return orNull(view.ExpiryWarning(c.Machine, c.Calendar().DateOf(c.File.Opened)).In(c.Lang))
 	}
 	return nil
+}
+
+// WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
+func (c *Case) WithCalendarNotice(notice *string) *string {
+	if len(c.File.BeyondCalendar()) == 0 {
+		return notice
+	}
+	last := view.FormatDate(c.Calendar().Data().To)
+	text := c.say("Có thời hạn chưa tính được ngày hết hạn, vì lịch làm việc chỉ đến "+last+"; đề nghị quản trị viên nạp lịch dài hơn",
+		"A time limit has no due date yet, because the calendar ends on "+last+"; ask an administrator to load a longer one")
+	if notice != nil {
+		text = *notice + ". " + text
+	}
+	return &text
 }
 
 // stages returns the states that the case has entered, in order.

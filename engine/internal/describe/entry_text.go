@@ -112,7 +112,7 @@ func (c *Case) written(field, text string) string {
 	}
 	switch f.Type {
 	case procedure.Money:
-		return i18n.Number(text).In(c.Lang) + " đồng"
+		return i18n.Number(text).In(c.Lang) + textIf(c.Calendar().Zone().IsVietnam(), " đồng")
 	case procedure.Decimal:
 		return i18n.Number(text).In(c.Lang)
 	case procedure.Integer:

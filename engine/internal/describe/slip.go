@@ -16,15 +16,15 @@ import (
 
 // Slip fills in a slip, on the form in force when the case was received. seq is the entry that
 // issued the slip, or 0 for the latest one; it is ignored for the control sheet, which every
-// case has. ok is false if there is no such slip. The forms are prescribed, so Lang must be
-// Vietnamese.
+// case has. ok is false if there is no such slip. In Viet Nam the forms are prescribed, so Lang
+// must be Vietnamese there.
 func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	h := c.History
 	at := len(h.Entries) - 1
 	for kind != view.SlipControl && at >= 0 && (seq != 0 && h.Entries[at].Seq != seq || !slices.Contains(issuedSlips(h.Entries[at].Entry), kind)) {
 		at--
 	}
-	form, known := slipForm(kind, h.Calendar.DateOf(c.File.Opened))
+	form, known := c.formOf(kind, h.Calendar.DateOf(c.File.Opened))
 	if !known || at < 0 {
 		return s, false
 	}
@@ -34,11 +34,11 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	}
 	due, limit := promisedDue(after.Clocks)
 	s = view.Slip{
-		SlipForm: form, Case: c.Number, Ward: c.Title(), Procedure: c.Machine.Title.VI, Limit: limit,
-		Received: slipTime(h.Calendar, c.File.Arrived), Day: slipDay(h.Calendar.DateOf(e.At)),
+		SlipForm: form, Case: c.Number, Ward: c.Title(), Procedure: c.Machine.Title.In(c.Lang), Limit: limit.In(c.Lang),
+		Received: c.slipTime(h.Calendar, c.File.Arrived), Day: c.slipDay(h.Calendar.DateOf(e.At)),
 	}
 	if kind == view.SlipControl {
-		s.Day, s.Due = slipDay(h.Calendar.DateOf(h.Until)), slipDue(h.Calendar, due)
+		s.Day, s.Due = c.slipDay(h.Calendar.DateOf(h.Until)), c.slipDue(h.Calendar, due)
 		s.Office, s.Handovers = c.unitTitleAt(c.receivingUnit(), h.Entries[0].At), c.handovers()
 		return s, true
 	}
@@ -53,7 +53,8 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 			if i+1 < len(h.Entries) {
 				clocks = h.Entries[i+1].Before.Clocks
 			}
-			due, s.Limit = promisedDue(clocks)
+			due, limit = promisedDue(clocks)
+			s.Limit = limit.In(c.Lang)
 		}
 	}
 	unit := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
@@ -66,7 +67,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	switch kind {
 	case view.SlipReceipt:
 		if e.Kind != casefile.Opened {
-			s.Received = slipTime(h.Calendar, cmp.Or(c.File.Predecessor.Receipt, e.At))
+			s.Received = c.slipTime(h.Calendar, cmp.Or(c.File.Predecessor.Receipt, e.At))
 		} else if !c.File.Arrived.Equal(c.File.Opened) {
 			due = c.backdatedDue()
 		}
@@ -84,9 +85,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		}
 	case view.SlipApology:
 		before, _ := promisedDue(e.Before.Clocks)
-		s.Before = slipTime(h.Calendar, before)
+		s.Before = c.slipTime(h.Calendar, before)
 	}
-	s.Due, s.Applicant, s.Reason = slipDue(h.Calendar, due), c.Applicant(), c.reasons()[e.Seq]
+	s.Due, s.Applicant, s.Reason = c.slipDue(h.Calendar, due), c.Applicant(), c.reasons()[e.Seq]
 	s.Address, s.Phone, s.ResultBy = c.contact()
 	s.Values, s.Desk = c.entered(), c.desk()
 	return s, true
@@ -104,8 +105,9 @@ func (c *Case) backdatedDue() time.Time {
 }
 
 // slipDue is slipTime for a due. It tells the applicant if the date may still move, and why.
-func slipDue(cal *calendar.Calendar, due time.Time) string {
-	return slipTime(cal, due) + textIf(view.IsProvisional(cal, due), " (tạm tính, vì chưa có lịch nghỉ chính thức của năm này)")
+func (c *Case) slipDue(cal *calendar.Calendar, due time.Time) string {
+	return c.slipTime(cal, due) + textIf(view.IsProvisional(cal, due),
+		c.say(" (tạm tính, vì chưa có lịch nghỉ chính thức của năm này)", " (provisional, because that year's holidays are not announced yet)"))
 }
 
 // entered returns the values that were entered at the opening, as they are now, without those
@@ -125,7 +127,7 @@ func (c *Case) contact() (address, phone, resultBy string) {
 
 // RegisterSlip returns the register of cases without its rows, on the form in force on a date.
 func (d *District) RegisterSlip(on calendar.Date) view.Slip {
-	form, _ := slipForm(view.SlipRegister, on)
+	form, _ := d.formOf(view.SlipRegister, on)
 	return view.Slip{SlipForm: form, Ward: d.Title()}
 }
 
@@ -133,15 +135,15 @@ func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 func (c *Case) RegisterRow() view.SlipCase {
 	cal := c.Calendar()
 	row := view.SlipCase{
-		Number: c.Number, Procedure: c.Machine.Title.VI, Received: view.FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
+		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: view.FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
 	}
 	address, phone, resultBy := c.contact()
 	row.Contact, row.ResultBy = address+textIf(address != "" && phone != "", ", ")+phone, resultBy
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
-		row.Due = view.FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).VI
+		row.Due = view.FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}
 	if c.File.Ended() {
-		row.Ended, row.Note = view.FormatDate(cal.DateOf(c.File.Visit.Stopped)), casefile.StatusOf(c.Machine, c.File).Title.VI
+		row.Ended, row.Note = view.FormatDate(cal.DateOf(c.File.Visit.Stopped)), casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
 	}
 	return row
 }
@@ -157,6 +159,17 @@ var forms = []view.SlipForm{
 	{Kind: view.SlipRegister, Title: "Sổ theo dõi hồ sơ"},
 }
 
+// plainTitles are the titles of the forms where none are prescribed.
+var plainTitles = map[view.SlipKind]i18n.Text{
+	view.SlipReceipt:    {VI: "Giấy tiếp nhận", EN: "Receipt"},
+	view.SlipSupplement: {VI: "Yêu cầu bổ sung", EN: "Request for further information"},
+	view.SlipRefusal:    {VI: "Thông báo từ chối", EN: "Notice of refusal"},
+	view.SlipApology:    {VI: "Thư xin lỗi vì chậm trễ", EN: "Apology for a delay"},
+	view.SlipStop:       {VI: "Thông báo dừng giải quyết", EN: "Termination notice"},
+	view.SlipControl:    {VI: "Phiếu kiểm soát", EN: "Control sheet"},
+	view.SlipRegister:   {VI: "Sổ theo dõi hồ sơ", EN: "Case register"},
+}
+
 // circulars prescribe the forms for cases received from their date until the next circular.
 // Their numbers are in the order of forms. The 2026 circular inserts the applicant's request
 // to stop as form 05; the numbers after 06 are inferred from that, and no jurist has confirmed
@@ -168,6 +181,15 @@ var circulars = []struct {
 }{
 	{calendar.DateOf(2025, time.September, 15), "Thông tư 03/2025/TT-VPCP", [7]string{"01", "02", "03", "04", "05", "06", "07"}},
 	{calendar.DateOf(2026, time.October, 10), "Thông tư 13/2026/TT-BTP", [7]string{"01", "02", "03", "04", "06", "07", "08"}},
+}
+
+// formOf is slipForm for a district. Outside Viet Nam nothing is prescribed, and a form has only a title.
+func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
+	f, ok := slipForm(kind, received)
+	if f.Language = d.Lang; !d.Calendar().Zone().IsVietnam() {
+		f.Number, f.Source, f.Title = "", "", plainTitles[kind].In(d.Lang)
+	}
+	return f, ok
 }
 
 // slipForm returns the form in force for a case received on a date. Earlier dates get the
@@ -204,13 +226,13 @@ func issuedSlips(e *casefile.Entry) (kinds []view.SlipKind) {
 // promisedDue returns the date by which the result is promised, and the limit that sets it.
 // That is the latest date among the running clocks, or among all if none runs, including a
 // date promised in an apology.
-func promisedDue(clocks []casefile.Timer) (due time.Time, limit string) {
+func promisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
 	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
 	for i := range clocks {
 		k := &clocks[i]
 		last := calendar.Later(k.Due, k.Promised)
 		if k.Active == runs && last.After(due) {
-			due, limit = last, k.Limit.Text().VI
+			due, limit = last, k.Limit.Text()
 		}
 	}
 	return due, limit
@@ -225,7 +247,7 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 		from, to := &holds[i-1], &holds[i]
 		e := &h.Entries[to.Seq-1]
 		x := view.SlipHandover{
-			From: c.unitTitleAt(from.Holder, to.At), To: c.unitTitleAt(to.Holder, to.At), At: slipTime(h.Calendar, to.At),
+			From: c.unitTitleAt(from.Holder, to.At), To: c.unitTitleAt(to.Holder, to.At), At: c.slipTime(h.Calendar, to.At),
 		}
 		if e.ByOfficer() {
 			x.Giver = c.Names.Officer(e.Actor)
@@ -237,19 +259,19 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 			}
 		}
 		if due := e.Before.Visit.Due; !due.IsZero() {
-			x.Result = "Trước hạn"
+			x.Result = c.say("Trước hạn", "Early")
 			if h.Calendar.DueDate(due) == h.Calendar.DateOf(to.At) {
-				x.Result = "Đúng hạn"
+				x.Result = c.say("Đúng hạn", "On time")
 			}
 		}
 		if slices.ContainsFunc(h.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
 			return e.Kind == casefile.Expired && !e.Refuted && e.Deadline.Timer == procedure.VisitClock && e.Deadline.Class == casefile.Overdue
 		}) {
-			x.Result = "Quá hạn"
+			x.Result = c.say("Quá hạn", "Late")
 		}
-		x.Note = c.Labels.Events[e.Event].VI
+		x.Note = c.Labels.Events[e.Event].In(c.Lang)
 		if to.Return > 0 {
-			x.Note += fmt.Sprintf(" (lần %d)", to.Return)
+			x.Note += fmt.Sprintf(c.say(" (lần %d)", " (return %d)"), to.Return)
 		}
 		rows = append(rows, x)
 	}
@@ -257,21 +279,21 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 }
 
 // slipDay formats a date as official forms do.
-func slipDay(d calendar.Date) string {
+func (c *Case) slipDay(d calendar.Date) string {
 	year, month, day := d.Civil()
-	return fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year)
+	return c.say(fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year), fmt.Sprintf("%d %s %d", day, month, year))
 }
 
 // slipTime formats an instant as official forms do, or returns "" for zero. Midnight is
 // written as the date that it ends.
-func slipTime(cal *calendar.Calendar, t time.Time) string {
+func (c *Case) slipTime(cal *calendar.Calendar, t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
 	d := cal.DueDate(t)
-	day := i18n.Weekday(d.Weekday()).VI + " ngày " + view.FormatDate(d)
+	day := i18n.Weekday(d.Weekday()).In(c.Lang) + c.say(" ngày "+view.FormatDate(d), " "+c.slipDay(d))
 	if t.Equal(cal.Midnight(d + 1)) {
 		return day
 	}
-	return cal.Local(t).Format("15 giờ 04, ") + day
+	return cal.Local(t).Format(c.say("15 giờ 04, ", "15:04, ")) + day
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -45,6 +46,8 @@ type HoldError struct {
 	// Seen is what the clock shows. Trusted is the last instant that was believed, plus the time
 	// that this process has measured since.
 	Seen, Trusted time.Time
+	// Zone is the local time for messages.
+	Zone calendar.Zone
 }
 
 func (e *HoldError) Error() string {
@@ -112,7 +115,8 @@ func (n *Node) believe(ctx context.Context, seen time.Time) error {
 		return err
 	}
 	if t.state == heldAtStart || t.state == heldSinceLeap {
-		return &HoldError{Seen: seen, Trusted: t.anchor.now()}
+		zone, _ := n.Zone(ctx, "") // UTC will do for a message
+		return &HoldError{Seen: seen, Trusted: t.anchor.now(), Zone: zone}
 	}
 	return nil
 }

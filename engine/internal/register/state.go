@@ -135,7 +135,7 @@ func (s *State) fold(records []Record) error {
 		s.Timeline = s.Timeline.WithPosition(s.Position, s.At)
 		return nil
 	}
-	t, err := s.Timeline.With(s.Position, s.At, s.zone(), changes)
+	t, err := s.Timeline.With(s.Position, s.At, s.Zone(), changes)
 	if err != nil {
 		seq := records[0].Position
 		if change, ok := errors.AsType[*organisation.ChangeError](err); ok {
@@ -163,7 +163,7 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	case r.Prev != s.Head:
 		return journal.Differs("prev", r.Prev, s.Head)
 	case r.At.Before(s.At):
-		return i18n.Textf("thời điểm %s sớm hơn mục trước, %s", "its time %s is earlier than that of the previous record, %s", r.At, s.At)
+		return i18n.Textf("thời điểm %s sớm hơn mục trước, %s", "its time %s is earlier than that of the previous record, %s", s.Zone().Local(r.At), s.Zone().Local(s.At))
 	}
 	return i18n.Text{}
 }
@@ -218,9 +218,9 @@ func (s *State) frameworkWithBody(body string) *finding.Framework {
 	return s.frameworks[len(s.frameworks)-1].framework
 }
 
-// zone returns the zone of the latest calendar.
-func (s *State) zone() calendar.Zone {
-	if len(s.calendars) == 0 {
+// Zone returns the local time of the latest calendar, or UTC without one. s may be nil.
+func (s *State) Zone() calendar.Zone {
+	if s == nil || len(s.calendars) == 0 {
 		return calendar.Zone{}
 	}
 	return s.calendars[len(s.calendars)-1].calendar.Zone()

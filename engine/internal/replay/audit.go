@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -136,6 +137,7 @@ type audit struct {
 	isCopy, isAuditCopy bool
 	archive             seal.Archive // nil without seals
 	cover               view.SealCover
+	zone                calendar.Zone // for messages: that of the last register read
 	buf                 casefile.Decision
 	fingerprint         hash.Hash                    // of everything read so far
 	erased              map[casefile.Commitment]bool // values whose erasure an entry records
@@ -227,12 +229,12 @@ func (a *audit) auditClock() error {
 		return err
 	case virtual && now.Before(a.latest):
 		return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
-			"the virtual clock shows %s, which is before the latest recorded time, %s", now, a.latest))
+			"the virtual clock shows %s, which is before the latest recorded time, %s", a.zone.Local(now), a.zone.Local(a.latest)))
 	case !virtual && a.latest.Sub(now) > ClockTolerance:
 		return a.discrepancy("", 0, i18n.Textf(
 			"có mục ghi lúc %s, sau giờ hiện tại (%s); nếu đồng hồ máy này đúng thì mục ấy do đồng hồ sai ghi ra, và phải khôi phục bản sao lưu trước đó",
 			"an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored",
-			a.latest.Truncate(time.Second), now.Truncate(time.Second)))
+			a.zone.Local(a.latest).Truncate(time.Second), a.zone.Local(now).Truncate(time.Second)))
 	}
 	return nil
 }

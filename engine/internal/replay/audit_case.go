@@ -126,7 +126,7 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 	}
 	if !bytes.Equal(ca.redecided[0].Bytes, rec.Bytes) {
 		return ca.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "replaying the decision gives a different entry: «%s» at %s, not «%s» at %s",
-			ca.redecided[0].kind, ca.redecided[0].at, e.Kind, e.At))
+			ca.redecided[0].kind, ca.zone.Local(ca.redecided[0].at), e.Kind, ca.zone.Local(e.At)))
 	}
 	ca.redecided = ca.redecided[1:]
 	if err := casefile.Apply(ca.c, &e); err != nil {

@@ -110,7 +110,7 @@ func (a *audit) auditRegister() error {
 		}
 		fmt.Fprintf(a.fingerprint, "definition %s\n", identity)
 	}
-	a.records, a.state = records, state
+	a.records, a.state, a.zone = records, state, state.Zone()
 	return nil
 }
 

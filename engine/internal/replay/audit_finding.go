@@ -89,7 +89,7 @@ func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, wha
 	}
 	a.report(view.AuditFinding{
 		Check: check, By: r.By, At: &r.At, Record: r.Position, Count: t.count, Cases: t.cases,
-		Message: i18n.Textf("%s, %v (sổ đăng ký, mục %d): %v", "%s, by %v (register, record %d): %v", minute(r.At), by, r.Position, what),
+		Message: i18n.Textf("%s, %v (sổ đăng ký, mục %d): %v", "%s, by %v (register, record %d): %v", a.minute(r.At), by, r.Position, what),
 	})
 }
 
@@ -141,7 +141,7 @@ func (a *audit) reportRegister() {
 
 func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
 	what := i18n.Textf("khôi phục dữ liệu về vị trí %d của nhật ký; việc đã làm từ %s có thể đã mất",
-		"restored to position %d of the log; what was done since %s may be lost", e.Position, minute(e.Since))
+		"restored to position %d of the log; what was done since %s may be lost", e.Position, a.minute(e.Since))
 	gone := a.sealedAndLost(e)
 	if a.cover.Gone += gone; len(a.seals) > 0 {
 		what = i18n.Textf("%v; số mục có niêm phong đã mất: %d", "%v; sealed entries gone: %d", what, gone)

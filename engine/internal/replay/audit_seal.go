@@ -123,7 +123,7 @@ func (a *audit) auditKeys() error {
 	for _, s := range a.seals {
 		if s.Key != a.seals[0].Key {
 			d := a.discrepancy("", 0, i18n.Textf("niêm phong nhận lúc %s được ký bằng khóa khác với niêm phong đầu tiên",
-				"the seal received at %s is signed with another key than the first", minute(s.Received)))
+				"the seal received at %s is signed with another key than the first", a.minute(s.Received)))
 			d.Seal = &s.Received
 			return failed(view.CheckSealOrigin, d)
 		}
@@ -184,19 +184,19 @@ func (a *audit) auditTree(t *sealedTree) error {
 // before is nil if no later seal shows the change.
 func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *heldSeal) *view.Discrepancy {
 	d.Seal, d.After = &disagrees.Received, &after.Received
-	when := i18n.Textf("sau %s", "after %s", minute(after.Received))
+	when := i18n.Textf("sau %s", "after %s", a.minute(after.Received))
 	if before != nil {
 		d.Before = &before.Received
-		when = i18n.Textf("trong khoảng từ %s đến %s", "between %s and %s", minute(after.Received), minute(before.Received))
+		when = i18n.Textf("trong khoảng từ %s đến %s", "between %s and %s", a.minute(after.Received), a.minute(before.Received))
 	}
 	d.Message = i18n.Textf("%v, theo niêm phong nhận lúc %s; việc này xảy ra %v", "%v, by the seal received at %s; this happened %v",
-		d.Message, minute(disagrees.Received), when)
+		d.Message, a.minute(disagrees.Received), when)
 	d.English = d.Message.EN
 	return d
 }
 
 // minute formats an instant for a message.
-func minute(t time.Time) string { return view.FormatTime(t, calendar.Vietnam.Zone()) }
+func (a *audit) minute(t time.Time) string { return view.FormatTime(t, a.zone) }
 
 // addCover adds the district's seals, none of which disagrees, to the verdict.
 func (a *audit) addCover() {
@@ -208,7 +208,7 @@ func (a *audit) addCover() {
 		case s.lostLog > 0 || s.lostRegister > 0:
 			continue
 		case last == nil:
-			a.cover.Since = calendar.Later(a.cover.Since, s.Received)
+			a.cover.Since, a.cover.Zone = calendar.Later(a.cover.Since, s.Received), a.zone
 		default:
 			a.cover.LongestGap = max(a.cover.LongestGap, int64(s.Received.Sub(last.Received)/time.Second))
 		}

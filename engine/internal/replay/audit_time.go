@@ -82,11 +82,11 @@ func (a *audit) noteTime(l *record.Leaf) error {
 	if s := a.brokenSealOver(l.Position); t.first == nil && s != nil && e.At.Sub(s.Received) > ClockTolerance {
 		t.first = failed(view.CheckSealLog, a.sealDiscrepancy(a.entryDiscrepancy(l, i18n.Textf(
 			"đề lúc %s và được khai là còn lại sau khi khôi phục, nhưng vị trí ấy đã có mục khác từ trước",
-			"it is dated %s and said to have survived a restore, but another entry had its position before", minute(e.At))), s, s, nil))
+			"it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(e.At))), s, s, nil))
 	}
 	if t.first == nil && isBefore(t.epoch) {
 		t.first = failed(view.CheckRestore, a.entryDiscrepancy(l, i18n.Textf("đề lúc %s, nhưng được ghi sau lần khôi phục lúc %s",
-			"it is dated %s, but was entered after the restore of %s", minute(e.At), minute(t.epoch))))
+			"it is dated %s, but was entered after the restore of %s", a.minute(e.At), a.minute(t.epoch))))
 	}
 	if t.first != nil || !isBefore(t.latest) {
 		return nil
@@ -96,7 +96,7 @@ func (a *audit) noteTime(l *record.Leaf) error {
 		return nil
 	}
 	t.first = failed(view.CheckOrder, a.entryDiscrepancy(l, i18n.Textf("đề lúc %s, nhưng được ghi sau một mục đề lúc %s",
-		"it is dated %s, but was entered after an entry of %s", minute(e.At), minute(t.latest))))
+		"it is dated %s, but was entered after an entry of %s", a.minute(e.At), a.minute(t.latest))))
 	return nil
 }
 
@@ -114,7 +114,7 @@ func (a *audit) brokenSealOver(position int64) *heldSeal {
 // backdated completes d for an entry or record that s does not cover, although it is dated before s
 // was received. covers selects the seals that have it.
 func (a *audit) backdated(d *view.Discrepancy, dated time.Time, s *heldSeal, covers func(*heldSeal) bool) error {
-	d.Message = i18n.Textf("đề lúc %s, nhưng được ghi muộn hơn", "it is dated %s, but was entered later", minute(dated))
+	d.Message = i18n.Textf("đề lúc %s, nhưng được ghi muộn hơn", "it is dated %s, but was entered later", a.minute(dated))
 	for i := range a.seals {
 		if next := &a.seals[i]; next.Received.After(s.Received) && covers(next) {
 			return failed(view.CheckSealTime, a.sealDiscrepancy(d, s, s, next))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gowebpki/jcs"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -127,6 +128,10 @@ func (v *verifier) checkCalendars() error {
 		r, err := register.Decode(leaf.Bytes)
 		if err != nil || r.Kind != register.CalendarKind || !seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(r.Hash)) {
 			return i18n.NewError("lịch thứ %d: niêm phong không có lịch này", "calendar %d: the seal does not cover it", i+1)
+		}
+		var data calendar.Data
+		if json.Unmarshal([]byte(r.Body), &data) == nil {
+			v.doc.Zone = data.LocalZone()
 		}
 		versions[r.Key] = true
 	}

@@ -1,0 +1,18 @@
+# A working calendar to start from. Edit the hours, add the public holidays, then view it with
+#   motcua calendar show FIRST --calendar NAME.yaml
+# A district file in the same folder selects it with calendar: NAME
+language: 1                  # version of the file format
+calendar: NAME
+edition: "1"                 # change it whenever the calendar changes
+title: Working calendar
+zone: ZONE
+roll_forward: false          # true moves a due date that falls on a day off to the next working day
+from: "FIRST-01-01"           # the first date it covers
+to: "LAST-12-31"             # the last date; no limit can be counted beyond it
+
+sessions:                    # office hours; the first line that matches a date applies
+  - {days: mon-fri, hours: ["09:00-17:00"]}
+
+closures:                    # days off; for a range, to is the last day
+  - {date: "FIRST-01-01", title: New Year's Day}
+# - {date: "FIRST-12-25", to: "FIRST-12-26", title: Christmas}
