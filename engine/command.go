@@ -102,7 +102,8 @@ const (
 type Command struct {
 	// ID should be a UUID v7 ([Engine.NewID]) that is created before the first attempt and
 	// reused for retries. Any other text maps to a UUID. If it is empty, the engine creates one.
-	// Each officer has ids of their own, so two who both send "1" do not collide.
+	// Each officer has ids of their own, so two who both send "1" do not collide. The applicants of a
+	// [Service] share theirs.
 	ID string
 	// Event is a move of the current state, or a built-in event such as Claim.
 	Event string

@@ -3,6 +3,7 @@ package httpapi_test
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -113,13 +114,18 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	issue("", portal, w.sessionHeader(t, "xa-a", "an")).expect(http.StatusForbidden)
 	issue("xa-a/chi", portal).expect(http.StatusForbidden) // a token shows no second factor
 	issue("", portal+`, "for_heads": true`, chi).expect(http.StatusForbidden)
-	issue("", strings.Replace(portal, "portal", "national", 1), chi).expect(http.StatusForbidden)
+	gone := w.newService(t, "xa-a", engine.Service{Name: "vendor", Procedures: []string{"extract"}, ForApplicants: true})
+	w.send(t, "", http.MethodDelete, "/api/v1/tokens/"+gone.ID, "", chi).expect(http.StatusOK)
+	issue("", strings.Replace(portal, "portal", "vendor", 1), chi).expect(http.StatusConflict) // it would get the vendor's applicants
 	for _, faulty := range [][2]string{{"portal", "Our Portal"}, {"extract", "nothing"}, {`"extract"`, ""}, {"true", "false"}} {
 		issue("", strings.Replace(portal, faulty[0], faulty[1], 1), chi).expect(http.StatusUnprocessableEntity)
 	}
 	var token view.Token
 	issue("", portal, chi).expect(http.StatusOK, &token)
 	w.tokens["portal"] = token.Secret
+	if _, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), "xa-a", engine.Service(*token.Service), time.Hour); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("the operator shares the administrator's name: %v", err)
+	}
 
 	var moved view.Answer
 	w.send(t, "portal", http.MethodPost, "/api/v1/cases/"+w.open(t).Number+"/commands", `{"event": "submit"}`, "Acting-For: binh").expect(http.StatusOK, &moved)

@@ -78,6 +78,7 @@
 //     officer's id, also in a merger, declares that this is the same person.
 //   - A service is believed when it says for whom it acts. Whoever has its token, and so the
 //     administrator who issued it, can read and move what those people can; the journal and the log
-//     then name the service. With ForHeads it can be both people of a move that needs two.
+//     then name the service. It can be the first of the two people that a move needs, and with
+//     ForHeads both.
 //   - Lists from official systems are trusted as their keepers load them. The register records who did.
 package access

@@ -3,12 +3,14 @@ package access
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"regexp"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,9 +19,9 @@ import (
 // wards has a token from each. To replace a token, issue another under the same name.
 //
 // An administrator must be signed in to issue one, and it ends when they no longer administer the
-// district. Only the operator may grant ForHeads, or use the name of a service that the operator has
-// let in; otherwise the error is ErrDenied. It is ErrInvalid for a faulty name, a procedure that is
-// unknown or confidential, or a service that could do nothing.
+// district. Only the operator may grant ForHeads; for anybody else it is ErrDenied. The operator and the
+// administrators share no name; that is ErrConflict. The error is ErrInvalid for a faulty name, a
+// procedure that is unknown or confidential, an unknown task, or a service that could do nothing.
 func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.Service, life time.Duration) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)
@@ -34,10 +36,15 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.
 	if err := checkService(ctx, client, &s); err != nil {
 		return view.Token{}, err
 	}
-	if c.who.Officer != "" {
-		if err := c.checkAdministratorsService(ctx, district, &s); err != nil {
-			return view.Token{}, err
+	if s.ForHeads && c.who.Officer != "" { // they would sign as a head, without that head's second factor
+		return view.Token{}, &engine.Error{
+			Kind:    engine.ErrDenied,
+			Message: text("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads"),
+			Hint:    text("đề nghị người vận hành máy chủ", "ask whoever operates the server"),
 		}
+	}
+	if err := c.checkName(ctx, district, s.Name); err != nil {
+		return view.Token{}, err
 	}
 	return c.issueToken(ctx, grant{district: district, Service: (*view.Service)(&s), By: c.who}, life)
 }
@@ -74,18 +81,33 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 	return nil
 }
 
-// checkAdministratorsService returns ErrDenied for a service that only the operator may let in. An
-// administrator sees no case, and must not come to sign as a head, or to pass for the operator's portal.
-func (c *Client) checkAdministratorsService(ctx context.Context, district string, s *engine.Service) error {
-	denied := &engine.Error{Kind: engine.ErrDenied, Hint: text("đề nghị người vận hành máy chủ", "ask whoever operates the server")}
-	if s.ForHeads {
-		denied.Message = text("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads")
-		return denied
+// checkName returns ErrConflict unless the caller may use the name of a service. The name gives the cases
+// of that service's applicants. So a name that the operator has ever used is closed to administrators,
+// even if they revoke its token, and the operator must first revoke theirs.
+func (c *Client) checkName(ctx context.Context, district, name string) error {
+	taken := &engine.Error{Kind: engine.ErrConflict, Hint: text("chọn tên khác", "choose another name")}
+	if c.who.Officer == "" {
+		all, err := c.access.listGrants(ctx, tokenKind, district)
+		if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == name && g.By.Officer != "" }) {
+			taken.Message = text("một quản trị viên đã cấp khóa cho dịch vụ mang tên ấy, và khóa chưa bị thu hồi",
+				"an administrator has issued a token to a service of that name, and it is not revoked")
+			return taken
+		}
+		return err
 	}
-	all, err := c.access.listGrants(ctx, tokenKind, district)
-	if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == s.Name && g.By.Officer == "" }) {
-		denied.Message = text("tên ấy là của một dịch vụ do người vận hành cấp khóa", "that name belongs to a service whose token the operator issued")
-		return denied
+	districts, err := c.access.wardDistricts(ctx, district)
+	for _, d := range districts {
+		history, err := c.engine.Within(d).DistrictHistory(ctx)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(history.Changes, func(ch view.RegisterChange) bool {
+			var token struct{ Service view.Service }
+			return ch.Kind == register.TokenKind && ch.By == register.CommandLine && json.Unmarshal(ch.After, &token) == nil && token.Service.Name == name
+		}) {
+			taken.Message = text("tên ấy là của một dịch vụ do người vận hành máy chủ cấp khóa", "that name belongs to a service that the server's operator has let in")
+			return taken
+		}
 	}
 	return err
 }
