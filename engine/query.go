@@ -81,7 +81,7 @@ const (
 var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange}
 
 // Cases returns one page of the cases that match, watched dossiers included. A [Service] that acts
-// for no officer can filter only by procedure, state, outcome and time.
+// for no officer can filter only by procedure, state, task, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	ctx, q, err := c.admitOutsiders().beginQuery(ctx)
 	if err == nil {

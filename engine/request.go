@@ -201,7 +201,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
 	}
 	if s := r.service; s != nil {
-		cmd.Service, cmd.IsUnwitnessed = s.Name, !s.ForHeads
+		cmd.Service, cmd.IsUnwitnessed, cmd.Tasks = s.Name, !s.ForHeads, s.Tasks
 	}
 	for _, child := range sortedKeys(r.cmd.ChildUnits) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})

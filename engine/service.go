@@ -17,8 +17,9 @@ import (
 //   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
 //   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
 //     only the cases that a service of its name opened for that applicant; see [Client.Case].
-//   - For nobody it does its Tasks. It sees only the cases that have come to one of them, and reads
-//     their personal values only while they wait there.
+//   - For nobody it does its Tasks, as the [Program]: it lists them with Query.Task, and makes their moves.
+//     It sees only the cases that have come to one of them, and reads their personal values only while
+//     they wait there.
 //
 // No other case exists for it: none of another procedure, no confidential one and no watched
 // dossier. It never audits or administers, whoever its officer is, and gets no report and no feed.
@@ -59,8 +60,11 @@ func (who *Identity) isApplicant() bool { return who.isOutsider() && who.Applica
 
 // actor returns the actor of the caller's commands.
 func (who *Identity) actor() string {
-	if who.isApplicant() {
+	switch {
+	case who.isApplicant():
 		return Applicant
+	case who.isOutsider():
+		return Program
 	}
 	return who.Officer
 }
@@ -149,6 +153,8 @@ func (s *Service) covers(m *procedure.Machine) bool {
 	return slices.Contains(s.Procedures, m.Name) && !m.Confidential
 }
 
+func (s *Service) does(task string) bool { return task != "" && slices.Contains(s.Tasks, task) }
+
 // checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
 func (c *call) checkOpening(m *procedure.Machine) error {
 	if s := c.client.who.Service; s != nil && !s.covers(m) {
@@ -178,12 +184,23 @@ func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.C
 		return false, nil
 	case who.isApplicant():
 		return c.isApplicants(ctx, f)
+	case !who.isOutsider() || who.Service.does(f.Task(m)):
+		return true, nil
 	}
-	return true, nil
+	// It must still learn that its move has landed, or has come too late.
+	for e, err := range c.journal(ctx, keyOf(f.District, f.ID), 0) {
+		if s := m.State(e.To); err != nil || s != nil && c.client.who.Service.does(s.Task) {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
 
 // outsidersAccess is access for a service that acts for no officer.
 func (c *call) outsidersAccess(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
+	if who := &c.client.who; !who.isApplicant() && !who.Service.does(f.Task(m)) {
+		return casefile.NoAccess, nil
+	}
 	if isServed, err := c.isServed(ctx, m, f); err != nil || !isServed {
 		return casefile.NoAccess, err
 	}
@@ -216,7 +233,7 @@ func (c *call) entryToShow(e casefile.Entry) casefile.Entry {
 const maxPortalCases = 1000
 
 // confineQuery narrows a query to what the caller may list, if that is a service.
-func (c *call) confineQuery(ctx context.Context, q *Query) error {
+func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 	who := &c.client.who
 	if who.Service == nil {
 		return nil
@@ -227,25 +244,33 @@ func (c *call) confineQuery(ctx context.Context, q *Query) error {
 	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || q.isBetween() || q.Sample != nil || q.Circulating || q.Applicants || q.Details {
 		return newError(ErrDenied, "dịch vụ chỉ tra cứu được như vậy khi làm thay một công chức", "a service may search like this only for an officer")
 	}
-	logs, err := c.logs(ctx, who.District)
-	if err != nil {
-		return err
+	if who.isApplicant() {
+		q.IDs, err = c.applicantsCases(ctx)
+	} else if !who.Service.does(q.Task) {
+		err = newError(ErrDenied, "dịch vụ chỉ xem được danh sách của từng tác vụ của mình", "a service lists only the cases of one of its own tasks").
+			withHint("nêu tác vụ, hoặc người mà dịch vụ làm thay", "name the task, or say whom it acts for")
 	}
-	q.IDs = []string{}
+	return err
+}
+
+// applicantsCases returns the ids of the cases that may be those of the caller's applicant. It is never nil.
+func (c *call) applicantsCases(ctx context.Context) ([]string, error) {
+	who, all := &c.client.who, []string{}
+	logs, err := c.logs(ctx, who.District)
 	for _, log := range logs {
 		secret, err := c.secret(ctx, log)
 		if err != nil {
-			return wrap(err)
+			return nil, wrap(err)
 		}
 		for _, name := range who.Service.Procedures {
 			ids, err := c.store.CasesByHandle(ctx, log, record.Handle(secret, name, who.Applicant), maxPortalCases)
 			if err != nil {
-				return wrap(err)
+				return nil, wrap(err)
 			}
 			for _, id := range ids {
-				q.IDs = append(q.IDs, id.String())
+				all = append(all, id.String())
 			}
 		}
 	}
-	return nil
+	return all, err
 }

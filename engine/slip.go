@@ -112,7 +112,10 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 // ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
 // tells the applicant itself. It needs the right to read the case's personal values.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
-	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
+	if c.who.isApplicant() {
+		c = c.admitOutsiders()
+	}
+	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}

@@ -25,8 +25,24 @@ func (w *fixture) newService(t testing.TB, district string, s engine.Service) vi
 	return token
 }
 
-// online is extract as a portal has it: applicants open it.
-var online = strings.NewReplacer("procedure: extract", "procedure: online", "by: desk,", "by: [desk, applicant],").Replace(extract)
+// online is extract as a portal has it: applicants open it, and two programs work on it first.
+var online = strings.NewReplacer("procedure: extract", "procedure: online", "by: desk,", "by: [desk, applicant],", "to: examine}\nstates:\n", `to: search}
+states:
+  search:
+    {national_status: 4, owner: desk, duty: Tra cứu | Search, task: search, within: 1 hour,
+     moves: {finished: {title: Xong | Finished, by: program, to: charge}, late: {title: Hết giờ | Timed out, after: expiry, to: charge}}}
+  charge:
+    {national_status: 4, owner: desk, duty: Thu phí | Charge, task: charge, within: 1 hour,
+     moves: {finished: {by: program, to: examine}, late: {after: expiry, to: examine}}}
+`).Replace(extract)
+
+// loadOnline loads a version of the ward of posts that also runs online.
+func (w *fixture) loadOnline(t *testing.T, ward string) {
+	t.Helper()
+	_, err := w.Operator().Publish(t.Context(), engine.File{Name: "online.yaml", Text: []byte(online)})
+	check(t, err)
+	w.load(t, strings.Replace(ward, "procedures: {", "procedures: {online: {version: 1}, ", 1))
+}
 
 // A service calls every route: for each kind of person, about its own case, about one of another procedure
 // and about another district. It gets through only where it is listed here, so a new route is closed to it
@@ -35,14 +51,13 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
 	w := newFixture(t, stopped)
-	_, err := w.Operator().Publish(t.Context(), engine.File{Name: "online.yaml", Text: []byte(online)})
-	check(t, err)
 	// Mai and Lan also audit and administer, which no service inherits.
-	w.load(t, strings.NewReplacer("roles: [desk]", "roles: [desk, auditor, administrator]", "procedures: {", "procedures: {online: {version: 1}, ").Replace(posts))
+	w.loadOnline(t, strings.ReplaceAll(posts, "roles: [desk]", "roles: [desk, auditor, administrator]"))
 	portal := engine.Service{Name: "portal", Procedures: []string{"online"}, ForOfficers: true, ForApplicants: true}
 	trusted := engine.Service{Name: "trusted", Procedures: []string{"online"}, ForHeads: true}
 	token := w.newService(t, "xa-c", portal)
 	w.newService(t, "xa-c", trusted)
+	w.newService(t, "xa-c", engine.Service{Name: "robot", Procedures: []string{"online"}, Tasks: []string{"search"}})
 	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", w.newService(t, "xa-c", engine.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true}).ID))
 	open := func(who engine.Identity, procedure, unit string) string {
 		paper, err := w.As(who).Receive(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
@@ -56,9 +71,8 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	own := open(engine.Identity{District: "xa-c", Service: &portal, Applicant: "pat"}, "online", "mot-cua")
 	foreign, elsewhere := open(engine.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(engine.Identity{District: "xa-b", Officer: "an"}, "extract", "")
 
-	forApplicants := []string{
-		"procedure-show", "case-list", "case-open", "case-form", "case-show", "case-options", "case-do", "case-values", "case-receipt", "document-send", "document-get",
-	}
+	forTasks := []string{"procedure-show", "case-show", "case-options", "case-do", "case-values", "document-send", "document-get"} // and case-list with its task
+	forApplicants := append([]string{"case-list", "case-open", "case-form", "case-receipt"}, forTasks...)
 	forOfficers := append([]string{
 		"district-list", "district-show", "district-calendar", "procedure-list", "coverage", "case-reassign", "case-due", "mine", "find",
 	}, forApplicants...)
@@ -66,9 +80,10 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 		service, whom string
 		routes        []string
 	}{
-		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers}, {"portal", "applicant:pat", forApplicants},
+		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers}, {"portal", "applicant:pat", forApplicants}, {"robot", "", forTasks},
 		{"portal", "lan", nil}, {"trusted", "oanh", nil}, {"trusted", "phuc", nil}, {"trusted", "an", nil}, {"trusted", "xa-b:an", nil},
-		{"trusted", "applicant:pat", nil}, {"portal", "", nil}, {"revoked", "mai", nil}, {"xa-a/an", "binh", nil},
+		{"trusted", "applicant:pat", nil}, {"portal", "", nil}, {"robot", "mai", nil}, {"robot", "applicant:pat", nil},
+		{"revoked", "mai", nil}, {"xa-a/an", "binh", nil},
 	} {
 		for id, right := range httpapi.RightsOf() {
 			q, isTried := sampleRequests[id]
@@ -103,6 +118,48 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	}
 }
 
+func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
+	w := newFixture(t)
+	w.loadOnline(t, posts)
+	for _, task := range []string{"search", "charge"} {
+		w.newService(t, "xa-c", engine.Service{Name: task, Procedures: []string{"online"}, Tasks: []string{task}})
+	}
+	for _, key := range []string{"prompt", "slow"} {
+		_, err := w.As(engine.Identity{District: "xa-c", Officer: "mai"}).OpenCase(t.Context(), engine.Opening{
+			Procedure: "online", Key: key, Command: engine.Command{Unit: "mot-cua", Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"}},
+		})
+		check(t, err)
+	}
+	get := func(who, path string) response { return w.send(t, who, http.MethodGet, "/api/v1/cases"+path, "") }
+	finish := func(who, key string, headers ...string) response {
+		return w.send(t, who, http.MethodPost, "/api/v1/cases/"+key+"/commands", `{"event": "finished"}`, headers...)
+	}
+	var list view.Cases
+	if get("search", "?task=search").expect(http.StatusOK, &list); len(list.Cases) != 2 {
+		t.Fatalf("its tasks: %+v", list)
+	}
+	get("charge", "?task=search").expect(http.StatusForbidden)
+	get("charge", "/prompt").expect(http.StatusNotFound)
+	finish("charge", "prompt").expect(http.StatusNotFound)
+
+	read := get("search", "/prompt").expect(http.StatusOK)
+	once := []string{"If-Match: " + read.Header().Get("ETag"), "Idempotency-Key: " + list.Cases[0].TaskID}
+	var first, again view.Answer
+	finish("search", "prompt", once...).expect(http.StatusOK, &first)
+	finish("search", "prompt", once...).expect(http.StatusOK, &again)
+	if e := first.Entry; e.Actor != engine.Program || e.Service != "search" || first.Task != "charge" || !again.Replayed {
+		t.Errorf("first %+v, again %+v", first, again)
+	}
+	finish("search", "prompt").expect(http.StatusForbidden) // the next task has a move of the same name
+	if after := get("search", "/prompt").expect(http.StatusOK); !strings.Contains(read.Body.String(), "Minh") || strings.Contains(after.Body.String(), "Minh") {
+		t.Errorf("personal values, during the task: %s\nand after it: %s", read.Body, after.Body)
+	}
+
+	finish("charge", "prompt").expect(http.StatusOK)
+	check(t, w.Advance(t.Context(), monday.Add(90*time.Minute)))
+	finish("search", "slow", `If-Match: "1"`).expect(http.StatusPreconditionFailed)
+}
+
 func TestAnAdministratorIssuesAService(t *testing.T) {
 	w := newFixture(t)
 	chi := w.sessionHeader(t, "xa-a", "chi")
@@ -117,7 +174,7 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	gone := w.newService(t, "xa-a", engine.Service{Name: "vendor", Procedures: []string{"extract"}, ForApplicants: true})
 	w.send(t, "", http.MethodDelete, "/api/v1/tokens/"+gone.ID, "", chi).expect(http.StatusOK)
 	issue("", strings.Replace(portal, "portal", "vendor", 1), chi).expect(http.StatusConflict) // it would get the vendor's applicants
-	for _, faulty := range [][2]string{{"portal", "Our Portal"}, {"extract", "nothing"}, {`"extract"`, ""}, {"true", "false"}} {
+	for _, faulty := range [][2]string{{"portal", "Our Portal"}, {"extract", "nothing"}, {`"extract"`, ""}, {"true", "false"}, {"true", `true, "tasks": ["none"]`}} {
 		issue("", strings.Replace(portal, faulty[0], faulty[1], 1), chi).expect(http.StatusUnprocessableEntity)
 	}
 	var token view.Token

@@ -66,6 +66,7 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 	if _, err := client.Calendar(ctx, ""); err != nil { // the district must exist
 		return err
 	}
+	unknown := slices.Clone(s.Tasks)
 	for _, name := range s.Procedures {
 		p, err := client.Procedure(ctx, name, 0)
 		switch {
@@ -77,6 +78,12 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 			return invalid("thủ tục «"+name+"» thuộc diện bảo mật, nên không dịch vụ nào được tiếp cận",
 				"the procedure «"+name+"» is confidential, so it is closed to all services")
 		}
+		for i := range p.Machine.States {
+			unknown = slices.DeleteFunc(unknown, func(task string) bool { return task != "" && task == p.Machine.States[i].Task })
+		}
+	}
+	if len(unknown) > 0 {
+		return invalid("các thủ tục ấy không có tác vụ «"+unknown[0]+"»", "those procedures have no task «"+unknown[0]+"»")
 	}
 	return nil
 }

@@ -110,8 +110,11 @@ func (d *decider) hasRole(officer, role string) bool {
 // checkRestrictions checks the separation of duties (not_by) for the actor and the
 // person they act for, and that the move is not used up (at_most).
 func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
-	if d.cmd.IsUnwitnessed && len(mv.NotBy) > 0 {
+	if d.cmd.IsUnwitnessed && len(mv.NotBy) > 0 && isOfficer(d.cmd.Actor) {
 		return d.refuse(CodeSeparation, textUnwitnessed)
+	}
+	if d.cmd.Tasks != nil && d.cmd.Actor == Program && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
+		return d.refuse(CodeNotYours, textOtherTask)
 	}
 	for _, a := range d.c.fold.actions {
 		mine := a.person == d.cmd.Actor || whom != "" && a.person == whom
@@ -177,9 +180,6 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	}
 	return require(d.mayNote, textMayNotNote)
 }
-
-var textUnwitnessed = text("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
-	"this move needs a second person, who must sign in themselves; this service may not make it for them")
 
 var byHolder = []string{procedure.ByHolder}
 

@@ -49,6 +49,8 @@ type Command struct {
 	// IsUnwitnessed says that the sender could have named any actor, and is not trusted to name a
 	// second person. Moves with not_by are then refused.
 	IsUnwitnessed bool
+	// Tasks, unless it is nil, are the only ones in which the sender may move as the Program.
+	Tasks []string
 
 	Event string
 	// Actor is an officer's id, Applicant, Parent, Program, or Engine for deliveries.

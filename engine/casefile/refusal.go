@@ -102,7 +102,8 @@ func (d *decider) refuseWithNames(code Code, reason reasonFunc, names ...string)
 // listAllowed adds to a refusal what the actor may do instead. The actor Engine means
 // anybody.
 func (d *decider) listAllowed(r *Refusal, now time.Time) {
-	options := optionsFor(d.m, d.org, d.c, Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed}, now)
+	sender := Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed, Tasks: d.cmd.Tasks}
+	options := optionsFor(d.m, d.org, d.c, sender, now)
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
 	}

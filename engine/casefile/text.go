@@ -68,9 +68,12 @@ var (
 	textVoided         = text("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
 	textNothingEntered = text("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or paper to correct")
 	textNameWhat       = text("nêu nội dung hoặc giấy tờ đúng", "give the right value or paper")
-	textWaitShrinks    = text("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
-	textVoidTooLate    = text("hồ sơ đã có kết quả hoặc đã kết thúc nên không hủy được", "the case has a result or has ended, so it cannot be voided")
-	textVoidChild      = text("không hủy riêng hồ sơ thành phần; hủy hồ sơ mẹ nếu cần", "a child case cannot be voided by itself; void its parent if needed")
+	textUnwitnessed    = text("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
+		"this move needs a second person, who must sign in themselves; this service may not make it for them")
+	textOtherTask   = text("tác vụ của bước này không giao cho dịch vụ này", "the task of this step is not one of this service's")
+	textWaitShrinks = text("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
+	textVoidTooLate = text("hồ sơ đã có kết quả hoặc đã kết thúc nên không hủy được", "the case has a result or has ended, so it cannot be voided")
+	textVoidChild   = text("không hủy riêng hồ sơ thành phần; hủy hồ sơ mẹ nếu cần", "a child case cannot be voided by itself; void its parent if needed")
 )
 
 func textNotConfirmer(heads []string) reasonFunc {
