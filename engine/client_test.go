@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -395,6 +396,10 @@ func (p *probed) questions() []question {
 		{"LoadDistrict", changing, load(p.file, engine.LoadOptions{})},
 		{"LoadDistrict, a dry run", changing, load(replaced(p.file, "calendar: vietnam", "calendar: weekdays"), engine.LoadOptions{DryRun: true})},
 		{"DistrictFile", 0, func(ctx ctx, c client, _ string) (any, error) { return c.DistrictFile(ctx) }},
+		{"SetStaff", changing, func(ctx ctx, c client, _ string) (any, error) {
+			f := source.District("", []byte(p.file)).File
+			return c.SetStaff(ctx, engine.Staff{Units: f.Units, Roles: f.Roles, Leave: f.Leave})
+		}},
 		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.CancelPlan(ctx, "2026-04-01") }},
 		{"LoadDistrict, for a date", changing, load(p.file, engine.LoadOptions{On: april})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},

@@ -74,7 +74,7 @@ const (
 	Extend = "extend"
 )
 
-// Channel is the entry point through which a command came.
+// Channel is the entry point through which a command came. It is a string, one of the constants below.
 type Channel = casefile.Channel
 
 // The values of Identity.Channel.

@@ -2,9 +2,8 @@
 // them and fires their deadlines. For any case, at any moment, it reports who holds it,
 // what they owe, and by when.
 //
-//	eng, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
-//	_, err = eng.Operator().LoadDistrict(ctx, ward, engine.LoadOptions{}) // units, officers, procedures
-//	go eng.Run(ctx)                                                       // timers, child cases, summaries
+//	eng, err := engine.Open(ctx, engine.Config{Store: s, Files: files}) // procedures, calendars, districts
+//	go eng.Run(ctx)                                                     // timers, child cases, handlers
 //
 //	diep := eng.As(engine.Identity{District: "ward", Officer: "diep"})
 //	opened, err := diep.OpenCase(ctx, engine.Opening{…})    // durable when it returns
@@ -40,7 +39,7 @@
 //   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
 //   - Districts: [Client.District], [Client.Districts], [Client.DistrictHistory], [Client.Calendar],
 //     [Client.ForgetOfficer], [Client.Watch]. To change one, edit its [Client.DistrictFile] and call
-//     [Client.LoadDistrict]; [Client.CancelPlan] drops what waits for a date.
+//     [Client.LoadDistrict], or [Client.SetStaff]; [Client.CancelPlan] drops what waits for a date.
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Adopt], [Client.Coverage].
 //   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe.

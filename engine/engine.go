@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"io"
+	"io/fs"
 	"log/slog"
 	"math"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -54,15 +56,24 @@ type caches struct {
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
-// only while [Engine.Run] runs or when [Engine.Settle] is called. It writes nothing, unless the store
-// has gone back in time; see [Engine.BeginEpoch].
+// only while [Engine.Run] runs or when [Engine.Settle] is called. It writes nothing but what
+// Config.Files and Config.Definitions add, unless the store has gone back in time; see [Engine.BeginEpoch].
+// A faulty file gives an ErrInvalid that carries its faults, as a *source.Error.
 func Open(ctx context.Context, config Config) (*Engine, error) {
+	own, err := readOwnFiles(&config)
+	if err != nil {
+		return nil, err
+	}
+	own.offer(&config)
 	e, err := openUnguarded(ctx, config)
 	if err != nil {
 		return nil, err
 	}
 	if err := e.node.Guard(ctx, e.guard()); err != nil {
 		return nil, wrap(err)
+	}
+	if err := e.loadOwnFiles(ctx, own); err != nil {
+		return nil, err
 	}
 	return e, nil
 }
@@ -269,6 +280,18 @@ const (
 type Config struct {
 	// Store holds all data. The engine does not close it.
 	Store store.Store
+	// Files are the program's own procedures, calendars, indicator frameworks and districts: every file
+	// that ends in .yaml or .yml, in any folder. Open publishes the procedures, and refuses one that was
+	// changed without a new version.
+	//
+	// It loads a district's file only if the store lacks the district, or if the file's key revision
+	// (by default 1) is higher than any that the district has had. So an older replica undoes nothing. To
+	// have an edit of the file or its calendar take effect, raise the revision; until then Open warns
+	// through Log, or through slog's default logger. A file that lists no officer leaves the staff to
+	// [Client.SetStaff]: officers, heads and leave stay as they are, and so do the units that it does not name.
+	Files fs.FS
+	// Definitions are procedures as Go values, which are published like those of Files.
+	Definitions []*procedure.Definition
 	// Papers stores uploaded papers. If it is nil, only the commitments to them are kept,
 	// which suits simulations.
 	Papers store.Papers
@@ -363,6 +386,9 @@ func (c Config) withDefaults() Config {
 func (c Config) validate() error {
 	if c.Store == nil {
 		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").withHint("đặt Config.Store", "set Config.Store")
+	}
+	if c.Language != i18n.VI && c.Language != i18n.EN {
+		return newError(ErrInvalid, "không có ngôn ngữ «"+string(c.Language)+"»", "no language «"+string(c.Language)+"»").withHint("chọn vi hoặc en", "choose vi or en")
 	}
 	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
 		return newError(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")

@@ -299,7 +299,7 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
 	s := &summaryStream{more: true, loaded: loaded, matches: l.q.matchesSummary, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: l.q.Procedure, State: l.q.State, Outcome: l.q.Outcome, Unit: l.q.Unit, Officer: l.q.Officer,
-		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.search,
+		Due: store.Span(l.q.Due), Opened: store.Span(l.q.Opened), Changed: store.Span(l.q.Changed), Search: l.search,
 		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {

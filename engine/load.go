@@ -69,6 +69,9 @@ type LoadOptions struct {
 	By string
 	// Alongside are districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
+
+	amend      func(*source.DistrictFile) // see loadOptions
+	keepsRules bool
 }
 
 // LoadDistrict records the differences between a district file and the district's register. The
@@ -85,6 +88,8 @@ type LoadOptions struct {
 // district by [Client.Within] loads only that district's file. No file may take the administration
 // of its district from its own author.
 //
+// A file with a lower revision than the district has had is an ErrConflict.
+//
 // A change takes effect no earlier than it is recorded, and reaches each open case that it
 // concerns as one entry. If that is interrupted, Run or Settle completes it.
 func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.LoadResult, error) {
@@ -99,7 +104,7 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 		f.Beside = onlyCalendars(f.Beside)
 	}
 	var l loaded
-	switch opts := (loadOptions{by: o.By, on: o.On, dryRun: o.DryRun, position: o.Position}); {
+	switch opts := (loadOptions{by: o.By, on: o.On, dryRun: o.DryRun, position: o.Position, amend: o.amend, keepsRules: o.keepsRules}); {
 	case o.On != 0:
 		l, err = q.planFile(ctx, opts, &f)
 	case o.DryRun:
@@ -246,6 +251,10 @@ type loadOptions struct {
 	// dryRun and position are those of [LoadOptions].
 	dryRun   bool
 	position int64
+	// amend, if set, changes the file before it is checked against the store.
+	amend func(*source.DistrictFile)
+	// keepsRules keeps the calendar and the indicators in force, even if this engine has other editions.
+	keepsRules bool
 	// instead, if set, is called for a valid file, which is then not recorded.
 	instead func(l *loaded, by string) error
 }
@@ -254,6 +263,9 @@ type loadOptions struct {
 // of the district and of those that it continues.
 func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, local node.Lookup) (loaded, error) {
 	parsed := source.District(name, file)
+	if opts.amend != nil {
+		opts.amend(&parsed)
+	}
 	f := parsed.File
 	orgs := &organisations{engine: e, ctx: ctx}
 	orgs.updateBindings(f)
@@ -305,11 +317,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	}
 	adopted, overruledCalendar := e.adoptedCalendar(parsed, local)
 	faults = append(faults, overruledCalendar...)
-	cal, kept, err := e.loadCalendar(ctx, f, local, adopted)
-	if err != nil {
-		return loaded{}, err
-	}
-	framework, err := e.loadIndicators(f, cal)
+	cal, kept, framework, err := e.loadRules(ctx, f, local, adopted, opts.keepsRules)
 	if err != nil {
 		return loaded{}, err
 	}
@@ -472,6 +480,21 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) 
 	return node.File{}, nil
 }
 
+// loadRules returns the calendar and the indicators of a district file. If it keeps them, they are the
+// calendar in force and nil.
+func (e *Engine) loadRules(
+	ctx context.Context, f *organisation.File, local node.Lookup, adopted *calendar.Data, keeps bool,
+) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
+	if state := e.node.Districts.Cached(f.District); keeps && state != nil {
+		kept, err = e.overlayOf(ctx, state)
+		return state.LatestCalendar(), kept, nil, err
+	}
+	if cal, kept, err = e.loadCalendar(ctx, f, local, adopted); err == nil {
+		framework, err = e.loadIndicators(f, cal)
+	}
+	return cal, kept, framework, err
+}
+
 // loadCalendar returns the calendar of a district file, and what it is made of. The base is the adopted
 // one, which may be nil; else the one beside the file; else one of that name that was beside an earlier
 // file; else that of Config.Calendars.
@@ -537,6 +560,9 @@ func (e *Engine) recordFile(
 	return e.appendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
 		if err := checkPosition(position, s.Changed, s.Position); err != nil {
 			return nil, err
+		}
+		if f.Revision != 0 && f.Revision < s.Revision {
+			return nil, errOlderFile(f.Revision, s.Revision)
 		}
 		return s.RecordsForFile(f, cal, framework, by, now)
 	})

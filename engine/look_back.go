@@ -7,7 +7,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -89,7 +88,7 @@ func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to 
 		return err
 	}
 	cal := state.LatestCalendar()
-	l := lister{call: c, q: &Query{Own: true, Procedure: procedure, Opened: store.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}}
+	l := lister{call: c, q: &Query{Own: true, Procedure: procedure, Opened: Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}}
 	listErr := l.list(ctx, ward, func(item listItem) bool {
 		d := item.own
 		if d.File.Voided {

@@ -65,7 +65,10 @@ type Query struct {
 }
 
 // Span is a time interval that includes From and excludes Until. A zero bound is open.
-type Span = store.Span
+type Span struct{ From, Until time.Time }
+
+// Contains reports whether t is within the span. Only the zero Span contains the zero time.
+func (s Span) Contains(t time.Time) bool { return store.Span(s).Contains(t) }
 
 // Order is a sort order of cases. The prefix "-" reverses it.
 type Order string

@@ -26,6 +26,7 @@ var notServed = map[string]string{
 	"Overview":     "it is the picture on one page; a program has /reports and /coverage",
 	"Prove":        "a proof rests on a witness's seal, which a server does not have",
 	"Resolve":      "it guesses what people mean, and a program says it",
+	"SetStaff":     "a program sends the district's file",
 	"Slip":         "slips are printed from pages and from the command line",
 	"Trial":        "whoever drafts a procedure does so on pages, which keep the draft",
 }

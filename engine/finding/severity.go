@@ -2,7 +2,7 @@ package finding
 
 import "github.com/motcua/motcua/engine/internal/indicator"
 
-// Severity says how serious a finding is.
+// Severity says how serious a finding is. It is a string: "serious", "warning", "note" or "praise".
 type Severity = indicator.Severity
 
 // The severities, the gravest first.

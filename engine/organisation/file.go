@@ -16,6 +16,9 @@ import (
 // matters only where noted.
 type File struct {
 	District string
+	// Revision counts the editions of the file from 1, or is 0. A register remembers the highest, so
+	// that an older file cannot undo a newer one. It is not a fact of the organisation.
+	Revision int
 	// Continues names the districts that this one replaces after a merger, split or
 	// renaming. Their open cases stay in their own logs but belong to this district.
 	Continues []string
@@ -56,6 +59,7 @@ func (f *File) HasOfficer(officer string) bool {
 // units, people, bindings and leave. before is that district's current view.
 func (f *File) ForContinued(district string, before *View) *File {
 	g := *f
+	g.Revision = 0
 	g.District, g.ContinuedBy, g.Continues = district, f.District, before.Continues()
 	return &g
 }

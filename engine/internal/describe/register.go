@@ -150,6 +150,8 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			}
 			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, whom, view.FormatTime(c.Until, r.zone))
 		})
+	case register.RevisionKind:
+		return r.Say("tệp của địa phương, lần sửa đổi ", "the district's file, revision ") + ch.Body, nil
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
 			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),

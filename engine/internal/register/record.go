@@ -9,11 +9,14 @@ import (
 )
 
 // The kinds of records that put a calendar or an indicator framework in force. Every
-// other kind but GapKind, EpochKind, NamesKind and those of [Evidence] is an organisation.Kind.
+// other kind but RevisionKind, GapKind, EpochKind, NamesKind and those of [Evidence] is an organisation.Kind.
 const (
 	CalendarKind  = "calendar"   // the calendar in force
 	FrameworkKind = "indicators" // the set of indicators in force
 )
+
+// RevisionKind is the kind of a record whose body is the revision of the district's file, which only rises.
+const RevisionKind = "revision"
 
 // GapKind is the kind of a record that somebody confirmed a [Gap]. It puts nothing in force.
 const GapKind = "clock"
@@ -36,7 +39,7 @@ type Record struct {
 	At       time.Time
 	// By is the officer who made the change, or CommandLine.
 	By string
-	// Kind is CalendarKind, FrameworkKind, GapKind, EpochKind, NamesKind or an organisation.Kind.
+	// Kind is CalendarKind, FrameworkKind, RevisionKind, GapKind, EpochKind, NamesKind or an organisation.Kind.
 	Kind string
 	// Key is the fact's key, the version of a calendar or framework, the end of a gap, or an epoch's id.
 	Key string

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -30,6 +31,8 @@ type State struct {
 	// No later one concerns a case.
 	Changed   int64
 	ChangedAt time.Time
+	// Revision is the highest that a file of the district has had, or 0.
+	Revision int
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
 	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
@@ -109,6 +112,10 @@ func (s *State) fold(records []Record) error {
 				reason = s.addEpoch(r)
 			case ListKind, ListErasureKind, TokenKind, InvitationKind:
 				reason = s.addEvidence(r)
+			case RevisionKind:
+				if err := json.Unmarshal([]byte(r.Body), &s.Revision); err != nil {
+					reason = journal.Unreadable(err)
+				}
 			case GapKind:
 				if err := json.Unmarshal([]byte(r.Body), new(Gap)); err != nil {
 					reason = journal.Unreadable(err)
@@ -325,6 +332,9 @@ func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, fra
 		}
 	}
 	changes := s.calendarChange(cal)
+	if f.Revision > s.Revision {
+		changes = append(changes, Record{Kind: RevisionKind, Body: strconv.Itoa(f.Revision)})
+	}
 	if old := s.LatestFramework(); framework != nil && (old == nil || old.Version() != framework.Version()) {
 		changes = append(changes, Record{Kind: FrameworkKind, Key: framework.Version(), Body: framework.JSON()})
 	}

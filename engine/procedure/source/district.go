@@ -17,6 +17,9 @@ type DistrictFile struct {
 	// File holds what could be read and is never nil. It must not be used if any fault
 	// is an error.
 	*organisation.File
+	// AllowsVacancies makes Check only warn of a role that nobody has, even if it is new.
+	AllowsVacancies bool
+
 	reader *reader
 }
 
@@ -25,7 +28,7 @@ type DistrictFile struct {
 func District(file string, b []byte) DistrictFile {
 	f := &organisation.File{}
 	r, parsed := decodeFile(file, b, districtKeys(f))
-	d := DistrictFile{f, r}
+	d := DistrictFile{File: f, reader: r}
 	if !parsed {
 		return d
 	}
@@ -59,6 +62,7 @@ func districtKeys(f *organisation.File) mapping {
 	return mapping{
 		required("language", language),
 		required("district", id(&f.District)),
+		key("revision", positiveInt(&f.Revision)),
 		key("title", text(&f.Title)),
 		key("continues", words(&f.Continues)),
 		key("code", word(&f.Code)),

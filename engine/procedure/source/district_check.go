@@ -38,6 +38,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		inForce = func(string) (*organisation.View, map[string]organisation.Person) { return nil, nil }
 	}
 	c := &districtCheck{reader: r, file: f, others: others, roles: map[string]bool{organisation.Auditor: true, organisation.Administrator: true, organisation.ListKeeper: true}}
+	c.allowsVacancies = d.AllowsVacancies
 	if c.current, _ = inForce(f.District); c.current == nil {
 		c.current = new(organisation.View)
 	}
@@ -106,6 +107,7 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 type districtCheck struct {
 	*reader
 	file            *organisation.File
+	allowsVacancies bool
 	current         *organisation.View // the district as it is in force; empty for a new one
 	roles           map[string]bool    // of all its procedures
 	rolesIncomplete bool               // a procedure was not found, so roles may be missing

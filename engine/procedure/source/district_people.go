@@ -22,7 +22,7 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 		}
 		inForce := c.current.Version(p.Name) == p.Version && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
 		for _, u := range vacant {
-			c.reportVacant(at, role.Name, u, inForce)
+			c.reportVacant(at, role.Name, u, inForce || c.allowsVacancies)
 		}
 	}
 	c.checkSeparation(p, m)

@@ -1,0 +1,238 @@
+package engine
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// ownFiles are the files of Config.Files and Config.Definitions, by kind.
+type ownFiles struct {
+	procedures, districts []File
+	calendars             map[string]File
+	frameworks            map[string]*finding.Framework
+	// log gets their warnings. Whoever has set no log must still hear why an edit has no effect.
+	log *slog.Logger
+}
+
+// readOwnFiles reads the files of a configuration. Faults of procedures and districts show later.
+func readOwnFiles(config *Config) (*ownFiles, error) {
+	own := &ownFiles{calendars: map[string]File{}, frameworks: map[string]*finding.Framework{}, log: cmp.Or(config.Log, slog.Default())}
+	for i, d := range config.Definitions {
+		name := "Definitions[" + strconv.Itoa(i) + "]"
+		if d == nil {
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.Textf("%s là nil", "%s is nil", name)}
+		}
+		own.procedures = append(own.procedures, File{Name: name, Text: source.Format(d)})
+	}
+	if config.Files == nil {
+		return own, nil
+	}
+	found := 0
+	err := fs.WalkDir(config.Files, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch ext := path.Ext(name); {
+		case err != nil:
+			return err
+		case entry.IsDir() && name != "." && entry.Name()[0] == '.':
+			return fs.SkipDir
+		case entry.IsDir() || ext != ".yaml" && ext != ".yml":
+			return nil
+		}
+		found++
+		text, err := fs.ReadFile(config.Files, name)
+		if err != nil {
+			return err
+		}
+		return own.add(File{Name: name, Text: text})
+	})
+	if err != nil {
+		return nil, invalid(err)
+	}
+	if found == 0 {
+		return nil, newError(ErrInvalid, "Config.Files không có tệp .yaml nào", "Config.Files has no .yaml file")
+	}
+	return own, nil
+}
+
+func (own *ownFiles) add(f File) error {
+	switch source.KindOf(f.Text) {
+	case source.KindProcedure:
+		own.procedures = append(own.procedures, f)
+	case source.KindDistrict:
+		own.districts = append(own.districts, f)
+	case source.KindCalendar:
+		cal, err := source.Calendar(f.Name, f.Text)
+		if err != nil {
+			return err
+		}
+		if other, exists := own.calendars[cal.Data().Name]; exists {
+			return errDeclaredTwice(cal.Data().Name, other.Name, f.Name)
+		}
+		own.calendars[cal.Data().Name] = f
+	case source.KindFramework:
+		framework, err := ReadFramework(f.Name, f.Text)
+		if err != nil {
+			return err
+		}
+		own.frameworks[framework.Data().Name] = framework
+	}
+	return nil
+}
+
+func errDeclaredTwice(name, first, second string) error {
+	return i18n.NewError("«%s» có trong cả %s và %s; giữ một", "«%s» is declared in both %s and %s; keep one", name, first, second)
+}
+
+// offer makes a configuration find the calendars and frameworks among the files before any other.
+func (own *ownFiles) offer(config *Config) {
+	config.Files, config.Definitions = nil, nil // an engine that is derived from this one loads nothing
+	calendars, indicators := config.Calendars, config.Indicators
+	if len(own.calendars) > 0 {
+		config.Calendars = func(name string) (*calendar.Calendar, error) {
+			if f, ok := own.calendars[name]; ok {
+				return source.Calendar(f.Name, f.Text)
+			}
+			if calendars == nil {
+				return nil, i18n.NewError("không có lịch «%s» trong các tệp", "there is no calendar «%s» among the files", name)
+			}
+			return calendars(name)
+		}
+	}
+	if len(own.frameworks) > 0 {
+		config.Indicators = func(name string) (*finding.Framework, error) {
+			if framework, ok := own.frameworks[name]; ok {
+				return framework, nil
+			}
+			if indicators == nil {
+				return Framework(name)
+			}
+			return indicators(name)
+		}
+	}
+}
+
+// loadOwnFiles publishes the procedures among the files, and loads the districts that need it.
+func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
+	if len(own.procedures) > 0 {
+		if _, err := e.publish(ctx, own.procedures); err != nil {
+			return err
+		}
+	}
+	var first, merged []ownDistrict // a district is loaded after those that it continues
+	files := map[string]string{}
+	for _, f := range own.districts {
+		d := ownDistrict{f, source.District(f.Name, f.Text)}
+		if err := d.parsed.Faults().Err(); err != nil {
+			return invalid(err)
+		}
+		if other, exists := files[d.parsed.District]; exists {
+			return invalid(errDeclaredTwice(d.parsed.District, other, f.Name))
+		}
+		if files[d.parsed.District] = f.Name; len(d.parsed.Continues) == 0 {
+			first = append(first, d)
+		} else {
+			merged = append(merged, d)
+		}
+	}
+	for _, d := range slices.Concat(first, merged) {
+		d.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
+		if err := retryConflicts(func() error { return e.loadOwnDistrict(ctx, d, sortedKeys(files), own.log) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ownDistrict is a district file of Config.Files.
+type ownDistrict struct {
+	File
+	parsed source.DistrictFile
+}
+
+// revisionKind is the kind of the notes that have the digest of each revision of a district's file that
+// an engine was opened with. Until the file has been loaded to the end, the digest is followed by "?".
+const revisionKind = "revision"
+
+// loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if
+// an earlier attempt was interrupted.
+func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside []string, log *slog.Logger) error {
+	district, revision := d.parsed.District, max(d.parsed.Revision, 1)
+	base, _ := d.Beside(d.parsed.Calendar)
+	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(d.Text, base), []byte("\r\n"), []byte("\n")))
+	digest, name := hex.EncodeToString(sum[:]), strconv.Itoa(revision)
+	state, err := e.node.Districts.Refresh(ctx, district)
+	isNew := errors.Is(err, node.ErrNoDistrict)
+	if err != nil && !isNew {
+		return wrap(err)
+	}
+	noted, err := e.store.Note(ctx, revisionKind, district, name)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return wrap(err)
+	}
+	switch {
+	case isNew || revision > max(state.Revision, 1):
+	case revision < state.Revision || string(noted) == digest:
+		return nil
+	case string(noted) != digest+"?" || revision != state.Revision:
+		log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+
+			strconv.Itoa(revision+1)+"»", "file", d.Name)
+		return nil
+	}
+	note := func(value string) error {
+		return wrap(e.store.PutNotes(ctx, district, []store.Note{{Kind: revisionKind, Name: name, Value: []byte(value)}}))
+	}
+	options, err := e.ownOptions(ctx, d.parsed, isNew)
+	if options.Alongside = alongside; err == nil {
+		err = note(digest + "?")
+	}
+	if err != nil {
+		return err
+	}
+	result, err := e.Operator().In(i18n.EN).LoadDistrict(ctx, d.File, options)
+	if err != nil {
+		return err
+	}
+	if len(d.parsed.People()) > 0 { // otherwise SetStaff will return them
+		for _, warning := range result.Districts[0].Warnings {
+			log.WarnContext(ctx, warning)
+		}
+	}
+	return note(digest)
+}
+
+func errOlderFile(revision, inForce int) error {
+	t := i18n.Textf("tệp là lần sửa đổi %d, mà địa phương đã có lần sửa đổi %d", "the file is revision %d, but the district has had revision %d", revision, inForce)
+	return newError(ErrConflict, t.VI, t.EN).withHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
+}
+
+// ownOptions returns how a district file of Config.Files is loaded. One that lists no officer leaves
+// the staff to [Client.SetStaff].
+func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o LoadOptions, err error) {
+	hasStaff, current := len(d.People()) > 0, new(organisation.File)
+	if !hasStaff && !isNew {
+		current, o.Position, err = e.currentFile(ctx, d.District)
+	}
+	o.amend = func(f *source.DistrictFile) {
+		if f.Revision = max(f.Revision, 1); !hasStaff {
+			f.AllowsVacancies = true
+			keepStaff(f.File, current)
+		}
+	}
+	return o, err
+}

@@ -1,0 +1,256 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/fstest"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
+)
+
+const (
+	ownLicence = `
+language: 1
+procedure: licence
+version: 1
+title: Licence
+legal: {basis: [An act]}
+roles: {clerk: Clerk}
+open: {title: Receive, by: clerk, to: check}
+states:
+  check: {owner: clerk, duty: Check, within: 2 working days, moves: {grant: {title: Grant, to: granted}}}
+  granted: {title: Granted, outcome: done}
+`
+	ownCalendar = `
+language: 1
+calendar: plain
+edition: "1"
+title: Weekdays
+offset: "+00:00"
+from: "2026-01-01"
+to: "2026-12-31"
+sessions: [{days: mon-fri, hours: ["09:00-17:00"]}]
+source: [Office hours]
+`
+	ownOfficers = ", head: alice, officers: {alice: [clerk]}"
+	ownBorough  = `
+language: 1
+district: borough
+calendar: plain
+units:
+  desk: {title: Desk` + ownOfficers + `}
+roles: {clerk: [desk]}
+procedures: {licence: {version: 1}}
+`
+)
+
+// release returns the files of a program whose procedure and district file have had n versions.
+func release(n int, borough string) fstest.MapFS {
+	versions := strings.NewReplacer("version: 1", "version: "+strconv.Itoa(n))
+	if borough = versions.Replace(borough); n > 1 {
+		borough += "revision: " + strconv.Itoa(n)
+	}
+	return fstest.MapFS{
+		"rules/licence.yaml": {Data: []byte(versions.Replace(ownLicence))}, "plain.yml": {Data: []byte(ownCalendar)},
+		"borough.yaml": {Data: []byte(borough)}, "README.md": {Data: []byte("# no YAML")},
+	}
+}
+
+// start opens an engine with files, and returns it with what it has logged.
+func start(t *testing.T, s store.Store, files fstest.MapFS) (*city, string) {
+	t.Helper()
+	var logged strings.Builder
+	c := openCity(t, engine.Config{Store: s, Files: files, Language: "en", Log: slog.New(slog.NewTextHandler(&logged, nil))})
+	c.Client = c.Operator()
+	return c, logged.String()
+}
+
+func (c *city) districtFile() (f *organisation.File, position int64) {
+	c.t.Helper()
+	doc, err := c.DistrictFile(c.t.Context())
+	must(c.t, err)
+	return source.District("", []byte(doc.File)).File, doc.Position
+}
+
+func TestAnOlderReplicaUndoesNothing(t *testing.T) {
+	for _, order := range [][]int{{1, 2, 1, 2}, {2, 1}, {1, 3, 2, 1}} {
+		s, newest := memory.New(memory.Config{Virtual: true}), 0
+		for _, n := range order {
+			c, logged := start(t, s, release(n, ownBorough))
+			newest = max(newest, n)
+			if f, _ := c.districtFile(); f.Procedures[0].Version != newest || strings.Contains(logged, "WARN") {
+				t.Errorf("%v: release %d runs %+v, and logs %s", order, n, f.Procedures, logged)
+			}
+			c.checkAudit()
+		}
+	}
+}
+
+func TestReplicasThatStartTogetherEndWithTheNewestFile(t *testing.T) {
+	for range 10 {
+		s := memory.New(memory.Config{Virtual: true})
+		var replicas sync.WaitGroup
+		for _, n := range []int{3, 1, 2, 3} {
+			replicas.Go(func() {
+				if _, err := engine.Open(t.Context(), engine.Config{Store: s, Files: release(n, ownBorough)}); err != nil {
+					t.Errorf("release %d: %v", n, err)
+				}
+			})
+		}
+		replicas.Wait()
+		c, _ := start(t, s, release(1, ownBorough))
+		if f, _ := c.districtFile(); f.Procedures[0].Version != 3 {
+			t.Fatalf("it runs %+v", f.Procedures)
+		}
+	}
+}
+
+func TestAnEditWaitsForItsRevision(t *testing.T) {
+	s, edited := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, "title: Desk", "title: Counter", 1)
+	start(t, s, release(1, ownBorough))
+	c, logged := start(t, s, release(1, edited))
+	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Desk" || !strings.Contains(logged, "«revision: 2»") {
+		t.Errorf("without a revision: %+v, %s", f.Units, logged)
+	}
+	c, _ = start(t, s, release(1, edited+"revision: 2"))
+	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Counter" {
+		t.Errorf("with one: %+v", f.Units)
+	}
+	older := engine.File{Name: "old.yaml", Text: []byte(ownBorough + "revision: 1")}
+	if _, err := c.LoadDistrict(t.Context(), older, engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("an older file, loaded by hand: %v", err)
+	}
+	older.Text = []byte(ownBorough) // as an administrator's change
+	_, err := c.LoadDistrict(t.Context(), older, engine.LoadOptions{})
+	must(t, err)
+	c, _ = start(t, s, release(1, edited+"revision: 2"))
+	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Desk" {
+		t.Errorf("a restart undid a later change: %+v", f.Units)
+	}
+}
+
+// nameless is a store that fails to keep names.
+type nameless struct{ store.Store }
+
+func (s nameless) PutNotes(ctx context.Context, district string, notes []store.Note) error {
+	if notes[0].Kind == "name" {
+		return store.ErrUnavailable
+	}
+	return s.Store.PutNotes(ctx, district, notes)
+}
+
+func TestAnInterruptedStartIsCompleted(t *testing.T) {
+	s := memory.New(memory.Config{Virtual: true})
+	files := release(1, strings.Replace(ownBorough, "[clerk]}", "{name: Alice, roles: [clerk]}}", 1))
+	if _, err := engine.Open(t.Context(), engine.Config{Store: nameless{s}, Files: files}); !errors.Is(err, engine.ErrUnavailable) {
+		t.Fatalf("got %v", err)
+	}
+	c, _ := start(t, s, files)
+	if f, _ := c.districtFile(); f.People()["alice"].Name != "Alice" {
+		t.Errorf("%+v", f.Units)
+	}
+	c.checkAudit()
+}
+
+func TestFaultyFilesStopTheStart(t *testing.T) {
+	s := memory.New(memory.Config{Virtual: true})
+	start(t, s, release(1, ownBorough))
+	for _, x := range []struct{ file, text, want string }{
+		{"rules/licence.yaml", strings.Replace(ownLicence, "2 working", "3 working", 1), "C40"},
+		{"rules/licence.yaml", strings.Replace(ownLicence, "to: granted", "to: grnted", 1), "rules/licence.yaml:10:"},
+		{"plain.yml", strings.Replace(ownCalendar, "mon-fri", "weekdays", 1), "plain.yml:9:"},
+		{"borough.yaml", strings.Replace(ownBorough, "plain", "plane", 1) + "revision: 2", "no calendar «plane»"},
+		{"copy.yaml", ownBorough, "both borough.yaml and copy.yaml"},
+	} {
+		files := release(1, ownBorough)
+		files[x.file] = &fstest.MapFile{Data: []byte(x.text)}
+		if _, err := engine.Open(t.Context(), engine.Config{Store: s, Files: files}); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), x.want) {
+			t.Errorf("want %s: %v", x.want, err)
+		}
+	}
+}
+
+func TestAProcedureMayBeAGoValue(t *testing.T) {
+	files, d := release(1, ownBorough), source.Read([]byte(ownLicence)).Definition
+	delete(files, "rules/licence.yaml")
+	config := engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: files, Definitions: []*procedure.Definition{d}}
+	c := openCity(t, config)
+	_, err := c.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{Actor: "alice", At: monday}})
+	must(t, err)
+	d.State("check").Owner, d.Open = "", nil
+	if _, err := engine.Open(t.Context(), config); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "states.check") {
+		t.Errorf("without an owner: %v", err)
+	}
+}
+
+func desk(ids ...string) engine.Staff {
+	u := organisation.Unit{ID: "desk"}
+	for _, id := range ids {
+		u.Officers = append(u.Officers, organisation.Officer{ID: id, Roles: []string{"clerk"}, Person: organisation.Person{Name: "A: b, {c}"}})
+	}
+	return engine.Staff{Units: []organisation.Unit{u}}
+}
+
+func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
+	const alice, bob = "Alice.Smith@council.gov.uk", "007"
+	s, unstaffed := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, ownOfficers, "", 1)
+	c, _ := start(t, s, release(1, unstaffed))
+	must(t, c.Advance(t.Context(), monday))
+	staff := desk(alice, bob)
+	staff.Units[0].Head, staff.Units = bob, append(staff.Units, organisation.Unit{ID: "archive"})
+	for _, isChange := range []bool{true, false} {
+		if doc, err := c.SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 != isChange {
+			t.Fatalf("%+v, %v", doc, err)
+		}
+	}
+	c, _ = start(t, s, release(2, unstaffed))
+	if doc, err := c.SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 {
+		t.Fatalf("the revision changed the staff: %+v, %v", doc, err)
+	}
+	as := c.As(engine.Identity{District: "borough", Officer: alice})
+	_, err := as.OpenCase(t.Context(), engine.Opening{Procedure: "licence", Key: "L-1"})
+	must(t, err)
+	_, err = as.Do(t.Context(), "L-1", engine.Command{Event: engine.Claim})
+	must(t, err)
+
+	staff.Units[0] = desk().Units[0]
+	doc, err := c.SetStaff(t.Context(), staff)
+	if must(t, err); len(doc.Districts[0].Warnings) != 1 || len(doc.Districts[0].Reorganised) != 1 {
+		t.Errorf("everybody has left: %+v", doc)
+	}
+	if v, err := c.Case(t.Context(), "L-1"); err != nil || v.Version != 2 || v.Holder.UnitTitle != "Desk" || !v.Holder.Vacant {
+		t.Errorf("%+v, %v", v.Holder, err)
+	}
+	if _, err := as.Do(t.Context(), "L-1", engine.Command{Event: "grant"}); err == nil {
+		t.Error("she still has her rights")
+	}
+	for _, id := range []string{"", "a b", "a:b", "applicant", "e\u0301"} {
+		if _, err := c.SetStaff(t.Context(), desk(id)); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%q: %v", id, err)
+		}
+	}
+	c.checkAudit()
+}
+
+func TestSetStaffKeepsACalendarThatItsEngineDoesNotKnow(t *testing.T) {
+	c := virtualCity(t)
+	f, position := c.districtFile()
+	older := openCity(t, engine.Config{Store: c.store, Calendars: func(string) (*calendar.Calendar, error) { return procedures.Calendar("england") }})
+	_, err := older.SetStaff(t.Context(), engine.Staff{Units: f.Units})
+	must(t, err)
+	if _, after := c.districtFile(); after != position {
+		t.Errorf("the register grew from %d to %d", position, after)
+	}
+}

@@ -1,0 +1,102 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Staff are the people of a district, as a program has them in its own tables.
+type Staff struct {
+	// Units are all units, with their officers. A unit without a title keeps the one that it has, and
+	// one language will do. A unit that is left out must be in the Succeeds of another, which gets its cases.
+	Units []organisation.Unit
+	// Roles say which units have each role of the procedures. If there are none, they stay as they are.
+	Roles []organisation.Binding
+	// Leave is all leave, past and future. What is left out is removed.
+	Leave []organisation.Leave
+}
+
+// SetStaff replaces the units, roles and leave of the client's district, and keeps its calendar and
+// procedures. It records only what differs, so it may be called at every start and after every change
+// of the program's own tables. An officer who is left out loses their rights at once, and their cases
+// go back to their unit. A role that nobody has is only a warning, and cases wait for somebody to get it.
+//
+// The rights and errors are those of [Client.LoadDistrict]. A fault names its place as in a district file.
+func (c *Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
+	if _, _, err := c.beginChange(ctx); err != nil {
+		return doc, err
+	}
+	for _, fault := range (&organisation.File{Units: s.Units, Leave: s.Leave}).Check() { // a file could not even hold these
+		if !fault.Warning {
+			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
+		}
+	}
+	err = retryConflicts(func() error {
+		current, err := c.DistrictFile(ctx)
+		if err != nil {
+			return err
+		}
+		f := source.District("", []byte(current.File)).File
+		f.Units, f.Leave = withTitles(s.Units, f), s.Leave
+		if len(s.Roles) > 0 {
+			f.Roles = s.Roles
+		}
+		doc, err = c.LoadDistrict(ctx, File{Name: "staff", Text: source.FormatDistrict(f)}, LoadOptions{
+			Position: current.Position, keepsRules: true, amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
+		})
+		return err
+	})
+	return doc, err
+}
+
+// withTitles returns a copy of units in which each has a title in both languages.
+func withTitles(units []organisation.Unit, current *organisation.File) []organisation.Unit {
+	units = slices.Clone(units)
+	for i := range units {
+		u := &units[i]
+		if known := current.Unit(u.ID); known != nil && u.Title.IsZero() {
+			u.Title = known.Title
+		}
+		u.Title = i18n.Text{VI: cmp.Or(u.Title.VI, u.Title.EN, u.ID), EN: cmp.Or(u.Title.EN, u.Title.VI, u.ID)}
+	}
+	return units
+}
+
+// keepStaff adds to a file without officers what SetStaff may have put into the current one: officers,
+// heads and leave, and the units and bindings that the file does not mention.
+func keepStaff(f, current *organisation.File) {
+	isSucceeded := func(id string) bool {
+		return slices.ContainsFunc(f.Units, func(u organisation.Unit) bool { return slices.Contains(u.Succeeds, id) })
+	}
+	for _, u := range current.Units {
+		if own := f.Unit(u.ID); own != nil {
+			own.Officers, own.Head = u.Officers, u.Head
+		} else if !isSucceeded(u.ID) {
+			f.Units = append(f.Units, u)
+		}
+	}
+	for _, b := range current.Roles {
+		if !slices.ContainsFunc(f.Roles, func(own organisation.Binding) bool { return own.Role == b.Role }) {
+			f.Roles = append(f.Roles, b)
+		}
+	}
+	f.Leave = current.Leave
+}
+
+// retryConflicts repeats a change that is made from what it reads, while others are faster.
+func retryConflicts(change func() error) (err error) {
+	for range node.Retries {
+		if err = change(); !errors.Is(err, ErrConflict) {
+			break
+		}
+	}
+	return err
+}
