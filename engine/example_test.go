@@ -7,9 +7,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/looplab/fsm"
+
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -66,4 +70,23 @@ func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+// A procedure as Go values, begun from the events of looplab/fsm.
+func ExampleConfig_definitions() {
+	d := procedure.FromEvents("check", fsm.Events{
+		{Name: "grant", Src: []string{"check"}, Dst: "granted"},
+	})
+	d.Name, d.Title, d.Legal.Basis = "licence", i18n.Verbatim("Street trading licence"), []string{"London Local Authorities Act 1990"}
+	d.Roles, d.Open.By = []procedure.Named{{Name: "clerk", Title: i18n.Verbatim("Clerk")}}, []string{"clerk"}
+	s := d.State("check")
+	s.Owner, s.Duty, s.Within = "clerk", i18n.Verbatim("Check the application"), procedure.Within(5, calendar.WorkingDay)
+
+	ctx := context.Background()
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Definitions: []*procedure.Definition{d}, Language: "en"})
+	check(err)
+	published, err := eng.Operator().Procedure(ctx, "licence", 1)
+	check(err)
+	fmt.Println(published.Title)
+	// Output: Street trading licence
 }

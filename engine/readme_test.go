@@ -2,46 +2,54 @@ package engine_test
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-var goBlock = regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
+var (
+	codeBlock   = regexp.MustCompile("(?ms)^```(?:go|yaml)\n(.*?)^```$")
+	indentation = regexp.MustCompile(`(?m)^\t+`)
+)
 
-func goBlocks(t *testing.T, file string) (blocks []string) {
+func readText(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, block := range goBlock.FindAllStringSubmatch(string(text), -1) {
-		blocks = append(blocks, block[1])
-	}
-	return blocks
+	must(t, err)
+	return string(text)
 }
 
-// Every line of Go in the README and in the guide stands in an example, which is compiled and run.
-func TestGuidesShowTheExamples(t *testing.T) {
-	tested := map[string]bool{}
-	for _, file := range []string{"example_test.go", "example_guide_test.go"} {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(text)) {
-			tested[strings.TrimSpace(line)] = true
+// untestedBlocks returns the blocks of Go and YAML in a guide that no example has, line for line. The
+// part for TypeScript has a test of its own.
+func untestedBlocks(t *testing.T, guide string) (untested []string) {
+	files, err := filepath.Glob("examples/*/*.*")
+	must(t, err)
+	var examples []string
+	for _, file := range append(files, "example_test.go") {
+		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))
+	}
+	guide, _, _ = strings.Cut(guide, "\n## Over HTTP")
+	for _, block := range codeBlock.FindAllStringSubmatch(guide, -1) {
+		code := indentation.ReplaceAllString("\n"+block[1], "")
+		if !slices.ContainsFunc(examples, func(example string) bool { return strings.Contains(example, code) }) {
+			untested = append(untested, block[1])
 		}
 	}
-	for _, file := range []string{"../README.md", "README.md"} {
-		blocks := goBlocks(t, file)
-		if len(blocks) == 0 {
-			t.Errorf("%s shows no Go", file)
-		}
-		for line := range strings.Lines(strings.Join(blocks, "")) {
-			if !tested[strings.TrimSpace(line)] {
-				t.Errorf("%s has a line that no example has: %s", file, line)
-			}
-		}
+	return untested
+}
+
+// The code in the README and in the guide comes from examples, which are compiled and run.
+func TestGuidesShowTheExamples(t *testing.T) {
+	if !strings.Contains(readText(t, "../README.md"), "```go\n"+readText(t, "examples/first/main.go")+"```") {
+		t.Error("the README does not show the first program whole")
+	}
+	guide := readText(t, "README.md")
+	for _, block := range untestedBlocks(t, guide) {
+		t.Errorf("no example has this block of the guide:\n%s", block)
+	}
+	if len(untestedBlocks(t, strings.Replace(guide, "eng.Work(", "eng.Task(", 1))) == 0 {
+		t.Error("a guide that lies is not caught")
 	}
 }

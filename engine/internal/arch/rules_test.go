@@ -27,7 +27,7 @@ var layers = [][]string{
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
-	{"cmd"},
+	{"cmd", "engine/examples"},
 }
 
 // doors parse, call a client and render. They are the only adapters that may import package engine.
@@ -115,9 +115,9 @@ var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":       {"engine/procedure/fsm.go"},
 	"github.com/goccy/go-yaml":     {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
-	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling, sharedCeiling},
+	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", postgresCeiling, sqliteCeiling, sharedCeiling},
 	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
-	"github.com/lib/pq":            {"adapters/postgres", postgresCeiling},
+	"github.com/lib/pq":            {"adapters/postgres", "engine/examples", postgresCeiling},
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
 	"github.com/pressly/goose/v3":  {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
 	"github.com/minio/minio-go/v7": {"adapters/paperbucket"},

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures"
+)
+
+func TestItRunsTwiceWithTheSameAnswer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out, err := os.Create("out")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	defer func(stdout *os.File) { os.Stdout = stdout }(os.Stdout)
+	os.Stdout = out
+	main()
+	main()
+	lines := strings.Split(string(must(os.ReadFile("out"))), "\n")
+	if len(lines) != 3 || lines[0] != lines[1] || !strings.HasPrefix(lines[0], "Highways Inspect the site and decide 20") {
+		t.Errorf("it printed %q", lines)
+	}
+}
+
+func TestItStaysSmall(t *testing.T) {
+	text := must(os.ReadFile("main.go"))
+	if lines, ours := bytes.Count(text, []byte("\n")), bytes.Count(text, []byte("github.com/motcua/")); lines > 40 || ours > 3 {
+		t.Errorf("it has %d lines and imports %d of our packages", lines, ours)
+	}
+}
+
+func TestItsCalendarIsTheShippedOne(t *testing.T) {
+	own := must(source.Calendar("england.yaml", must(files.ReadFile("england.yaml"))))
+	if own.Version() != must(procedures.Calendar("england")).Version() {
+		t.Error("copy procedures/calendars/england.yaml into this folder")
+	}
+}

@@ -1,0 +1,80 @@
+// Planning is the service that the guide for Go builds: householder planning applications in an English
+// borough. It files one application and works until it is interrupted. It keeps its cases in
+// planning.db, or in the PostgreSQL database that DATABASE_URL names.
+//
+//	go run github.com/motcua/motcua/engine/examples/planning
+package main
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"os/signal"
+
+	_ "github.com/lib/pq"
+
+	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine/store"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	if err := run(ctx, os.Getenv("DATABASE_URL"), demoCouncil()); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// run opens the store, and serves until ctx ends.
+func run(ctx context.Context, url string, c council) error {
+	if url == "" {
+		db, err := sqlite.Open(ctx, sqlite.Config{Path: "planning.db", Mode: sqlite.Create})
+		if err != nil {
+			return err
+		}
+		return errors.Join(serve(ctx, db, c), db.Close())
+	}
+	pool, err := sql.Open("postgres", url) // the pool that the program has anyway
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	db, err := postgres.Open(ctx, postgres.Config{DB: pool, Mode: postgres.Create})
+	if err != nil {
+		return err
+	}
+	return errors.Join(serve(ctx, db, c), db.Close())
+}
+
+func serve(ctx context.Context, db store.Store, c council) error {
+	s, err := start(ctx, db, c)
+	if err != nil {
+		return err
+	}
+	if err := s.apply(ctx, "account-17", "26/00123/HOU", demoForm); err != nil {
+		return err
+	}
+	return s.engine.Run(ctx) // timers, workers and subscribers, until ctx ends
+}
+
+var demoForm = map[string]string{"subject": "Rear extension", "site": "1 High St", "name": "Jill Archer"}
+
+// demoCouncil stands in for the systems of a council.
+func demoCouncil() council {
+	return council{
+		users: []user{
+			{"alice@ambridge.gov.uk", "Alice Carter", "validation", "validator"},
+			{"bob@ambridge.gov.uk", "Bob Pullen", "planning", "planner"},
+			{"carol@ambridge.gov.uk", "Carol Tregorran", "committee", "clerk"},
+		},
+		findTitle: func(context.Context, string) (string, error) { return "BT123456", nil },
+		notify: func(_ context.Context, _, text string) error {
+			_, err := fmt.Println(text)
+			return err
+		},
+	}
+}

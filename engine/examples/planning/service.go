@@ -1,0 +1,95 @@
+package main
+
+import (
+	"context"
+	"embed"
+	"log/slog"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// council is what the service needs of the council's other systems.
+type council struct {
+	users     []user
+	findTitle func(ctx context.Context, site string) (string, error)
+	notify    func(ctx context.Context, id, text string) error // sends nothing twice for one id
+}
+
+type user struct{ email, name, team, role string }
+
+type service struct {
+	council
+	engine *engine.Engine
+}
+
+//go:embed planning.yaml borough.yaml
+var files embed.FS
+
+func start(ctx context.Context, db store.Store, c council) (*service, error) {
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: db, Files: files, Calendars: procedures.Calendar, Language: "en", Log: slog.Default(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	s := &service{c, eng}
+	if err := s.syncStaff(ctx); err != nil {
+		return nil, err
+	}
+	if err := eng.Work(ctx, "registry", s.checkRegistry); err != nil {
+		return nil, err
+	}
+	return s, eng.On(ctx, "notices", s.sendNotice)
+}
+
+func (s *service) syncStaff(ctx context.Context) error {
+	var staff engine.Staff
+	for _, team := range []string{"validation", "planning", "committee"} {
+		unit := organisation.Unit{ID: team}
+		for _, u := range s.users {
+			if u.team == team {
+				unit.Officers = append(unit.Officers, organisation.Officer{
+					ID: u.email, Roles: []string{u.role}, Person: organisation.Person{Name: u.name},
+				})
+			}
+		}
+		staff.Units = append(staff.Units, unit)
+	}
+	_, err := s.engine.Operator().Within("borough").SetStaff(ctx, staff)
+	return err
+}
+
+var portal = &engine.Service{Name: "portal", Procedures: []string{"planning"}, ForApplicants: true}
+
+func (s *service) applicant(account string) *engine.Client {
+	return s.engine.As(engine.Identity{District: "borough", Service: portal, Applicant: account})
+}
+
+func (s *service) officer(email string) *engine.Client {
+	return s.engine.As(engine.Identity{District: "borough", Officer: email})
+}
+
+func (s *service) apply(ctx context.Context, account, reference string, form map[string]string) error {
+	_, err := s.applicant(account).OpenCase(ctx, engine.Opening{
+		Procedure: "planning", Key: reference, Command: engine.Command{Values: form},
+	})
+	return err
+}
+
+func (s *service) checkRegistry(ctx context.Context, c view.CaseDetail) (engine.Command, error) {
+	title, err := s.findTitle(ctx, c.Values["site"])
+	return engine.Command{Event: "found", Values: map[string]string{"title_number": title}}, err
+}
+
+func (s *service) sendNotice(ctx context.Context, e view.Event) error {
+	switch e.Entry.Kind {
+	case casefile.Moved, casefile.Warned, casefile.Expired:
+		return s.notify(ctx, e.ID, e.Key+": "+e.Entry.Message)
+	}
+	return nil
+}
