@@ -216,7 +216,7 @@ func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory,
 		return doc, err
 	}
 	if doc, err = q.history(ctx, d, changes, runs); err == nil && !c.isRewound() {
-		doc.Plans, err = c.engine.describePlans(ctx, d)
+		doc.Plans, err = q.describePlans(ctx, d)
 	}
 	return doc, err
 }

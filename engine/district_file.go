@@ -25,7 +25,16 @@ func (c *Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
-	return view.DistrictFile{District: district, Position: position, File: string(source.FormatDistrict(f))}, nil
+	for i := range f.Procedures {
+		f.Procedures[i].Version = 0 // the one in force, whenever the file is loaded
+	}
+	doc := view.DistrictFile{District: district, Position: position, File: string(source.FormatDistrict(f))}
+	for key := range q.node.Districts.Cached(district).Timeline.Adoptions() {
+		if key != organisation.BaseCalendar {
+			doc.Adopted = append(doc.Adopted, key)
+		}
+	}
+	return doc, nil
 }
 
 // currentFile returns a district as a file, with the position of its register.

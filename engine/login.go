@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -15,6 +17,9 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 		login := people[id].Login
 		if owner, isTaken := owners[login]; isTaken && login != "" {
 			return errLoginTaken(i18n.Textf("«%s» và «%s» có cùng tên đăng nhập «%s»", "«%s» and «%s» have the same login «%s»", owner, id, login))
+		}
+		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
+			return errLoginTaken(i18n.Textf("«%s» đang đăng nhập bằng tên «%s»", "«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
 		}
 		owners[login] = id
 	}

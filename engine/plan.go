@@ -125,17 +125,23 @@ func (p *plan) date() calendar.Date {
 	return on
 }
 
-// describePlans describes the planned files of a district.
-func (e *Engine) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
-	plans, err := e.loadPlans(ctx, d.Register.District)
+// describePlans describes the plans of a district.
+func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
+	plans, err := c.loadPlans(ctx, d.Register.District)
 	for _, p := range plans {
 		doc := view.Plan{ID: p.note.Name, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
 		for _, change := range p.Changes {
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
-		if p.File != nil {
-			docs = append(docs, doc)
+		if p.Adoption != nil {
+			published, err := c.node.Machines.List(ctx)
+			if err != nil {
+				return nil, wrap(err)
+			}
+			s := c.describeScheduled(p.Adoption, doc.On, published)
+			doc.ID, doc.Changes = "", []string{s.Title + ": " + s.What(d.Lang)}
 		}
+		docs = append(docs, doc)
 	}
 	return docs, err
 }

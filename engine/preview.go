@@ -110,7 +110,8 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, 
 		l.Changes = append(l.Changes, bilingual(described[0][i], described[1][i]))
 	}
 	if l.Position > 0 {
-		l.Changes = slices.Concat(l.Changes, describe.Renamed(before, after))
+		known := slices.Concat(sortedKeys(before.Officers), e.node.Districts.Cached(f.District).Timeline.Latest().People())
+		l.Changes = slices.Concat(l.Changes, describe.Renamed(before, after, slices.Compact(slices.Sorted(slices.Values(known)))))
 	}
 	return nil
 }

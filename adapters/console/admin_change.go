@@ -46,6 +46,8 @@ type change struct {
 	upload []byte
 	// newcomer is the officer whose invitation is printed afterwards, or "".
 	newcomer string
+	// adoptions follow the file, for what no file can change.
+	adoptions []engine.Adoption
 }
 
 type changePage struct {
@@ -111,9 +113,12 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 	if text == nil {
 		text = source.FormatDistrict(c.file)
 	}
-	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on)))
+	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on, c.adoptions)))
 	f, o := engine.File{Name: digest[:12], Text: text}, engine.LoadOptions{On: c.on, Position: c.position}
 	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil
+	if !o.DryRun && string(text) == c.exported.File {
+		o.On = 0 // there is nothing to plan
+	}
 	result, err := c.client.LoadDistrict(c.ctx(), f, o)
 	if errors.Is(err, engine.ErrConflict) {
 		p.Notice = &banner{Text: c.say("Trong lúc đó đã có người khác thay đổi địa phương, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
@@ -121,11 +126,34 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 		o.DryRun, o.Position = true, 0
 		result, err = c.client.LoadDistrict(c.ctx(), f, o)
 	}
-	if err != nil || !o.DryRun {
+	if err != nil {
+		return false, err
+	}
+	loaded := &result.Districts[0]
+	adopted, err := c.adopt(o.DryRun)
+	if loaded.Changes = append(loaded.Changes, adopted...); err != nil || !o.DryRun {
 		return err == nil, err
 	}
-	p.Preview = c.newPreview(&result.Districts[0], digest)
+	if err := c.dropOldWarnings(loaded); err != nil {
+		return false, err
+	}
+	p.Preview = c.newPreview(loaded, digest)
 	return false, c.withheld
+}
+
+// dropOldWarnings leaves the warnings that the district does not have without the change.
+func (c *change) dropOldWarnings(d *view.LoadedDistrict) error {
+	if len(d.Cautions) == 0 {
+		return nil
+	}
+	unchanged, err := c.client.LoadDistrict(c.ctx(), engine.File{Text: []byte(c.exported.File)}, engine.LoadOptions{DryRun: true})
+	if isRefusal(err) { // the change mends it
+		return nil
+	}
+	if err == nil {
+		d.Cautions = slices.DeleteFunc(d.Cautions, func(w string) bool { return slices.Contains(unchanged.Districts[0].Cautions, w) })
+	}
+	return err
 }
 
 func (c *change) finish() error {

@@ -37,7 +37,7 @@ func (a *administration) history(n int, before int64) (h history, err error) {
 	mayCancel := a.can(engine.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(view.FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
-		if mayCancel {
+		if mayCancel && plan.ID != "" {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}
 		h.Plans = append(h.Plans, row)

@@ -28,7 +28,7 @@ var shipped = sync.OnceValue(func() map[string]*procedure.Definition {
 func (c *change) chooseProcedures() error {
 	c.title = c.say("Thủ tục đang áp dụng", "Procedures in force")
 	c.lead = c.say("Bỏ một thủ tục thì không tiếp nhận hồ sơ mới nữa; hồ sơ đang giải quyết vẫn đi tiếp.", "A procedure without a tick takes no new cases. Its open cases go on.")
-	choices, err := c.offeredProcedures()
+	choices, usual, err := c.offeredProcedures()
 	if err != nil {
 		return err
 	}
@@ -37,17 +37,22 @@ func (c *change) chooseProcedures() error {
 		running = append(running, p.Name)
 	}
 	ticked := c.tick("procedures", c.say("Thủ tục", "Procedures"), running, choices)
-	c.file.Procedures = slices.DeleteFunc(c.file.Procedures, func(p organisation.Procedure) bool { return !ticked.Has(p.Name) })
+	for _, name := range running {
+		if !ticked.Has(name) {
+			c.switchProcedure(name, false)
+		}
+	}
 	var added []*procedure.Definition
 	for i := 0; i < len(ticked.Values); i++ { // it grows by the procedures that these open
 		if slices.Contains(running, ticked.Values[i]) {
 			continue
 		}
-		d, err := c.definitionOf(ticked.Values[i])
+		d, err := c.definitionOf(ticked.Values[i], usual[ticked.Values[i]])
 		if err != nil {
 			return err
 		}
-		added, c.file.Procedures = append(added, d), append(c.file.Procedures, organisation.Procedure{Name: d.Name, Version: d.Version})
+		added = append(added, d)
+		c.switchProcedure(d.Name, true)
 		for _, s := range d.States {
 			for _, child := range s.Opens {
 				if !ticked.Has(child.Procedure) && ticked.offers(child.Procedure) && !slices.ContainsFunc(c.boundTo(child.At), isElsewhere) {
@@ -62,25 +67,58 @@ func (c *change) chooseProcedures() error {
 	return nil
 }
 
-// offeredProcedures returns those that are published or shipped, by title.
-func (c *change) offeredProcedures() (choices []view.Choice, err error) {
-	titles := map[string]string{}
+// switchProcedure adds a procedure to the file or drops it. One that was ever adopted is adopted or withdrawn instead.
+func (c *change) switchProcedure(name string, on bool) {
+	switch {
+	case slices.Contains(c.exported.Adopted, name):
+		c.adoptions = append(c.adoptions, engine.Adoption{Procedure: name, Withdraw: !on})
+	case on:
+		c.file.Procedures = append(c.file.Procedures, organisation.Procedure{Name: name})
+	default:
+		c.file.Procedures = slices.DeleteFunc(c.file.Procedures, func(p organisation.Procedure) bool { return p.Name == name })
+	}
+}
+
+// adopt makes the adoptions of a change, and says what they do.
+func (c *change) adopt(dryRun bool) (lines []string, err error) {
+	for _, a := range c.adoptions {
+		a.On, a.DryRun = c.on, dryRun
+		doc, err := c.client.Adopt(c.ctx(), a)
+		willBeFilled := dryRun && c.on == 0 && len(doc.Districts) == 1 && doc.Districts[0].Unfilled != nil && doc.Districts[0].Problems == nil
+		if err != nil && !willBeFilled { // by the file, which is loaded first
+			return nil, err
+		}
+		if a.Withdraw {
+			lines = append(lines, c.say("thôi áp dụng %s", "%s is no longer run", doc.Title))
+		} else {
+			lines = append(lines, c.say("áp dụng %s, bản %d", "%s is adopted in version %d", doc.Title, doc.Version))
+		}
+	}
+	return lines, nil
+}
+
+// offeredProcedures returns those that are published or shipped, by title, and the versions that most wards run.
+func (c *change) offeredProcedures() (choices []view.Choice, usual map[string]int, err error) {
+	titles, wards := map[string]string{}, map[string]int{}
+	usual = map[string]int{}
 	for name, d := range shipped() {
 		titles[name] = d.Title.In(c.lang)
 	}
 	published, err := c.client.Procedures(c.ctx())
 	for _, p := range published.Procedures {
-		titles[p.Procedure] = p.Title
+		if len(p.Districts) >= wards[p.Procedure] {
+			titles[p.Procedure], usual[p.Procedure], wards[p.Procedure] = p.Title, p.Version, len(p.Districts)
+		}
 	}
 	for name, title := range titles {
 		choices = append(choices, view.Choice{Value: name, Title: title})
 	}
-	return sortedChoices(choices), err
+	return sortedChoices(choices), usual, err
 }
 
-// definitionOf returns the latest published version of a procedure, or else the shipped one.
-func (c *change) definitionOf(name string) (*procedure.Definition, error) {
-	p, err := c.client.Procedure(c.ctx(), name, 0)
+// definitionOf returns a published version of a procedure, or else the shipped one.
+func (c *change) definitionOf(name string, version int) (*procedure.Definition, error) {
+	p, err := c.client.Procedure(c.ctx(), name, version)
 	if d := shipped()[name]; d != nil && errors.Is(err, engine.ErrNotFound) {
 		return d, nil
 	}

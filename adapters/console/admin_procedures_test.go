@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -32,4 +33,18 @@ func TestAllMissingRolesAreAskedAtOnce(t *testing.T) {
 	if strings.Contains(act.districtFile(), "certified-copy") {
 		t.Error("it is still in force")
 	}
+}
+
+// No file can drop what was adopted, or bring back what was withdrawn. A tick can.
+func TestAnAdoptedProcedureIsUntickedAndTicked(t *testing.T) {
+	act, _ := newAdministered(t)
+	_, err := act.As(engine.Identity{District: "xa-a", Officer: "khoa"}).Adopt(t.Context(), engine.Adoption{Procedure: "permit"})
+	act.check(err)
+	act.change("/admin/procedures", url.Values{"was.procedures": {"permit"}, "on": {"2026-11-18"}}, "Thôi áp dụng Cấp giấy phép")
+	act.expect(act.get("an", "/history"), http.StatusOK, "18/11/2026", "Cấp giấy phép: thôi áp dụng")
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	act.expectFile("no permit")
+	act.change("/admin/departure?officer=chi", url.Values{})
+	act.change("/admin/procedures", url.Values{"procedures": {"permit"}, "role.signer": {"mot-cua an"}}, "Áp dụng Cấp giấy phép, bản 1")
+	act.expectFile("permit")
 }

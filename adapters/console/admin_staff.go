@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -78,7 +79,7 @@ func (c *change) editOfficer() error {
 	return nil
 }
 
-// askRoles asks for an officer's roles. Below each it names procedures that have it.
+// askRoles asks for an officer's roles. Where titles are alike, it names procedures that have the role.
 func (c *change) askRoles(current []string) *input {
 	titles, users := maps.Clone(c.district.Roles), map[string][]string{}
 	for _, role := range current { // one may be left of a procedure that was dropped
@@ -89,6 +90,10 @@ func (c *change) askRoles(current []string) *input {
 			users[role] = append(users[role], p.Title)
 		}
 	}
+	alike := map[string]int{}
+	for _, title := range titles {
+		alike[title]++
+	}
 	var choices []view.Choice
 	notes := map[string]string{
 		organisation.Administrator: c.say("Dùng các trang này; không xem được hồ sơ", "Uses these pages; sees no cases"),
@@ -96,7 +101,7 @@ func (c *change) askRoles(current []string) *input {
 	}
 	for role, title := range titles {
 		choices = append(choices, view.Choice{Value: role, Title: view.Capitalise(title)})
-		if users[role] != nil {
+		if users[role] != nil && alike[title] > 1 {
 			notes[role] = c.someOf(users[role])
 		}
 	}
@@ -105,18 +110,19 @@ func (c *change) askRoles(current []string) *input {
 	return in
 }
 
-// someOf names the first of some procedures, and counts the others.
+// someOf names one of some procedures, and counts the others.
 func (c *change) someOf(titles []string) string {
+	shortest := shortTitle(slices.MinFunc(titles, func(a, b string) int { return len(a) - len(b) }))
 	if len(titles) == 1 {
-		return shortTitle(titles[0])
+		return shortest
 	}
-	return c.say("%s và %d thủ tục khác", "%s and %d more", shortTitle(titles[0]), len(titles)-1)
+	return c.say("%s và %d thủ tục khác", "%s and %d more", shortest, len(titles)-1)
 }
 
 // usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
 // newcomer with the id of a leaver would get their history.
 func (c *change) usedIDs() (func(string) bool, error) {
-	used := map[string]bool{engine.Applicant: true, "parent": true, "program": true}
+	used := map[string]bool{engine.Applicant: true, engine.Program: true, casefile.Parent: true}
 	for _, p := range c.file.People() {
 		used[p.Login] = true
 	}

@@ -107,6 +107,7 @@ func TestEachChangeShowsItsCasesFirst(t *testing.T) {
 	act.change("/admin/departure?officer=binh", url.Values{}, number, "Lê Thị Bình → Một cửa, chờ phân công")
 	act.expectFile("no binh", "no closures")
 	act.change("/admin/departure?officer=chi", url.Values{"head.lanh-dao": {"an"}}, "Ở đơn vị «Lãnh đạo» không ai có vai trò «Người ký»")
+	act.change("/admin/officer?officer=oanh&unit=van-phong", url.Values{"name": {"Vũ Oanh"}}, "Họ tên: Vũ Oanh")
 	act.change("/admin/unit", url.Values{"title": {"Trung tâm"}, "head": {"an"}}, "Không ảnh hưởng hồ sơ nào")
 	act.change("/admin/merger?unit=mot-cua", url.Values{"successor": {"trungtam"}}, number, "Một cửa → Trung tâm")
 	act.expect(act.get("an", "/history"), http.StatusOK, "Mai Văn Khoa", "Thêm đơn vị Trung tâm")
@@ -179,6 +180,7 @@ func TestMistakesOfAnAdministratorAreExplained(t *testing.T) {
 		{"officer", "name=An&unit=mot-cua", "ít nhất một vai trò"},
 		{"officer", "name=An&unit=nowhere&roles=desk", "Lựa chọn này không còn"},
 		{"officer", "name=An&unit=mot-cua&roles=desk&email=a@b%0d%0aBcc:+c@d", "thư điện tử"},
+		{"officer", "name=An&unit=mot-cua&roles=desk&login=khoa", "«Mai Văn Khoa» đang đăng nhập bằng tên «khoa»"},
 		{"departure?officer=binh", "on=2026-01-01", "đã qua"},
 		{"absence?officer=binh", "to=2026-01-01", "trước ngày đầu"},
 		{"closure", "date=31/02/2026&reason=x", "Viết ngày như"},

@@ -65,7 +65,7 @@ var tabs = []struct {
 	{"/audit", text("Kiểm tra", "Audit"), text(
 		"Kiểm tra xem nhật ký có đúng quy tắc không; trang này chỉ đọc, không ghi gì.",
 		"Check whether the journal follows the rules; this page changes nothing.")},
-	{"/admin", text("Quản trị", "Administration"), text(
+	{"/admin", text("Quản trị", "Admin"), text(
 		"Mỗi thay đổi đều được xem trước, cùng các hồ sơ nó chạm đến; chỉ ghi khi bạn xác nhận.",
 		"Each change is previewed with the cases that it touches, and recorded only when you confirm it.")},
 }

@@ -191,6 +191,8 @@ type DistrictFile struct {
 	District string `json:"district"` // the id of the district
 	Position int64  `json:"position"` // the position of the latest record in its register
 	File     string `json:"file"`     // the district file, in YAML
+	// Adopted names the procedures that were adopted or withdrawn, which no file can add or drop.
+	Adopted []string `json:"adopted,omitempty"`
 }
 
 // Text returns the file, with its position in a comment.

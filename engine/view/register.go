@@ -23,7 +23,7 @@ type RegisterHistory struct {
 
 // Plan is a change of a district that waits for its date.
 type Plan struct {
-	ID      string        `json:"id"`                // names it, so that it can be cancelled
+	ID      string        `json:"id,omitempty"`      // names it, so that it can be cancelled; omitted for an adoption
 	On      calendar.Date `json:"on"`                // the date on which it is recorded
 	By      string        `json:"by"`                // the id of the officer who planned it, or "command line"
 	ByName  string        `json:"by_name,omitempty"` // that officer's name; omitted if unknown
@@ -73,7 +73,7 @@ func (h RegisterHistory) Text(lang i18n.Lang) string {
 		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}
 	for _, plan := range h.Plans {
-		p.Line(p.Say("Chờ đến ngày %s  %s  (%s)", "Scheduled for %s  %s  (%s)"), FormatDate(plan.On), plan.Author(lang), plan.ID)
+		p.Line(p.Say("Chờ đến ngày %s  %s%s", "Scheduled for %s  %s%s"), FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")"))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)
 		}

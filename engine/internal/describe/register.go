@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -420,6 +419,11 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 			parts = append(parts, fmt.Sprintf(r.Say("lịch nghỉ năm %d không còn là tạm tính", "the days off of %d are no longer provisional"), year))
 		}
 	}
+	for _, year := range now.Provisional {
+		if !slices.Contains(old.Provisional, year) && year <= old.To.Year() {
+			parts = append(parts, fmt.Sprintf(r.Say("lịch nghỉ năm %d trở lại là tạm tính", "the days off of %d are provisional again"), year))
+		}
+	}
 	if len(parts) == 0 {
 		parts = append(parts, r.Say("sửa dữ liệu, cùng ngày nghỉ", "corrected, with the same closures"))
 	}
@@ -463,13 +467,13 @@ func workedNotIn(worked, others []calendar.WorkedDay) []calendar.WorkedDay {
 	})
 }
 
-// Renamed describes how the title of a district and the details of its known officers differ. It
+// Renamed describes how the title of a district and the details of some officers differ. It
 // spells out no login or address.
-func Renamed(before, after *Names) (changes []i18n.Text) {
+func Renamed(before, after *Names, officers []string) (changes []i18n.Text) {
 	if before.District != after.District {
 		changes = append(changes, i18n.Textf("tên địa phương: %v; trước đó: %v", "title: %v; before: %v", after.District, before.District))
 	}
-	for _, id := range slices.Sorted(maps.Keys(before.Officers)) {
+	for _, id := range officers {
 		old, now := before.Officers[id], after.Officers[id]
 		if old.Name != now.Name {
 			changes = append(changes, i18n.Textf("họ tên: %s; trước đó: %s", "name: %s; before: %s", after.Officer(id), before.Officer(id)))
