@@ -107,3 +107,11 @@ func TestNewID(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeBringsNoDroppedProcedureBack(t *testing.T) {
+	base, edited := twoUnits(), twoUnits()
+	base.Procedures, edited.Procedures = []organisation.Procedure{{Name: "p", Version: 1}}, []organisation.Procedure{{Name: "p"}}
+	if got, err := organisation.Merge(base, edited, twoUnits()); err != nil || len(got.Procedures) > 0 {
+		t.Error(got.Procedures, err)
+	}
+}

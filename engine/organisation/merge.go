@@ -16,6 +16,7 @@ import (
 func Merge(base, edited, current *File) (*File, error) {
 	b, e, c := base, edited, current
 	before, planned, now := b.People(), e.People(), c.People()
+	ignoreSpelling(b, e)
 	f := &File{
 		District: c.District, Title: pick(b.Title, e.Title, c.Title), Code: pick(b.Code, e.Code, c.Code),
 		Calendar: pick(b.Calendar, e.Calendar, c.Calendar), Indicators: pick(b.Indicators, e.Indicators, c.Indicators),
@@ -44,6 +45,21 @@ func Merge(base, edited, current *File) (*File, error) {
 		}
 	}
 	return f, nil
+}
+
+// ignoreSpelling removes the differences that change no post and no procedure: under which unit an
+// officer's name stands, and whether the version in force is written out.
+func ignoreSpelling(base, edited *File) {
+	for _, u := range slices.Concat(base.Units, edited.Units) {
+		for i := range u.Officers {
+			u.Officers[i].Person = Person{}
+		}
+	}
+	for i, p := range base.Procedures {
+		if slices.ContainsFunc(edited.Procedures, func(x Procedure) bool { return x.Name == p.Name && x.Version == 0 }) {
+			base.Procedures[i].Version = 0
+		}
+	}
 }
 
 // pick merges a value that has no parts.
