@@ -56,6 +56,9 @@ var tabs = []struct {
 	{"/procedures", text("Thủ tục", "Procedures"), text(
 		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
 		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
+	{"/coverage", i18n.Text{}, text(
+		"Mọi nơi nên có cùng các thủ tục, cùng một bản. Chỗ còn khác nhau đứng đầu; hồ sơ đang xử lý giữ bản lúc tiếp nhận.",
+		"All districts should run the same procedures in the same versions. Differences come first; open cases keep their version.")},
 	{"/editor", i18n.Text{}, text(
 		"Sửa thủ tục ở bảng hoặc ở tệp: trang vẽ ngay con đường của nó và chỉ ra chỗ sai. Chưa công bố thì chưa ràng buộc ai.",
 		"Edit the procedure as a table or as a file: the page draws its route at once and points out mistakes. It binds nobody until it is published.")},
@@ -80,7 +83,7 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 	if c, err := req.r.Cookie(helpCookie); err == nil {
 		seen = c.Value
 	}
-	mark := strconv.Itoa(tab)
+	mark := strconv.FormatInt(int64(tab), 36) // one character
 	if !strings.Contains(seen, mark) {
 		setCookie(req.w, helpCookie, seen+mark, "/", aboutAYear)
 	} else if !req.r.URL.Query().Has("help") {

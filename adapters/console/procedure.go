@@ -20,7 +20,7 @@ type cataloguePage struct {
 	Own, Others []catalogueRow
 }
 
-// catalogueRow is a version of a procedure: the latest, or one that a district still
+// catalogueRow is a version of a procedure: the latest, or the one that the user's district
 // runs.
 type catalogueRow struct {
 	Name, Title, Code string
@@ -28,11 +28,10 @@ type catalogueRow struct {
 }
 
 func (req *request) showCatalogue() error {
-	doc, err := req.client.Procedures(req.ctx())
+	doc, err := req.client.Within(req.home.District).Procedures(req.ctx())
 	if err != nil {
 		return err
 	}
-	req.missing = doc.Missing
 	p := cataloguePage{layout: req.newLayout(req.say("Thủ tục", "Procedures"), "/procedures")}
 	for i, v := range doc.Procedures {
 		if isSuperseded(doc.Procedures, i) && len(v.Districts) == 0 {

@@ -86,6 +86,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /clock", s.handle((*request).showClock))                   // clock.go
 	mux.Handle("POST /clock", s.handle((*request).confirmClock))               // clock.go
 	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))          // procedure.go
+	mux.Handle("GET /coverage", s.handle((*request).showCoverage))             // coverage.go
+	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption))   // coverage.go
 	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))   // procedure.go
 	mux.Handle("/editor", s.handle((*request).showEditor))                     // editor.go
 	mux.Handle("POST /editor/check", s.handle((*request).checkFile))           // editor.go

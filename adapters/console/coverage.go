@@ -1,0 +1,264 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// coveragePage answers which wards lack which procedures: the differences, the schedule, what is
+// published and waits, and then what all have in common.
+type coveragePage struct {
+	layout
+	Notice                   *banner
+	Wards, Common, Differing int
+	InUse                    int // the procedures that some ward runs
+	Sections                 []coverageSection
+}
+
+// coverageSection is a list that shows its first rows, unless the page was asked for all of it.
+type coverageSection struct {
+	ID, Title string
+	Rows      []coverageRow
+	Total     int // set if there are more than Rows
+}
+
+// coverageRow is a procedure or a calendar.
+type coverageRow struct {
+	Date, Title, URL string
+	Most             string // the version that the row is about
+	Groups           []wardGroup
+	Remarks          []string
+	IsOverdue        bool
+	AdoptURL         string // "" unless the user may adopt Version
+	Version          int
+	Cancel           url.Values // the fields of the form that cancels it, or nil
+}
+
+// wardGroup names the first wards that have something in common, and folds the rest.
+type wardGroup struct {
+	Label, First, Rest string
+	More               int
+}
+
+// The rows of a section, and the wards of a group, that are shown at first.
+const (
+	coverageRows  = 10
+	coverageWards = 3
+)
+
+func (req *request) showCoverage() error { return req.renderCoverage(http.StatusOK, nil) }
+
+func (req *request) renderCoverage(status int, notice *banner) error {
+	doc, err := req.client.Coverage(req.ctx())
+	if err != nil {
+		return err
+	}
+	if req.r.URL.Query().Get("format") == "csv" {
+		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
+		req.w.Header().Set("Content-Disposition", `attachment; filename="coverage.csv"`)
+		return doc.WriteCSV(req.w, req.lang)
+	}
+	req.missing = doc.Missing
+	c := coverage{request: req, doc: &doc, mayAdopt: req.can(engine.OpProcedureAdopt, "")}
+	differing, waiting, common := c.procedureRows()
+	p := coveragePage{
+		layout: req.newLayout(req.say("Thủ tục ở các địa phương", "Procedures across districts"), "/coverage"), Notice: notice,
+		Wards: len(doc.Districts), Common: len(common), Differing: len(differing), InUse: len(common) + len(differing),
+	}
+	for _, s := range []coverageSection{
+		{ID: "differing", Title: req.say("Còn khác nhau", "Still different"), Rows: append(c.calendarRows(), differing...)},
+		{ID: "scheduled", Title: req.say("Đã lên lịch", "Scheduled"), Rows: c.scheduledRows()},
+		{ID: "waiting", Title: req.say("Đã công bố, chưa nơi nào áp dụng", "Published, and in force nowhere"), Rows: waiting},
+		{ID: "common", Title: req.say("Áp dụng chung ở mọi nơi", "The same everywhere"), Rows: common},
+	} {
+		if len(s.Rows) > coverageRows && req.r.URL.Query().Get("all") != s.ID {
+			s.Rows, s.Total = s.Rows[:coverageRows], len(s.Rows)
+		}
+		if len(s.Rows) > 0 {
+			p.Sections = append(p.Sections, s)
+		}
+	}
+	return req.render(status, "coverage.html", p)
+}
+
+// cancelAdoption drops a scheduled version in the wards of its row.
+func (req *request) cancelAdoption() error {
+	if err := req.r.ParseForm(); err != nil {
+		return errNoPage
+	}
+	form := req.r.PostForm
+	version, _ := strconv.Atoi(form.Get("version")) // none stands for a procedure that is to be stopped
+	a := engine.Adoption{Procedure: form.Get("procedure"), Version: version, Districts: strings.Fields(form.Get("districts")), Cancel: true}
+	_, err := req.client.Within("").Adopt(req.ctx(), a)
+	if err == nil {
+		return req.redirect("/coverage")
+	}
+	if !errors.Is(err, engine.ErrNotFound) && !web.IsHold(err) {
+		return err
+	}
+	_, status := web.Classify(err)
+	return req.renderCoverage(status, &banner{Text: req.explain(err), IsError: true})
+}
+
+// coverage turns a document into rows.
+type coverage struct {
+	*request
+	doc      *view.Coverage
+	mayAdopt bool
+}
+
+// procedureRows returns the procedures in which wards differ, the versions that wait to be adopted, and
+// the procedures that all wards run alike, each sorted by title.
+func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
+	for i := range c.doc.Procedures {
+		p := &c.doc.Procedures[i]
+		used := slices.DeleteFunc(slices.Clone(p.Versions), func(v view.VersionCoverage) bool { return v.Districts == 0 })
+		if last := p.Versions[len(p.Versions)-1]; last.Districts == 0 && !last.IsWithdrawn && !c.isScheduled(p.Procedure, last.Version) {
+			waiting = append(waiting, c.offer(c.newRow(p, last.Version), p.Procedure, nil))
+		}
+		if len(used) == 0 {
+			continue
+		}
+		highest := used[len(used)-1]
+		row := c.newRow(p, highest.Version)
+		row.Remarks = c.openCases(p, highest.Version)
+		if highest.Districts == len(c.doc.Districts) {
+			common = append(common, row)
+			continue
+		}
+		row.Most += ": " + c.places(highest.Districts)
+		others := slices.Clone(p.Lacking)
+		for _, v := range slices.Backward(used[:len(used)-1]) {
+			row.Groups, others = append(row.Groups, c.group(c.version(v.Version), p.RunBy(v.Version))), append(others, p.RunBy(v.Version)...)
+		}
+		if len(p.Lacking) > 0 {
+			row.Groups = append(row.Groups, c.group(c.say("Chưa áp dụng", "Missing in"), p.Lacking))
+		}
+		differing = append(differing, c.offer(row, p.Procedure, others))
+	}
+	for _, rows := range [][]coverageRow{differing, waiting, common} {
+		slices.SortFunc(rows, func(a, b coverageRow) int { return compareTitles(a.Title, b.Title) })
+	}
+	return differing, waiting, common
+}
+
+func (c *coverage) newRow(p *view.ProcedureCoverage, version int) coverageRow {
+	return coverageRow{Title: p.Title, URL: procedureVersionURL(p.Procedure, version), Most: c.version(version), Version: version}
+}
+
+func procedureVersionURL(name string, version int) string {
+	return "/procedures/" + name + "?version=" + strconv.Itoa(version)
+}
+
+// offer adds the link that puts the row's version in force in some wards, or for nil in the usual ones.
+func (c *coverage) offer(row coverageRow, procedure string, districts []string) coverageRow {
+	if c.mayAdopt {
+		row.AdoptURL = buildURL("/procedures/"+procedure+"/adopt", url.Values{"version": {strconv.Itoa(row.Version)}, "district": districts})
+	}
+	return row
+}
+
+func (c *coverage) isScheduled(procedure string, version int) bool {
+	return slices.ContainsFunc(c.doc.Scheduled, func(s view.ScheduledAdoption) bool { return s.Procedure == procedure && s.Version == version })
+}
+
+// openCases describes the open cases under other versions than one, and the versions that were withdrawn.
+func (c *coverage) openCases(p *view.ProcedureCoverage, except int) (remarks []string) {
+	for _, v := range slices.Backward(p.Versions) {
+		switch {
+		case v.IsWithdrawn && v.OpenCases > 0:
+			remarks = append(remarks, c.say("%d hồ sơ đang xử lý vẫn theo bản %d đã thu hồi", "%d open case(s) under the withdrawn version %d", v.OpenCases, v.Version))
+		case v.IsWithdrawn:
+			remarks = append(remarks, c.say("Bản %d đã thu hồi", "Version %d was withdrawn", v.Version))
+		case v.Version != except && v.OpenCases > 0:
+			remarks = append(remarks, c.say("%d hồ sơ đang xử lý vẫn theo bản %d", "%d open case(s) still under version %d", v.OpenCases, v.Version))
+		}
+	}
+	return remarks
+}
+
+// calendarRows returns one row if the wards' calendars differ.
+func (c *coverage) calendarRows() []coverageRow {
+	if len(c.doc.Calendars) < 2 {
+		return nil
+	}
+	label := func(x view.CalendarCoverage) string {
+		_, edition, _ := strings.Cut(x.Calendar, "@")
+		return c.say("%s, bản %s", "%s, edition %s", x.Title, edition)
+	}
+	most := c.doc.Calendars[0]
+	row := coverageRow{Title: c.say("Lịch làm việc", "Calendar"), Most: label(most) + ": " + c.places(len(most.Districts))}
+	for _, x := range c.doc.Calendars[1:] {
+		row.Groups = append(row.Groups, c.group(label(x), x.Districts))
+	}
+	return []coverageRow{row}
+}
+
+func (c *coverage) scheduledRows() (rows []coverageRow) {
+	for _, s := range c.doc.Scheduled {
+		row := coverageRow{Date: view.FormatDate(s.On), Title: s.Title, Most: s.What(c.lang), IsOverdue: s.IsOverdue}
+		if row.Groups = []wardGroup{c.group("", s.Districts)}; len(s.Districts) == len(c.doc.Districts) {
+			row.Groups = []wardGroup{{First: c.places(len(s.Districts))}}
+		}
+		if s.IsOverdue {
+			row.Remarks = []string{c.say("Đã đến ngày, nhưng những nơi này chưa sẵn sàng", "The date has come, but these districts are not ready")}
+		}
+		if s.Version != 0 {
+			row.URL = procedureVersionURL(s.Procedure, s.Version)
+		}
+		if s.Version != 0 && len(rows) < coverageRows { // each costs two compilations
+			row.Remarks = append(row.Remarks, c.changes(s.Procedure, s.Version)...)
+		}
+		if c.mayAdopt && s.Procedure != "" {
+			version := strconv.Itoa(cmp.Or(s.Withdraws, s.Version))
+			row.Cancel = url.Values{"procedure": {s.Procedure}, "version": {version}, "districts": {strings.Join(s.Districts, " ")}}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// maxChanges is how many differences a scheduled version shows.
+const maxChanges = 2
+
+// changes returns the first differences between the version that most wards run and another.
+func (c *coverage) changes(procedure string, version int) []string {
+	at := slices.IndexFunc(c.doc.Procedures, func(p view.ProcedureCoverage) bool { return p.Procedure == procedure })
+	if at < 0 {
+		return nil
+	}
+	usual := slices.MaxFunc(c.doc.Procedures[at].Versions, func(a, b view.VersionCoverage) int { return cmp.Compare(a.Districts, b.Districts) })
+	from, fromErr := c.client.Procedure(c.ctx(), procedure, usual.Version)
+	to, toErr := c.client.Procedure(c.ctx(), procedure, version)
+	if usual.Districts == 0 || fromErr != nil || toErr != nil { // the row is complete without them
+		return nil
+	}
+	diff := view.NewProcedureDiff(from, to, c.lang)
+	lines := strings.Split(strings.TrimSpace(diff.Text(c.lang)), "\n")[1:] // after the heading
+	return lines[:min(len(lines), len(diff.Differences), maxChanges)]
+}
+
+func (c *coverage) version(n int) string { return c.say("Bản %d", "Version %d", n) }
+
+func (c *coverage) places(n int) string { return c.say("%d nơi", "%d district(s)", n) }
+
+func (c *coverage) group(label string, districts []string) wardGroup {
+	titles := make([]string, len(districts))
+	for i, d := range districts {
+		titles[i] = c.doc.Titles[d]
+	}
+	shown := len(titles)
+	if shown > coverageWards {
+		shown = coverageWards - 1
+	}
+	return wardGroup{Label: label, First: strings.Join(titles[:shown], ", "), Rest: strings.Join(titles[shown:], ", "), More: len(titles) - shown}
+}
