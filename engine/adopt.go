@@ -229,7 +229,7 @@ func (r *rollout) errNoWard() error {
 		err.Message = i18n.Textf("%v không có hiệu lực, cũng không có trong lịch áp dụng", "%v is neither in force nor scheduled", what)
 	default:
 		err.Message = i18n.Textf("chưa địa phương nào dùng %v", "no district uses %v", what)
-		err.Hint, err.Noun = bilingual("nêu các địa phương", "name the districts"), NounDistrict
+		err.Kind, err.Hint, err.Noun = ErrInvalid, bilingual("nêu các địa phương", "name the districts"), NounDistrict
 	}
 	return err
 }

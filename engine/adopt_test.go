@@ -320,6 +320,8 @@ func TestAdoptACalendar(t *testing.T) {
 	data.Edition, data.Closures = "2", []calendar.Closure{{Date: dayAfter(3), Title: i18n.Verbatim("Bão")}}
 	next, err := calendar.New(data)
 	must(t, err)
+	england, _ := procedures.Calendar("england")
+	wantText(t, fmt.Sprint(errOf(p.Within("a").Adopt(t.Context(), engine.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(engine.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
 	wantText(t, p.adopt(engine.Adoption{Calendar: next, Districts: []string{"a"}}).Text(i18n.EN), "Dues of open cases that have moved: 1")
 	wantText(t, p.coverage().Text(i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")

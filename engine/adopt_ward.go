@@ -120,7 +120,7 @@ func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
 	switch o := &w.obstacles; {
 	case len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0:
 		w.status = view.RolloutRefused
-	case isSame && (w.on == 0 || r.On == 0 || r.Calendar != nil):
+	case isSame:
 		w.status, w.on = view.RolloutUnchanged, 0
 	case w.on != 0:
 		w.status = view.RolloutScheduled
@@ -187,7 +187,8 @@ func (r *rollout) refusal(ctx context.Context) error {
 	if reasons == nil {
 		return nil
 	}
-	lines := []i18n.Text{i18n.Textf("%v: chưa ghi gì, vì có địa phương chưa sẵn sàng", "%v: nothing was recorded, because some districts are not ready", r.subjectText())}
+	lines := []i18n.Text{i18n.Textf(
+		"%v: chưa ghi gì ở địa phương nào, vì có nơi chưa sẵn sàng", "%v: nothing was recorded in any district, because some are not ready", r.subjectText())}
 	for _, why := range reasons {
 		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(wards[why], ", "), why))
 	}

@@ -101,7 +101,14 @@ func (o *catalogueAdopt) readFile(ctx context.Context, s *session, path string) 
 	if err != nil {
 		return err
 	}
-	if o.Procedure, o.Version = r.machine.Name, r.machine.Version; o.Cancel || o.Withdraw || o.DryRun {
+	if o.Procedure, o.Version = r.machine.Name, r.machine.Version; o.Cancel || o.Withdraw {
+		return nil
+	}
+	if o.DryRun {
+		if _, err := s.Procedure(ctx, o.Procedure, o.Version); errors.Is(err, engine.ErrNotFound) {
+			return cli.BadInput("--dry-run không công bố gì; hãy công bố %s trước, bằng motcua catalogue publish",
+				"--dry-run publishes nothing; publish %s first, with motcua catalogue publish", path)
+		}
 		return nil
 	}
 	doc, err := s.Publish(ctx, engine.File{Name: path, Text: b, Beside: lookupInFolder(filepath.Dir(path))})

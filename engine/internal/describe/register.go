@@ -259,7 +259,7 @@ func (r *changeDescriber) version(n *int) string {
 func (r *changeDescriber) adoption(key string, _, a *organisation.Adoption) string {
 	what := r.Say("thủ tục ", "procedure ") + titleOf(r.procedures, key)
 	if a.Calendar != nil {
-		what = r.Say("lịch ", "calendar ") + a.Calendar.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + a.Calendar.Edition
+		what = a.Calendar.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + a.Calendar.Edition
 	}
 	return what + r.Say(": theo danh mục, không còn theo tệp của địa phương", ": follows the catalogue, and no longer the district's file") +
 		textIf(a.IsCommon, r.Say("; do cấp quản lý mọi địa phương quyết định", "; decided by those who administer all districts"))
