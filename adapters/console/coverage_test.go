@@ -55,7 +55,7 @@ func TestCoverageSaysWhichWardsLackWhat(t *testing.T) {
 	p.expect(p.get("tinh:van", "/coverage?format=csv"), http.StatusOK, "Đăng ký hộ kinh doanh,Xã I,1", "Đăng ký hộ kinh doanh,Xã J,")
 
 	cancel := url.Values{"procedure": {"permit"}, "version": {"3"}}
-	if page := p.get("xa-b:an", "/coverage"); strings.Contains(page.text, "Hủy lịch") || strings.Contains(page.text, "đang xử lý") {
+	if page := p.get("xa-b:an", "/coverage"); strings.Contains(page.text, "Hủy lịch") || strings.Contains(page.text, "vẫn theo bản") {
 		t.Errorf("a clerk of another ward sees: %s", page.text)
 	}
 	p.expect(p.post("an", "/coverage/cancel", cancel), http.StatusForbidden)
