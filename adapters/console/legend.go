@@ -54,7 +54,7 @@ func (req *request) showLegend() error {
 	due := at(3, 17, 0)
 	t := view.Timeline{
 		Lanes: []view.TimelineLane{
-			{Title: req.say("Bộ phận Một cửa", "One-stop desk"), Short: req.say("Một cửa", "Desk")},
+			{Title: req.say("Bộ phận Một cửa", "Front desk"), Short: req.say("Một cửa", "Desk")},
 			{Title: req.say("Phòng chuyên môn", "Division"), Short: req.say("Phòng", "Division")},
 			{Title: req.say("Lãnh đạo", "Leaders")},
 		},

@@ -137,7 +137,7 @@ var ContactFields = []Field{
 		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Result delivery"},
 		Values: []string{"desk", "post", "online"},
 		Titles: map[string]i18n.Text{
-			"desk":   {VI: "tại Bộ phận Một cửa", EN: "at the one-stop desk"},
+			"desk":   {VI: "tại Bộ phận Một cửa", EN: "at the desk"},
 			"post":   {VI: "qua dịch vụ bưu chính", EN: "by post"},
 			"online": {VI: "trực tuyến", EN: "online"},
 		},

@@ -164,7 +164,7 @@ var plainTitles = map[view.SlipKind]i18n.Text{
 	view.SlipReceipt:    {VI: "Giấy tiếp nhận", EN: "Receipt"},
 	view.SlipSupplement: {VI: "Yêu cầu bổ sung", EN: "Request for further information"},
 	view.SlipRefusal:    {VI: "Thông báo từ chối", EN: "Notice of refusal"},
-	view.SlipApology:    {VI: "Thư xin lỗi vì chậm trễ", EN: "Apology for a delay"},
+	view.SlipApology:    {VI: "Phiếu xin lỗi và hẹn lại", EN: "Apology for a delay"},
 	view.SlipStop:       {VI: "Thông báo dừng giải quyết", EN: "Termination notice"},
 	view.SlipControl:    {VI: "Phiếu kiểm soát", EN: "Control sheet"},
 	view.SlipRegister:   {VI: "Sổ theo dõi hồ sơ", EN: "Case register"},
