@@ -404,6 +404,13 @@ func (p *probed) questions() []question {
 		{"LoadDistrict, for a date", changing, load(p.file, engine.LoadOptions{On: april})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.ConfirmClock(ctx, probeTime, nil) }},
+		{"Webhooks", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Webhooks(ctx) }},
+		{"AddWebhook", changing, func(ctx ctx, c client, _ string) (any, error) {
+			_, err := c.AddWebhook(ctx, engine.Webhook{URL: "https://portal.example"}) // its id and secret are random
+			return nil, err
+		}},
+		{"RemoveWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.RemoveWebhook(ctx, "none") }},
+		{"RetryWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.RetryWebhook(ctx, "none") }},
 		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, c.ForgetOfficer(ctx, "binh") }},
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Adopt(ctx, engine.Adoption{Procedure: "permit"})

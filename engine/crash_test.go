@@ -45,6 +45,8 @@ func TestMain(m *testing.M) {
 			work = reform
 		case os.Getenv(crashOpen) != "":
 			work = openMany
+		case os.Getenv(crashReceipts) != "":
+			work = subscriberNode
 		}
 		if err := work(db); err != nil {
 			fmt.Fprintln(os.Stderr, err)

@@ -42,7 +42,8 @@
 //     [Client.LoadDistrict], or [Client.SetStaff]; [Client.CancelPlan] drops what waits for a date.
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Adopt], [Client.Coverage].
-//   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe.
+//   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe;
+//     [Client.AddWebhook], [Client.Webhooks], [Client.RemoveWebhook], [Client.RetryWebhook].
 //   - Turn what people type into ids: [Client.Resolve]. Read the times that they type in [Engine.Zone].
 //   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].
 //   - Audit: [Client.Audit], [AuditStore], [Engine.Seal], [AuditSealed], [Client.Prove], [VerifyProof].

@@ -333,6 +333,9 @@ type Config struct {
 	// Observe, if set, is called after each command and each call of a handler, on the goroutine that
 	// waited for it. It must be fast and safe for concurrent use.
 	Observe func(Observation)
+	// Webhooks posts to the webhooks of all districts while the engine runs; see [Client.AddWebhook]. If it
+	// is nil, that is left to other engines.
+	Webhooks WebhookSender
 	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
 	// DefaultHandlerTimeout. Its context then ends. If it still does not return, it is left behind.
 	HandlerTimeout time.Duration

@@ -49,6 +49,8 @@ const (
 	OpTokenApprove     Operation = "token.approve"
 	OpPasswordChange   Operation = "password.change"
 	OpPasswordReset    Operation = "password.reset"
+	OpWebhookList      Operation = "webhook.list"
+	OpWebhookChange    Operation = "webhook.change"
 )
 
 // Reach is the extent of a right. Reaches are ordered from the narrowest to the widest.
@@ -116,6 +118,8 @@ var Rights = []Right{
 	{OpTokenApprove, bilingual("Duyệt lại khóa truy cập sau khi khôi phục dữ liệu", "Approve a token again after a restore"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpPasswordChange, bilingual("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpPasswordReset, bilingual("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpWebhookList, bilingual("Xem các webhook", "List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
+	{OpWebhookChange, bilingual("Thêm, xóa webhook, và gửi lại", "Add, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }
 
 // DescribeRights returns [Rights] as a document.

@@ -262,13 +262,19 @@ func (e *Engine) watchSubscriptions(ctx context.Context) {
 	}
 }
 
-func (e *Engine) hasSubscriptions() bool { return len(e.node.Subscriptions()) > 0 }
+func (e *Engine) hasSubscriptions() bool {
+	return e.config.Webhooks != nil || len(e.node.Subscriptions()) > 0
+}
 
 // scanSubscriptions reads what other engines may have stored about the subscriptions of this one.
 func (e *Engine) scanSubscriptions(ctx context.Context) error {
+	hookErr := e.subscribeWebhooks(ctx)
+	if len(e.node.Subscriptions()) == 0 {
+		return hookErr
+	}
 	all, err := e.parked(ctx, "")
 	e.node.NoteParked(all)
-	return err
+	return cmp.Or(hookErr, err)
 }
 
 // settleSubscriptions calls the handlers until they have nothing left to do, and reports whether it

@@ -38,7 +38,7 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 	e := c.engine
 	config := e.config
 	config.Store, config.Papers, config.Random = in, nil, rand.NewChaCha8([32]byte{})
-	config.Observe = nil // its commands are not real
+	config.Observe, config.Webhooks = nil, nil // its commands are not real
 	trial, err := Open(ctx, config)
 	if err != nil {
 		return nil, err

@@ -29,6 +29,12 @@ var withTask = strings.NewReplacer(
   sign:
 `)
 
+// confidentialPermit has no child case, which would have to be confidential too.
+var confidentialPermit = strings.NewReplacer(
+	"version: 1", "version: 1\nconfidential: true", "waits_for: child", "waits_for: agency", "after: all children, ", "",
+	"    opens:\n      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}\n", "",
+).Replace(files["permit"])
+
 func taskCity(t *testing.T) *city {
 	return cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(files["permit"]))
 }
@@ -36,10 +42,7 @@ func taskCity(t *testing.T) *city {
 var found = engine.Command{Event: "found", Values: map[string]string{"size": "7"}}
 
 func TestAProgramDoesItsStep(t *testing.T) {
-	for name, permit := range map[string]string{"plain": files["permit"], "confidential": strings.NewReplacer("version: 1", "version: 1\nconfidential: true",
-		"      consult: {title: Hỏi | Consult, to: ask}\n", "      consult: {title: Hỏi | Consult, to: ask}\n      hold: {title: Dừng | Hold, to: ask}\n",
-		"waits_for: child", "waits_for: agency", "after: all children, ", "",
-		"    opens:\n      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}\n", "").Replace(files["permit"])} {
+	for name, permit := range map[string]string{"plain": files["permit"], "confidential": confidentialPermit} {
 		t.Run(name, func(t *testing.T) {
 			c, ctx := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(permit)), t.Context()
 			id := c.open("").Case

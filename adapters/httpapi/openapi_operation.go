@@ -55,6 +55,12 @@ var operationDescriptions = map[string]string{
 	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
 		"so a client that comes back with the id of the last event it has handled misses nothing.",
 
+	"webhook-add": "From now on each entry of the ward's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
+		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out.",
+	"webhook-list":   "A case is parked while one of its events is not answered with 2xx. It is posted again after 5 seconds, then up to an hour apart.",
+	"webhook-remove": "The response lists the webhooks that remain.",
+	"webhook-retry":  "The parked cases are posted within a second or so. The response lists the webhooks as they are before that.",
+
 	"token-list": "Lists the tokens that are still valid or suspended, without their secrets. An officer sees their own, an administrator everyone's and those of services.",
 	"token-new": "A program that sends the secret as a bearer token acts as the caller, with the caller's rights. " +
 		"A service says in the header `Acting-For` for whom it acts. The caller must be signed in, because no token makes another.",

@@ -66,6 +66,10 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", ward("xa-a", "Nguyễn An")},
 	{"district-export", "chi", http.MethodGet, "/districts/xa-a/file", ""},
 	{"district-cancel", "chi", http.MethodDelete, "/districts/xa-a/plans/{plan}", ""},
+	{"webhook-add", "chi", http.MethodPost, "/webhooks", `{"url": "https://portal.example/motcua", "procedures": ["extract"]}`},
+	{"webhook-list", "chi", http.MethodGet, "/webhooks", ""},
+	{"webhook-retry", "chi", http.MethodPost, "/webhooks/{webhook}/retry", ""},
+	{"webhook-remove", "chi", http.MethodDelete, "/webhooks/{webhook}", ""},
 	{"token-new", "an", http.MethodPost, "/tokens", `{"days": 90}`},
 	{"token-list", "an", http.MethodGet, "/tokens", ""},
 	{"password-change", "binh", http.MethodPut, "/password", `{"current_password": "ngựa đúng pin ghim", "new_password": "chín con trâu vàng"}`},
@@ -75,8 +79,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"district-erase", "chi", http.MethodDelete, "/districts/xa-a/names/binh", ""},
 }
 
-// secrets matches the secrets of tokens and invitations, which examples leave out.
-var secrets = regexp.MustCompile(`xa-a\.[A-Za-z0-9_-]{43}`)
+// secrets matches the secrets of tokens, invitations and webhooks, which examples leave out.
+var secrets = regexp.MustCompile(`(xa-a\.)[A-Za-z0-9_-]{43}|(whsec_)[A-Za-z0-9+/]{43}=`)
 
 type example struct {
 	Path     string          `json:"path"`
@@ -97,7 +101,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)
 	for _, s := range tour {
-		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
+		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{webhook}", w.webhookIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
 		if s.body == "{receipt}" {
 			s.body = string(answers["case-receipt"].Response)
 		}
@@ -108,7 +112,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 		if s.operation == "token-new" {
 			check(t, json.Unmarshal(a.Body.Bytes(), &made))
 		}
-		e := example{Path: path, Response: secrets.ReplaceAll(a.Body.Bytes(), []byte("xa-a.…"))}
+		e := example{Path: path, Response: secrets.ReplaceAll(a.Body.Bytes(), []byte("${1}${2}…"))}
 		if json.Valid([]byte(s.body)) {
 			e.Request = json.RawMessage(s.body)
 		} else if s.body != "" {

@@ -111,6 +111,16 @@ var operations = []operation{
 	{"feed", http.MethodGet, "/feed", engine.OpFeed, mountFeed,
 		text("Theo dõi nhật ký của địa phương, từng mục khi được ghi", "Follow a district's log as entries are written")},
 
+	// webhook.go
+	{"webhook-list", http.MethodGet, "/webhooks", engine.OpWebhookList, handle((*call).listWebhooks),
+		text("Các webhook, và hồ sơ chưa gửi được", "List webhooks and their failures")},
+	{"webhook-add", http.MethodPost, "/webhooks", engine.OpWebhookChange, handle((*call).addWebhook),
+		text("Gửi từng mục nhật ký đến một địa chỉ; khóa ký chỉ hiện một lần", "Have each entry posted to an address; the secret is shown only once")},
+	{"webhook-remove", http.MethodDelete, "/webhooks/{webhook}", engine.OpWebhookChange, handle((*call).removeWebhook),
+		text("Xóa ngay một webhook", "Remove a webhook immediately")},
+	{"webhook-retry", http.MethodPost, "/webhooks/{webhook}/retry", engine.OpWebhookChange, handle((*call).retryWebhook),
+		text("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted")},
+
 	// account.go
 	{"token-list", http.MethodGet, "/tokens", engine.OpTokenList, handle((*call).listTokens),
 		text("Khóa truy cập của các chương trình", "List API tokens")},

@@ -71,6 +71,10 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"seal-list":           {http.MethodGet, "/seals", ""},
 	"district-seal":       {http.MethodGet, "/districts/xa-c/seal", ""},
 	"coverage":            {http.MethodGet, "/coverage", ""},
+	"webhook-list":        {http.MethodGet, "/webhooks?district={district}", ""},
+	"webhook-add":         {http.MethodPost, "/webhooks", `{"url": "none", "district": "{district}"}`},
+	"webhook-remove":      {http.MethodDelete, "/webhooks/{webhook}?district={district}", ""},
+	"webhook-retry":       {http.MethodPost, "/webhooks/{webhook}/retry?district={district}", ""},
 	"token-list":          {http.MethodGet, "/tokens?district={district}", ""},
 	"token-new":           {http.MethodPost, "/tokens", `{"days": 1}`},
 	"token-approve":       {http.MethodPost, "/tokens/{token}/approval?district={district}", ""},
@@ -136,7 +140,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		}
 		row := &engine.Rights[slices.IndexFunc(engine.Rights, func(r engine.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
-			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
+			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{webhook}", w.webhookIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
 			var p httpapi.Problem
 			if a.Code >= 400 {
@@ -188,4 +192,19 @@ func (w *fixture) planIn(t *testing.T, path, district string) string {
 	history, err := operator.DistrictHistory(t.Context())
 	check(t, err)
 	return history.Plans[0].ID
+}
+
+// webhookIn returns the id of a webhook of a district if a path asks for one. It adds one if there is none.
+func (w *fixture) webhookIn(t *testing.T, path, district string) string {
+	if !strings.Contains(path, "{webhook}") {
+		return ""
+	}
+	client := w.Operator().Within(district)
+	all, err := client.Webhooks(t.Context())
+	if check(t, err); len(all.Webhooks) > 0 {
+		return all.Webhooks[0].ID
+	}
+	added, err := client.AddWebhook(t.Context(), engine.Webhook{URL: "https://portal.example/motcua"})
+	check(t, err)
+	return added.ID
 }

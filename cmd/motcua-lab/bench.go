@@ -38,6 +38,7 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
 			"  motcua-lab bench --store postgres --districts 20 --history 1000000\n" +
+			"  motcua-lab bench --subscriber --time 3s\n" +
 			"  motcua-lab bench --audit 100000\n" +
 			"  motcua-lab bench --store postgres --wards 3300 --program ./motcua\n" +
 			"  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
@@ -62,6 +63,8 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 		"Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
 	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "kéo nhật ký ấy dài đến bấy nhiêu mục trước khi niêm phong (với --audit)",
 		"With --audit, lengthen the log to N entries before it is sealed")
+	f.Add(&o.Subscriber, "--subscriber", "chỉ đo một bên đăng ký nhận sự kiện: làm chậm bao nhiêu, được gọi sau bao lâu",
+		"Measure only a subscription: what it costs the moves, and how soon its handler is called")
 	f.Add(&timers, "--timers", "đo cả hạn giờ", "Also measure timers")
 	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
 	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
@@ -74,10 +77,10 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 			callers = "4" // callers never pause, so four exceed the load of a city
 		}
 		serves := o.City > 0 || o.Wards > 0
-		if (serves || o.Audit > 0) && !given("events") {
+		if (serves || o.Audit > 0 || o.Subscriber) && !given("events") {
 			o.Events = 0
 		}
-		if !serves && o.Audit == 0 || given("districts") {
+		if !serves && o.Audit == 0 && !o.Subscriber || given("districts") {
 			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
 				return err
 			}

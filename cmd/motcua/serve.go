@@ -55,6 +55,8 @@ Access from other machines needs HTTPS. Use --certificate and --key, or a revers
 		"Also answer to these host names, such as the one that programs use inside your network")
 	f.Add(&s.Origins, "--allow-origin URL,...", "các trang web được gọi API từ trình duyệt bằng khóa truy cập (CORS), như https://cong.tinh.example",
 		"Let pages of these origins call the API with a token (CORS), such as https://portal.example")
+	f.Add(&s.WebhookRanges, "--allow-webhook ADDRESS,...", "địa chỉ hoặc dải nội bộ (10.0.5.0/24) mà webhook được gửi đến, kể cả bằng http://",
+		"Let webhooks reach these internal addresses or ranges, such as 10.0.5.0/24, also over http://")
 	f.Add(&s.adoptPapers, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
 		"Make --papers the place of the database's papers, although they were elsewhere before")
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",

@@ -45,7 +45,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 		eng, stopCity, err = server.StartDemo(ctx, st, papers, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log}); err == nil {
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Webhooks: s.WebhookSender()}); err == nil {
 		err = s.checkPapers(ctx, eng, log)
 	}
 	if err != nil {

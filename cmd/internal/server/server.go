@@ -66,7 +66,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		Hosts: words(settings.Hosts), Origins: words(settings.Origins), Language: settings.Language,
 		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
 	}
-	if api.TrustedProxies, err = settings.proxies(); err != nil {
+	if api.TrustedProxies, err = parseRanges(settings.TrustedProxies); err != nil {
 		return nil, err
 	}
 	if settings.OpenID.Issuer != "" {

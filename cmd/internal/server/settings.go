@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/webhook"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -19,6 +20,7 @@ type Settings struct {
 	ManageListen      string   // the address of health and metrics; "" means Listen, for this machine only
 	Certificate, Key  string   // PEM files; without them the server uses HTTP
 	TrustedProxies    []string // each a list of IP addresses or ranges, with commas between
+	WebhookRanges     []string // likewise; the internal addresses that webhooks may reach
 	Hosts, Origins    []string // each a list, likewise; see [httpapi.Config]
 	Backups           string   // the folder of nightly backups; "" means none
 	OpenID            httpapi.OpenID
@@ -45,8 +47,11 @@ func (s *Settings) Check() (faults []i18n.Text) {
 		fault("--public-url phải như https://motcua.phuong.example hoặc https://tinh.example/motcua",
 			"--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
 	}
-	if _, err := s.proxies(); err != nil {
+	if _, err := parseRanges(s.TrustedProxies); err != nil {
 		fault("--trusted-proxy phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
+	}
+	if _, err := parseRanges(s.WebhookRanges); err != nil {
+		fault("--allow-webhook phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 	if slices.ContainsFunc(words(s.Hosts), func(name string) bool { return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil }) {
 		fault("--allow-host phải là tên máy, không kèm cổng, như motcua.internal", "--allow-host must be host names without a port, like motcua.internal")
@@ -85,9 +90,15 @@ func words(lists []string) []string {
 	return strings.Fields(strings.ReplaceAll(strings.Join(lists, ","), ",", " "))
 }
 
-// proxies parses TrustedProxies.
-func (s *Settings) proxies() (all []netip.Prefix, err error) {
-	for _, word := range words(s.TrustedProxies) {
+// WebhookSender returns the sender that WebhookRanges ask for. The settings must have no faults.
+func (s *Settings) WebhookSender() *webhook.Sender {
+	allowed, _ := parseRanges(s.WebhookRanges)
+	return webhook.NewSender(allowed)
+}
+
+// parseRanges parses lists of IP addresses and ranges.
+func parseRanges(lists []string) (all []netip.Prefix, err error) {
+	for _, word := range words(lists) {
 		p, err := netip.ParsePrefix(word)
 		if single, notSingle := netip.ParseAddr(word); notSingle == nil {
 			p, err = single.Unmap().Prefix(single.Unmap().BitLen())

@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine"},
 	{"engine/access"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/webhook"}, // never each other
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
@@ -127,8 +127,9 @@ var libraryUsers = map[string][]string{
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
 
-	"github.com/transparency-dev/merkle":       nil, // a second opinion for tests
-	"github.com/santhosh-tekuri/jsonschema/v6": nil, // schemas serve editors and tests
+	"github.com/transparency-dev/merkle":                       nil, // a second opinion for tests
+	"github.com/standard-webhooks/standard-webhooks/libraries": nil, // likewise
+	"github.com/santhosh-tekuri/jsonschema/v6":                 nil, // schemas serve editors and tests
 }
 
 // The benchmark measures the databases themselves in these files.

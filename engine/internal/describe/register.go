@@ -151,6 +151,13 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		})
 	case register.RevisionKind:
 		return r.Say("tệp của địa phương, lần sửa đổi ", "the district's file, revision ") + ch.Body, nil
+	case register.WebhookKind:
+		return describeAs(ch, func(id string, _, w *register.Webhook) string {
+			if w.IsRemoved {
+				return fmt.Sprintf(r.Say("xóa webhook %s đến %s", "webhook %s to %s removed"), id, w.Host)
+			}
+			return fmt.Sprintf(r.Say("thêm webhook %s: nhật ký hồ sơ được gửi đến %s", "webhook %s added: the entries of cases are posted to %s"), id, w.Host)
+		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
 			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),

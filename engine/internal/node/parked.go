@@ -82,6 +82,21 @@ func (n *Node) RequestRetry(ctx context.Context, district, subscription string) 
 	return n.Store.PutNotes(ctx, district, []store.Note{{Kind: ParkedKind, Name: subscription, Value: []byte(randomID())}})
 }
 
+// ForgetParked erases the notes of a subscription that has ended in a district.
+func (n *Node) ForgetParked(ctx context.Context, district, subscription string) error {
+	notes, err := n.Store.Notes(ctx, ParkedKind, district)
+	if err != nil {
+		return err
+	}
+	var erasures []store.Note
+	for _, note := range notes {
+		if name, _, _ := strings.Cut(note.Name, " "); name == subscription {
+			erasures = append(erasures, store.Note{Kind: ParkedKind, Name: note.Name})
+		}
+	}
+	return n.Store.PutNotes(ctx, district, erasures)
+}
+
 // NoteParked tells the node's subscribers of cases that any node has parked.
 func (n *Node) NoteParked(all []Parked) {
 	subs := n.Subscriptions()

@@ -87,7 +87,9 @@ func (n *Node) ChangeSubscriptions(change func(map[string]*Subscription)) {
 	n.subscriptions.changing.Lock()
 	defer n.subscriptions.changing.Unlock()
 	all := n.Subscriptions()
-	change(all)
+	if change(all); maps.Equal(all, n.Subscriptions()) {
+		return
+	}
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		s := all[name]

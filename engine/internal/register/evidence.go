@@ -22,10 +22,11 @@ const (
 	ListErasureKind = "list-erasure" // the applicant of the dossier whose code is the key was erased
 	TokenKind       = "token"        // a token was issued; the key is its id
 	InvitationKind  = "invitation"   // a link to set a password was issued
+	WebhookKind     = "webhook"      // a webhook was added or removed; the key is its id
 )
 
 func isEvidence(kind string) bool {
-	return kind == ListKind || kind == ListErasureKind || kind == TokenKind || kind == InvitationKind
+	return kind == ListKind || kind == ListErasureKind || kind == TokenKind || kind == InvitationKind || kind == WebhookKind
 }
 
 // List identifies a list of an official system. The list itself is a note of ListKind, named by its digest.
@@ -53,8 +54,14 @@ type Credential struct {
 	Service json.RawMessage `json:"service,omitempty"`
 }
 
+// Webhook is a webhook, without its secret and the path of its address.
+type Webhook struct {
+	Host      string `json:"host"`
+	IsRemoved bool   `json:"removed,omitempty"`
+}
+
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure or Credential.
+// List, Erasure, Credential or Webhook.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}
@@ -84,6 +91,8 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 		}
 	case ListErasureKind:
 		s.evidence = &evidence{erased: r.Key, earlier: s.evidence}
+	case WebhookKind:
+		err = json.Unmarshal([]byte(r.Body), new(Webhook))
 	default:
 		err = json.Unmarshal([]byte(r.Body), new(Credential))
 	}

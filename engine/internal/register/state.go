@@ -110,7 +110,7 @@ func (s *State) fold(records []Record) error {
 				reason = s.addNames(r)
 			case EpochKind:
 				reason = s.addEpoch(r)
-			case ListKind, ListErasureKind, TokenKind, InvitationKind:
+			case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind:
 				reason = s.addEvidence(r)
 			case RevisionKind:
 				if err := json.Unmarshal([]byte(r.Body), &s.Revision); err != nil {

@@ -45,6 +45,8 @@ type Options struct {
 	// Audit, if not 0, is the number of entries of a ward that is audited, and Sealed the length at which it is
 	// then sealed; see AuditResult. With Audit, Districts has no default.
 	Audit, Sealed int
+	// Subscriber measures a subscription; see SubscriberResult. With Subscriber, Districts has no default.
+	Subscriber bool
 	// Events, if not 0, turns the reading benchmark on, and is the size of its foreign log.
 	Events int
 	// Progress, if set, is called after each step.
@@ -55,7 +57,7 @@ type Options struct {
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
-	if len(o.Districts) == 0 && o.City == 0 && o.Wards == 0 && o.Audit == 0 {
+	if len(o.Districts) == 0 && o.City == 0 && o.Wards == 0 && o.Audit == 0 && !o.Subscriber {
 		o.Districts = []int{1, 20, 200}
 	}
 	if len(o.Callers) == 0 {
@@ -71,12 +73,13 @@ func (o Options) withDefaults() Options {
 
 // Report holds all results.
 type Report struct {
-	Machine Machine         `json:"machine"`
-	Rows    []Row           `json:"rows"`
-	Timers  []TimerResult   `json:"timers,omitempty"`
-	Served  []ServerResult  `json:"served,omitempty"`
-	Audits  []AuditResult   `json:"audits,omitempty"`
-	Country []CountryResult `json:"country,omitempty"`
+	Machine     Machine            `json:"machine"`
+	Rows        []Row              `json:"rows"`
+	Timers      []TimerResult      `json:"timers,omitempty"`
+	Served      []ServerResult     `json:"served,omitempty"`
+	Audits      []AuditResult      `json:"audits,omitempty"`
+	Country     []CountryResult    `json:"country,omitempty"`
+	Subscribers []SubscriberResult `json:"subscribers,omitempty"`
 	// Reading is null if it was not requested.
 	Reading *ReadResult `json:"reading"`
 }
@@ -156,6 +159,13 @@ func measureStore(ctx context.Context, o Options, p database, r *Report, steps *
 			return err
 		}
 		r.Rows = append(r.Rows, rows...)
+	}
+	if o.Subscriber {
+		rows, err := measureSubscriber(ctx, o, p, steps)
+		if err != nil {
+			return fmt.Errorf("subscriber: %w", err)
+		}
+		r.Subscribers = append(r.Subscribers, rows...)
 	}
 	if o.Pending > 0 {
 		t, err := measureTimers(ctx, o, p, steps)
@@ -278,6 +288,9 @@ func (o Options) stepCount() int {
 	each := len(o.Districts)*(1+o.Rounds*(1+len(o.Callers))) + o.Wards
 	if o.Audit > 0 {
 		each += auditSteps
+	}
+	if o.Subscriber {
+		each += o.Rounds * len(o.Callers)
 	}
 	if o.Pending > 0 {
 		each += timerSteps

@@ -61,6 +61,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for i := range r.Country {
 		printCountry(p, &r.Country[i])
 	}
+	printSubscribers(p, r.Subscribers)
 	printReading(p, r.Reading)
 	return p.String()
 }

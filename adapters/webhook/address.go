@@ -1,0 +1,86 @@
+package webhook
+
+import (
+	"net"
+	"net/netip"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// The refusals of a [Sender]. Each has a Text method that returns it in both languages.
+var (
+	// ErrInternal refuses an address that is not public, and not allowed.
+	ErrInternal error = &addressError{
+		VI: "đây là địa chỉ nội bộ; dùng địa chỉ công khai, hoặc đề nghị người vận hành máy chủ cho phép",
+		EN: "the address is internal; use a public one, or ask the server's operator to allow it",
+	}
+	// ErrPlain refuses HTTP without encryption to an address that is not allowed.
+	ErrPlain error = &addressError{
+		VI: "địa chỉ công khai phải dùng HTTPS",
+		EN: "a public address needs HTTPS",
+	}
+
+	errAddress = &addressError{VI: "không phải địa chỉ HTTP hay HTTPS", EN: "not an HTTP or HTTPS address"}
+	errSecret  = &addressError{VI: "khóa ký phải là whsec_ rồi đến base64", EN: "the secret must be whsec_ followed by base64"}
+)
+
+// addressError says why a message is not sent to an address.
+type addressError i18n.Text
+
+func (e *addressError) Error() string { return e.EN }
+
+func (e *addressError) Text() i18n.Text { return i18n.Text(*e) }
+
+// globalIPv6 holds all public addresses of IPv6.
+var globalIPv6 = netip.MustParsePrefix("2000::/3")
+
+// special are the ranges that are not public, or lead to ones that are not, although package netip counts
+// them as global. They follow IANA's registries of special-purpose addresses.
+var special = []netip.Prefix{
+	netip.MustParsePrefix("0.0.0.0/8"),        // this network
+	netip.MustParsePrefix("100.64.0.0/10"),    // carriers' NAT, and some clouds' metadata
+	netip.MustParsePrefix("168.63.129.16/32"), // Azure's platform
+	netip.MustParsePrefix("192.0.0.0/24"),     // protocol assignments
+	netip.MustParsePrefix("192.0.2.0/24"),     // documentation
+	netip.MustParsePrefix("192.88.99.0/24"),   // 6to4 relays
+	netip.MustParsePrefix("198.18.0.0/15"),    // benchmarks
+	netip.MustParsePrefix("198.51.100.0/24"),  // documentation
+	netip.MustParsePrefix("203.0.113.0/24"),   // documentation
+	netip.MustParsePrefix("240.0.0.0/4"),      // reserved
+	netip.MustParsePrefix("2001::/23"),        // protocol assignments, with Teredo
+	netip.MustParsePrefix("2001:db8::/32"),    // documentation
+	netip.MustParsePrefix("2002::/16"),        // 6to4
+	netip.MustParsePrefix("3fff::/20"),        // documentation
+}
+
+// policy says which addresses may be reached.
+type policy struct {
+	allowed []netip.Prefix
+	closed  []netip.Prefix // special, and this machine's own addresses
+}
+
+func newPolicy(allowed []netip.Prefix) policy {
+	p := policy{allowed: slices.Clone(allowed), closed: slices.Clone(special)}
+	own, _ := net.InterfaceAddrs() // without them, only a public address of this machine stays open
+	for _, address := range own {
+		if network, err := netip.ParsePrefix(address.String()); err == nil {
+			p.closed = append(p.closed, netip.PrefixFrom(network.Addr(), network.Addr().BitLen()))
+		}
+	}
+	return p
+}
+
+func (p *policy) check(scheme string, ip netip.Addr) error {
+	ip = ip.Unmap().WithZone("")
+	contains := func(network netip.Prefix) bool { return network.Contains(ip) }
+	switch {
+	case slices.ContainsFunc(p.allowed, contains):
+		return nil
+	case !ip.IsGlobalUnicast() || ip.IsPrivate() || ip.Is6() && !contains(globalIPv6) || slices.ContainsFunc(p.closed, contains):
+		return ErrInternal
+	case scheme != "https":
+		return ErrPlain
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+// Package webhook posts signed messages to addresses that somebody else has chosen, as the Standard
+// Webhooks specification describes (https://www.standardwebhooks.com). It reaches no internal address
+// unless the operator allows it.
+//
+//	sender := webhook.NewSender(nil)
+//	eng, err := engine.Open(ctx, engine.Config{Store: s, Webhooks: sender}) // Run posts to the districts' webhooks
+//	err = sender.Send(ctx, url, "whsec_…", id, body)                        // or post a message of your own
+//
+// The package retries nothing and stores nothing; a subscription of the engine does.
+package webhook
+
+import (
+	"bytes"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const (
+	// timeout is how long a receiver has to answer.
+	timeout = 15 * time.Second
+	// maxAnswer is how much of an answer is read, so that its connection can be used again.
+	maxAnswer = 64 << 10
+)
+
+// Sender posts messages. It is safe for concurrent use.
+type Sender struct {
+	policy     policy
+	transports map[string]*http.Transport // by scheme
+}
+
+// NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges also over
+// HTTP. It checks the address of each connection as it is made, so no name can lead it elsewhere. For that
+// reason it uses no proxy.
+func NewSender(allowed []netip.Prefix) *Sender {
+	s := &Sender{policy: newPolicy(allowed), transports: map[string]*http.Transport{}}
+	for _, scheme := range []string{"http", "https"} {
+		dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
+			to, err := netip.ParseAddrPort(address)
+			if err != nil {
+				return err
+			}
+			return s.policy.check(scheme, to.Addr())
+		}}
+		s.transports[scheme] = &http.Transport{
+			DialContext: dialer.DialContext, ForceAttemptHTTP2: true, DisableCompression: true, TLSHandshakeTimeout: timeout,
+			MaxIdleConns: 256, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: maxAnswer,
+		}
+	}
+	return s
+}
+
+// Check returns [ErrInternal] or [ErrPlain] if a URL shows by itself that Send would. It looks up no name.
+func (s *Sender) Check(address string) error {
+	u, err := url.Parse(address)
+	if err != nil || s.transports[u.Scheme] == nil {
+		return errAddress
+	}
+	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
+	if host == "localhost" || strings.HasSuffix(host, ".localhost") {
+		if s.policy.check(u.Scheme, netip.IPv6Loopback()) == nil {
+			return nil
+		}
+		host = "127.0.0.1"
+	}
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return s.policy.check(u.Scheme, ip)
+	}
+	if u.Scheme == "http" && len(s.policy.allowed) == 0 {
+		return ErrPlain
+	}
+	return nil
+}
+
+// Send posts a JSON body once. id must be the same at every attempt, and contain no dot. The secret is
+// "whsec_" and the key in base64. Only a status of 2xx within 15 seconds is a success; a redirect is not
+// followed. An error quotes neither the path and query of the address, which may be secret, nor the answer.
+func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
+	if err != nil || s.transports[req.URL.Scheme] == nil {
+		return errAddress
+	}
+	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
+	if err != nil || len(key) == 0 {
+		return errSecret
+	}
+	now, mac := strconv.FormatInt(time.Now().Unix(), 10), hmac.New(sha256.New, key)
+	fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
+	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("User-Agent", "motcua")
+	req.Header.Set("Webhook-Id", id)
+	req.Header.Set("Webhook-Timestamp", now)
+	req.Header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
+	answer, err := s.transports[req.URL.Scheme].RoundTrip(req)
+	if err != nil {
+		return explain(err)
+	}
+	defer answer.Body.Close()
+	_, _ = io.CopyN(io.Discard, answer.Body, maxAnswer) // only the status counts
+	if answer.StatusCode/100 != 2 {
+		return fmt.Errorf("the receiver answered %d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
+	}
+	return nil
+}
+
+// explain returns the error of a request without the addresses that a name stands for, or those of this
+// network: whoever chose the name will read it.
+func explain(err error) error {
+	if refusal, ok := errors.AsType[*addressError](err); ok {
+		return refusal
+	}
+	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
+		return fmt.Errorf("the name %s cannot be resolved", lookup.Name)
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("no answer within %s: %w", timeout, context.DeadlineExceeded)
+	}
+	if op, ok := errors.AsType[*net.OpError](err); ok {
+		return op.Err
+	}
+	return err
+}

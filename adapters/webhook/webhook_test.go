@@ -1,0 +1,124 @@
+package webhook
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+	"golang.org/x/net/dns/dnsmessage"
+)
+
+const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
+
+var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
+
+func TestTheLibraryOfTheStandardAcceptsOurSignature(t *testing.T) {
+	verifier, err := standardwebhooks.NewWebhook(secret)
+	if err != nil {
+		t.Fatal(err)
+	}
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); verifier.Verify(body, r.Header) != nil || r.Header.Get("webhook-id") != "ward_1" {
+			http.Error(w, "confidential", http.StatusUnauthorized)
+		}
+	}))
+	defer receiver.Close()
+	s, body := NewSender(loopback), []byte(`{"title": "Một cửa %s"}`)
+	if err := s.Send(t.Context(), receiver.URL, secret, "ward_1", body); err != nil {
+		t.Error(err)
+	}
+	if err := s.Send(t.Context(), receiver.URL, "whsec_AAAA", "ward_1", body); err == nil || err.Error() != "the receiver answered 401 Unauthorized" {
+		t.Errorf("with another secret: %v", err)
+	}
+}
+
+func TestOnlyPublicAddressesAreReached(t *testing.T) {
+	s := NewSender([]netip.Prefix{netip.MustParsePrefix("10.1.0.0/16")})
+	for want, hosts := range map[error]string{
+		nil: "8.8.8.8 [2606:4700::1111] [::ffff:8.8.8.8] 10.1.2.3 [::ffff:10.1.2.3] example.org",
+		ErrInternal: "127.0.0.1 127.9.9.9 0.0.0.0 0.1.2.3 10.2.0.1 172.16.0.1 192.168.1.1 169.254.169.254 100.100.100.200 168.63.129.16 224.0.0.1 " +
+			"255.255.255.255 [::] [::1] [::ffff:127.0.0.1] [::127.0.0.1] [fe80::1%25eth0] [fd00:ec2::254] [fec0::1] [64:ff9b::a00:1] [2002:a00:1::] " +
+			"[2001::1] localhost LOCALHOST. a.localhost",
+	} {
+		for host := range strings.FieldsSeq(hosts) {
+			if err := s.Check("https://" + host + "/"); err != want {
+				t.Errorf("%s: %v", host, err)
+			}
+		}
+	}
+	for address, want := range map[string]error{"http://10.1.2.3": nil, "http://8.8.8.8": ErrPlain, "file:///etc/passwd": errAddress, "\x00": errAddress} {
+		if err := s.Check(address); err != want {
+			t.Errorf("%s: %v", address, err)
+		}
+	}
+	if err := s.Send(t.Context(), "http://8.8.8.8/", secret, "1", nil); err != ErrPlain {
+		t.Errorf("HTTP to a public address: %v", err)
+	}
+}
+
+// resolveAllNames makes every name stand for the address that a function returns at that moment.
+func resolveAllNames(t *testing.T, address func() [4]byte) {
+	usual := net.DefaultResolver
+	t.Cleanup(func() { net.DefaultResolver = usual })
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		ours, theirs := net.Pipe()
+		go func() {
+			defer ours.Close()
+			var m dnsmessage.Message
+			query := make([]byte, 1024) // after two bytes of length, as over TCP
+			if n, err := ours.Read(query); err != nil || m.Unpack(query[2:n]) != nil {
+				return
+			}
+			m.Response, m.RecursionAvailable, m.Additionals = true, true, nil
+			if q := m.Questions[0]; q.Type == dnsmessage.TypeA {
+				m.Answers = []dnsmessage.Resource{{Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class}, Body: &dnsmessage.AResource{A: address()}}}
+			}
+			answer, _ := m.Pack()
+			_, _ = ours.Write(append([]byte{0, byte(len(answer))}, answer...))
+		}()
+		return theirs, nil
+	}}
+}
+
+func TestNeitherANameNorARedirectLeadsInside(t *testing.T) {
+	var calls atomic.Int32
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		calls.Add(1)
+		if w.Header().Set("Connection", "close"); r.URL.Path == "/moved" {
+			http.Redirect(w, r, "/", http.StatusTemporaryRedirect)
+		}
+	}))
+	defer receiver.Close()
+	var address atomic.Value
+	address.Store([4]byte{127, 0, 0, 1})
+	resolveAllNames(t, func() [4]byte { return address.Load().([4]byte) })
+	named := strings.Replace(receiver.URL, "127.0.0.1", "hooks.example", 1)
+	send := func(s *Sender, to string) error { return s.Send(t.Context(), to, secret, "1", nil) }
+
+	if err := send(NewSender(nil), named); err != ErrInternal || calls.Load() != 0 {
+		t.Errorf("a name of this machine: %v", err)
+	}
+	s := NewSender(loopback)
+	if err := errors.Join(s.Check(named), send(s, named)); err != nil {
+		t.Fatal(err)
+	}
+	if err := send(s, named+"/moved"); err == nil || calls.Load() != 2 {
+		t.Errorf("a redirect: %v after %d calls", err, calls.Load())
+	}
+	address.Store([4]byte{127, 0, 0, 2})
+	if err := send(s, named); err != ErrInternal {
+		t.Errorf("the name was bound anew: %v", err)
+	}
+	receiver.Close()
+	if err := send(s, receiver.URL+"/T0KEN?key=T0KEN"); err == nil || strings.Contains(err.Error(), "T0KEN") || strings.Contains(err.Error(), "127.") {
+		t.Errorf("nobody listens: %v", err)
+	}
+}

@@ -1,0 +1,117 @@
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/adapters/webhook"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func webhookCmd(a *app) *cobra.Command {
+	return cli.Group("webhook", a.Say("Báo cho chương trình khác mỗi khi hồ sơ thay đổi", "Tell other programs whenever a case changes"),
+		webhookAddCmd(a), webhookListCmd(a), webhookRemoveCmd(a), webhookRetryCmd(a))
+}
+
+func webhookAddCmd(a *app) *cobra.Command {
+	var district string
+	var procedures []string
+	c := &cobra.Command{
+		Use:   "add URL",
+		Short: a.Say("Thêm webhook; khóa ký chỉ hiện một lần", "Add a webhook and print its secret once"),
+		Long: a.Say(`Từ nay máy chủ (serve) gửi từng mục nhật ký của địa phương đến địa chỉ này, có chữ ký theo Standard Webhooks. Không gửi dữ liệu
+cá nhân, không gửi hồ sơ bảo mật. Máy chủ đang chạy không cần khởi động lại. Địa chỉ nội bộ cần serve --allow-webhook.`,
+			`From now on the server (serve) posts each entry of the district's cases to this address, signed as
+Standard Webhooks describes. It posts no personal values and no confidential cases. A running server
+needs no restart. An internal address needs serve --allow-webhook.`),
+		Example: "  motcua webhook add https://portal.example/motcua\n  motcua webhook add https://portal.example/motcua --procedure certified-copy",
+		Args:    cobra.ExactArgs(1),
+		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			doc, err := s.AddWebhook(ctx, engine.Webhook{URL: args[0], Procedures: strings.Fields(strings.ReplaceAll(strings.Join(procedures, ","), ",", " "))})
+			if err != nil {
+				return err
+			}
+			s.advise("Đã thêm webhook "+doc.ID+". Đưa khóa ký này cho bên nhận; nó không hiện lại lần nào nữa.",
+				"Webhook "+doc.ID+" is added. Give this secret to the receiver; it is never shown again.")
+			if webhook.NewSender(nil).Check(args[0]) != nil {
+				adviseAllowing(s)
+			}
+			return a.Print(doc)
+		}),
+	}
+	f := a.Flags(c)
+	f.Add(&district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "Select the district; optional if there is only one")
+	f.Add(&procedures, "--procedure NAME,...", "chỉ gửi hồ sơ của các thủ tục này", "Post only the cases of these procedures")
+	return c
+}
+
+func adviseAllowing(s *session) {
+	s.advise("Máy chủ chỉ gửi đến địa chỉ nội bộ hoặc địa chỉ http:// khi chạy với --allow-webhook và địa chỉ IP ấy.",
+		"A server posts to an internal or http:// address only if it runs with --allow-webhook and that IP address.")
+}
+
+func webhookListCmd(a *app) *cobra.Command {
+	var district string
+	c := &cobra.Command{
+		Use:   "list",
+		Short: a.Say("Các webhook, và hồ sơ chưa gửi được", "List the webhooks and their failures"),
+		Args:  cobra.NoArgs,
+		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			doc, err := s.Webhooks(ctx)
+			if slices.ContainsFunc(doc.Webhooks, func(w view.Webhook) bool { return w.Failure != nil && w.Failure.Error == webhook.ErrInternal.Error() }) {
+				defer adviseAllowing(s)
+			}
+			return a.PrintResult(doc, err)
+		}),
+	}
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
+	return c
+}
+
+func webhookRemoveCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "remove ID",
+		Short: a.Say("Xóa ngay một webhook, trên mọi máy chủ", "Remove a webhook at once on all servers"),
+		Args:  cobra.ExactArgs(1),
+		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
+			return printWebhookChange(ctx, s, s.RemoveWebhook(ctx, ids[0]), a.Say("Đã xóa webhook "+ids[0]+".", "Webhook "+ids[0]+" is removed."))
+		}),
+	}
+}
+
+func webhookRetryCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "retry ID",
+		Short: a.Say("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted"),
+		Long: a.Say("Máy chủ tự gửi lại sau 5 giây, rồi thưa dần đến mỗi giờ một lần, và không bao giờ bỏ. Lệnh này bảo máy chủ đừng chờ nữa.",
+			`The server tries again by itself after 5 seconds, then less and less often up to once an hour, and never
+gives up. This tells it not to wait.`),
+		Args: cobra.ExactArgs(1),
+		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
+			return printWebhookChange(ctx, s, s.RetryWebhook(ctx, ids[0]), a.Say("Máy chủ đang chạy sẽ gửi lại ngay các hồ sơ đang chờ.", "A running server now posts the parked cases again."))
+		}),
+	}
+}
+
+// printWebhookChange says that a change is done, unless it has failed. As JSON it prints the webhooks.
+func printWebhookChange(ctx context.Context, s *session, failure error, done string) error {
+	if failure != nil {
+		return failure
+	}
+	doc, err := s.Webhooks(ctx)
+	if err != nil {
+		return err
+	}
+	return s.app.PrintEither(doc, done+"\n")
+}

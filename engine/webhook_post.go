@@ -1,0 +1,106 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const (
+	// webhookKind is the kind of the note that holds a webhook, under its id. No audit copy has it.
+	webhookKind = "webhook"
+	// webhookPrefix begins the name of a webhook's subscription.
+	webhookPrefix = "webhook:"
+)
+
+// WebhookSender posts to webhooks. Package adapters/webhook has one.
+type WebhookSender interface {
+	// Check returns why an address will not be reached, if that is known without trying.
+	Check(url string) error
+	// Send signs a JSON body and posts it once. id is the same at every attempt. The error is shown to
+	// administrators and logged.
+	Send(ctx context.Context, url, secret, id string, body []byte) error
+}
+
+// storedWebhook is the note of a webhook. It never changes.
+type storedWebhook struct {
+	id, district string
+
+	URL, Secret string
+	Procedures  []string `json:",omitempty"`
+	Added       time.Time
+	// Logs are those of the ward when it was added. A later merger gives it no cases of other wards,
+	// whose administrators never chose it.
+	Logs []string
+}
+
+func (w *storedWebhook) subscription() string { return webhookPrefix + w.id }
+
+// storedWebhooks returns the webhooks that a district has added, or all for "". Its errors are those of notesOf.
+func (e *Engine) storedWebhooks(ctx context.Context, district string) (all []storedWebhook, err error) {
+	notes, err := e.notesOf(ctx, webhookKind, district)
+	for _, note := range notes {
+		hook := storedWebhook{id: note.Name, district: note.District}
+		if err := json.Unmarshal(note.Value, &hook); err != nil {
+			return nil, note.Unreadable(err)
+		}
+		all = append(all, hook)
+	}
+	return all, err
+}
+
+// subscribeWebhooks gives each stored webhook a subscription, and ends those of the others.
+func (e *Engine) subscribeWebhooks(ctx context.Context) error {
+	if e.config.Webhooks == nil {
+		return nil
+	}
+	hooks, err := e.storedWebhooks(ctx, "")
+	e.node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
+		stored := map[string]bool{}
+		for _, hook := range hooks {
+			name := hook.subscription()
+			if stored[name] = true; all[name] == nil && len(hook.Logs) > 0 {
+				all[name] = &node.Subscription{Name: name, Districts: hook.Logs, Handle: func(ctx context.Context, d node.Delivery) error {
+					return e.callHandler(ctx, name, d, func(ctx context.Context) error { return e.post(ctx, &hook, d) })
+				}}
+			}
+		}
+		if err == nil {
+			maps.DeleteFunc(all, func(name string, _ *node.Subscription) bool {
+				return strings.HasPrefix(name, webhookPrefix) && !stored[name]
+			})
+		}
+	})
+	return err
+}
+
+// post sends an entry to a webhook, unless it is not for that one, or the webhook has been removed.
+func (e *Engine) post(ctx context.Context, hook *storedWebhook, d node.Delivery) error {
+	event, err := e.eventOf(ctx, d, false)
+	if err != nil || event.IsConfidential || len(hook.Procedures) > 0 && !slices.Contains(hook.Procedures, event.Procedure) {
+		return err
+	}
+	body, err := json.Marshal(struct {
+		Type      string     `json:"type"`
+		Timestamp time.Time  `json:"timestamp"`
+		Data      view.Event `json:"data"`
+	}{"case." + string(event.Entry.Kind), event.Entry.At, event})
+	if err != nil {
+		return err
+	}
+	switch _, err := e.store.Note(ctx, webhookKind, hook.district, hook.id); {
+	case errors.Is(err, store.ErrNotFound):
+		return nil
+	case err != nil:
+		return wrap(err)
+	}
+	return e.config.Webhooks.Send(ctx, hook.URL, hook.Secret, event.ID, body)
+}
