@@ -378,6 +378,7 @@ func (p *probed) questions() []question {
 		{"Do, a claim for An", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, For: "an"})},
 		{"Do, an assignment to Hoa", ofCase | changing | refused, do(engine.Command{Event: engine.Assign, Officer: "hoa"})},
 		{"Do, a forwarding to the archive", ofCase | changing | refused, do(engine.Command{Event: engine.Forward, Unit: "archive", Values: why})},
+		{"Migrate", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.Migrate(ctx, migration(1, 7, true)) }},
 		{"Reassign", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Reassign(ctx, engine.Reassignment{From: "an", To: "hoa"})
 		}},

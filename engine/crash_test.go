@@ -29,12 +29,13 @@ import (
 
 // The environment by which the harness talks to the process it will kill.
 const (
-	crashRounds = "MOTCUA_CRASH_ROUNDS"
-	crashStore  = "MOTCUA_CRASH_STORE"
-	crashDB     = "MOTCUA_CRASH_DB"
-	crashStart  = "MOTCUA_CRASH_START"
-	crashReform = "MOTCUA_CRASH_REFORM"
-	crashOpen   = "MOTCUA_CRASH_OPEN"
+	crashRounds  = "MOTCUA_CRASH_ROUNDS"
+	crashStore   = "MOTCUA_CRASH_STORE"
+	crashDB      = "MOTCUA_CRASH_DB"
+	crashStart   = "MOTCUA_CRASH_START"
+	crashReform  = "MOTCUA_CRASH_REFORM"
+	crashMigrate = "MOTCUA_CRASH_MIGRATE"
+	crashOpen    = "MOTCUA_CRASH_OPEN"
 )
 
 func TestMain(m *testing.M) {
@@ -47,6 +48,8 @@ func TestMain(m *testing.M) {
 			work = openMany
 		case os.Getenv(crashReceipts) != "":
 			work = subscriberNode
+		case os.Getenv(crashMigrate) != "":
+			work = migrateAll
 		}
 		if err := work(db); err != nil {
 			fmt.Fprintln(os.Stderr, err)

@@ -108,7 +108,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, c.requestError(ctx, r, err)
 	}
 	defer tx.Close()
-	if isHidden, err := c.isHidden(ctx, tx.Loaded.Machine, tx.Loaded.Case); r.newCase == nil && (err != nil || isHidden) {
+	if isHidden, err := c.isHidden(ctx, tx.Loaded.Machine, tx.Loaded.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
 		return Result{}, cmp.Or[error](err, noCase(r.key.Case.String()))
 	}
 
@@ -311,7 +311,7 @@ func (c *call) foldAfter(ctx context.Context, r *Result) (loadedCase, error) {
 		if err != nil {
 			return loadedCase{}, err
 		}
-		if entry.Actor != casefile.Engine || !entry.At.Equal(r.Entry.At) {
+		if entry.Actor != casefile.Engine || entry.Command != "" || !entry.At.Equal(r.Entry.At) {
 			break
 		}
 		last = entry.Seq

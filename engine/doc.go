@@ -35,6 +35,7 @@
 //     [Client.Within], [Client.At], [Client.AtEntry]. [Client.Can] and [Rights] say who may do what.
 //   - Change a case: [Client.OpenCase], [Client.Do]. [Client.Receive] uploads a paper first,
 //     [Client.Options] says what can be done, and [Client.Answer] what was done.
+//   - Change many: [Client.Reassign], [Client.Migrate].
 //   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.ReceiptCode], [Client.Paper], [Client.Journal].
 //   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
 //   - Districts: [Client.District], [Client.Districts], [Client.DistrictHistory], [Client.Calendar],
@@ -67,7 +68,7 @@
 //     answer at any time. A finding that was refuted is no longer reported. When or
 //     whether a sweep ran makes no difference, and a query writes nothing.
 //  6. Identical everywhere. A case is pinned to the identity of its procedure version.
-//     The same version with other content is refused.
+//     The same version with other content is refused. Only an entry of its own pins it to another.
 //  7. Acknowledged means durable, once. The same command id with the same content returns
 //     the first answer; with other content it is refused. Only accepted commands are
 //     remembered.

@@ -94,10 +94,7 @@ func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to 
 		if d.File.Voided {
 			return true
 		}
-		if d.Entries, d.File, err = c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID)); err == nil {
-			err = c.addProcedure(ctx, d)
-		}
-		if err == nil {
+		if err = c.addEntries(ctx, d); err == nil {
 			err = visit(d)
 		}
 		return err == nil

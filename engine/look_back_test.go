@@ -43,11 +43,16 @@ func lookBack(t *testing.T, c *engine.Client, draft string) view.LookBack {
 }
 
 // workAtRandom opens cases and sends them the same commands at the same instants for the same seed.
-func (c *city) workAtRandom(seed uint64) {
-	ctx, r, at := c.t.Context(), rand.New(rand.NewPCG(seed, 0)), monday
-	moves := [][2]string{{"pass", "an"}, {"pass", "an"}, {"consult", "an"}, {"more", "an"}, {"back", "chi"}, {"sign", "chi"}, {engine.TakeBack, "an"}}
+func (c *city) workAtRandom(seed uint64, commands int) {
+	ctx, r := c.t.Context(), rand.New(rand.NewPCG(seed, 0))
+	at, err := c.Now(ctx)
+	must(c.t, err)
+	moves := [][2]string{{"pass", "an"}, {"pass", "an"}, {"consult", "an"}, {"more", "an"}, {"back", "chi"}, {"sign", "chi"}, {"agree", "chi"}, {engine.TakeBack, "an"}}
 	var ids []string
-	for i := range 150 {
+	for _, listed := range c.cases("ward", engine.Query{Open: true}) {
+		ids = append(ids, listed.ID)
+	}
+	for i := range commands {
 		at = at.Add(time.Duration(r.IntN(2)*r.IntN(500)+1) * time.Minute)
 		must(c.t, c.Advance(ctx, at))
 		if i%8 == 0 {
@@ -57,7 +62,7 @@ func (c *city) workAtRandom(seed uint64) {
 			must(c.t, err)
 			ids = append(ids, opened.Case)
 		}
-		move, id := moves[r.IntN(len(moves))], ids[len(ids)-1-r.IntN(min(len(ids), 5))]
+		move, id := moves[r.IntN(len(moves))], ids[len(ids)-1-r.IntN(min(len(ids), 5+i%2*10))]
 		cmd := engine.Command{Event: move[0], Actor: move[1]}
 		if cmd.Event == "more" || cmd.Event == "back" {
 			cmd.Values = map[string]string{engine.Reason: "so"}
@@ -82,8 +87,8 @@ func TestTheLookBackAgreesWithRunningTheDraft(t *testing.T) {
 	were, would := func(n view.LookBackCount) int { return n.WereLate }, func(n view.LookBackCount) int { return n.WouldBeLate }
 	for seed := range uint64(3) {
 		a, b := cityRunning(t, was), cityRunning(t, is)
-		a.workAtRandom(seed)
-		b.workAtRandom(seed)
+		a.workAtRandom(seed, 150)
+		b.workAtRandom(seed, 150)
 		forth, back := lookBack(t, a.Client, is), lookBack(t, b.Client, was)
 		if !slices.Equal(counts(forth, would), counts(back, were)) || !slices.Equal(counts(back, would), counts(forth, were)) {
 			t.Errorf("seed %d:\n%s\n%s", seed, forth.Text("en"), back.Text("en"))

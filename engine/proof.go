@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -41,7 +42,7 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 	if err != nil {
 		return doc, err
 	}
-	doc = view.CaseProof{Format: view.ProofFormat, Number: found.number, Definition: string(found.machine.Canonical())}
+	doc = view.CaseProof{Format: view.ProofFormat, Number: found.number}
 	if doc.Values, err = q.disclose(ctx, k, found, o.Values); err != nil {
 		return view.CaseProof{}, err
 	}
@@ -52,6 +53,9 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 		}
 		e, err := record.DecodeEntry(rec)
 		if err != nil {
+			return view.CaseProof{}, wrap(err)
+		}
+		if err := q.addDefinition(ctx, &doc, &e); err != nil {
 			return view.CaseProof{}, wrap(err)
 		}
 		calendars[e.Calendar] = true
@@ -66,6 +70,22 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 	}
 	doc.Seal = s.Text
 	return doc, wrap(addInclusions(&doc, trees, calendars))
+}
+
+// addDefinition adds to a proof the version that an entry pins its case to, if any.
+func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefile.Entry) error {
+	if e.Pins() == "" {
+		return nil
+	}
+	m, err := c.node.Machines.Get(ctx, e.Pins())
+	switch {
+	case err != nil:
+	case e.Opening != nil:
+		doc.Definition = string(m.Canonical())
+	default:
+		doc.Migrations = append(doc.Migrations, string(m.Canonical()))
+	}
+	return err
 }
 
 // disclose returns the personal values of a case that have one of the names. It is never nil.

@@ -84,6 +84,12 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 		return wrap(err)
 	}
 	d.Definition, d.Labels, d.ChildLabels = published.Definition, c.labelsOf(d.Machine), map[string]*describe.Labels{}
+	if d.Former, err = c.node.Machines.Former(ctx, d.File); err != nil {
+		return wrap(err)
+	}
+	for _, m := range slices.Backward(d.Former) {
+		d.Labels = d.Labels.Or(c.labelsOf(m))
+	}
 	for i := range d.File.Children {
 		name := d.File.Children[i].Procedure
 		if child, err := c.published(ctx, name, 0); err == nil {
@@ -103,19 +109,30 @@ func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
 	return labels.(*describe.Labels)
 }
 
-// addJournal adds the entries and the history of a case. The case becomes the fold of these
+// addEntries adds the entries of a case, and its procedure. The case becomes the fold of these
 // entries, which unlike its row knows whether the last move can be taken back.
-func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
-	if d.Entries, d.File, err = c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID)); err != nil {
+func (c *call) addEntries(ctx context.Context, d *describe.Case) (err error) {
+	migrations := len(d.File.Former)
+	d.Entries, d.File, err = c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID))
+	if err == nil && len(d.File.Former) != migrations { // it has migrated since its row was read
+		d.Definition = nil
+		d.Machine, err = c.node.Machines.Get(ctx, d.File.Identity)
+	}
+	if err != nil {
 		return wrap(err)
 	}
-	if err := c.addProcedure(ctx, d); err != nil {
+	return c.addProcedure(ctx, d)
+}
+
+// addJournal is addEntries with the history of the case.
+func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
+	if err := c.addEntries(ctx, d); err != nil {
 		return err
 	}
 	if d.IsReplaced, err = c.node.IsReplaced(ctx, d.Register, d.File); err != nil {
 		return wrap(err)
 	}
-	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At))
+	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At), d.Former...)
 	return wrap(err)
 }
 
@@ -130,7 +147,11 @@ func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited
 	if err != nil {
 		return nil, wrap(err)
 	}
-	h, err := history.Of(d.Register, d.Machine, entries[:min(int(d.File.Seq), len(entries))], d.File.At)
+	former, err := c.node.Machines.Former(ctx, d.File)
+	if err != nil {
+		return nil, wrap(err)
+	}
+	h, err := history.Of(d.Register, d.Machine, entries[:min(int(d.File.Seq), len(entries))], d.File.At, former...)
 	if err != nil {
 		return nil, wrap(err)
 	}

@@ -39,11 +39,12 @@ type request struct {
 	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
 
-	opening   *Opening            // only for OpenCase and Options
-	newCase   *casefile.Case      // the empty case to open; nil for an existing case
-	erase     []casefile.Document // the values to erase; non-nil only for Erase
-	questions []casefile.Question // the findings to answer; only for AnswerFinding
-	twin      string              // the number of the case that the value Twin names; only for Void
+	opening   *Opening                   // only for OpenCase and Options
+	newCase   *casefile.Case             // the empty case to open; nil for an existing case
+	erase     []casefile.Document        // the values to erase; non-nil only for Erase
+	questions []casefile.Question        // the findings to answer; only for AnswerFinding
+	twin      string                     // the number of the case that the value Twin names; only for Void
+	migration *casefile.MigrationRequest // only for Migrate
 
 	// These are only looked up if they may matter; see [call.lookAround].
 	isFollowed, isTwinVoided bool
@@ -199,6 +200,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel, Expect: r.cmd.Expect,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
 		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
+		Migration: r.migration,
 	}
 	if s := r.service; s != nil {
 		cmd.Service, cmd.IsUnwitnessed, cmd.Tasks = s.Name, !s.ForHeads, s.Tasks

@@ -35,6 +35,7 @@ const (
 	OpCasePersonal     Operation = "case.personal"
 	OpCaseOpen         Operation = "case.open"
 	OpCaseDo           Operation = "case.do"
+	OpCaseMigrate      Operation = "case.migrate"
 	OpCaseWatch        Operation = "case.watch"
 	OpFeed             Operation = "feed"
 	OpReport           Operation = "report"
@@ -104,6 +105,7 @@ var Rights = []Right{
 	{OpCasePersonal, bilingual("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and papers"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
 	{OpCaseOpen, bilingual("Tiếp nhận hồ sơ", "Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseDo, bilingual("Xử lý hồ sơ", "Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseMigrate, bilingual("Chuyển hồ sơ sang phiên bản khác của thủ tục", "Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpCaseWatch, bilingual("Nạp danh sách chính thức (cả vai trò list_keeper)", "Load official lists (so may the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpFeed, bilingual("Theo dõi nhật ký của địa phương", "Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpReport, bilingual("Xem báo cáo", "See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},

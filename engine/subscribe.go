@@ -101,7 +101,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	if err != nil {
 		return view.Event{}, err
 	}
-	entries, m, number, err := e.node.JournalUpTo(ctx, delivery.District, delivery.Record)
+	entries, versions, number, err := e.node.JournalUpTo(ctx, delivery.District, delivery.Record)
 	if err != nil {
 		return view.Event{}, wrap(err)
 	}
@@ -110,7 +110,8 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	if err != nil {
 		return view.Event{}, err
 	}
-	h, err := history.Of(district.Register, m, entries, entry.At)
+	former, m := versions[:len(versions)-1], versions[len(versions)-1]
+	h, err := history.Of(district.Register, m, entries, entry.At, former...)
 	if err != nil {
 		return view.Event{}, wrap(err)
 	}

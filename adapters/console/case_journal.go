@@ -36,7 +36,7 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 		e := &doc.Journal[i]
 		row := journalRow{
 			Seq: e.Seq, Day: view.ShortDate(cal.DateOf(e.At)).In(lang), Clock: cal.Local(e.At).Format("15:04"), Actor: e.By, Title: view.Capitalise(e.Brief.Action), To: e.Brief.Destination,
-			Reason: e.ReasonText, Erased: e.Erased, Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
+			Reason: e.ReasonText, Erased: e.Erased, Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.By == "",
 		}
 		for j := range doc.Children {
 			row.Title = strings.Replace(row.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)

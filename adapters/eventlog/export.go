@@ -127,7 +127,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 		if err := casefile.Apply(c, &entry); err != nil {
 			return nil, readError(err)
 		}
-		if titles == nil {
+		if titles == nil || entry.Migration != nil {
 			if titles, err = j.titlesOf(ctx, c); err != nil {
 				return nil, err
 			}
@@ -358,6 +358,7 @@ var systemActivities = map[string]i18n.Text{
 	string(casefile.Lifted):          {VI: "Bỏ ghi nhận trước đó", EN: "Earlier record cancelled"},
 	string(casefile.RefusedByPolicy): {VI: "Trả lại bị từ chối", EN: "Return refused"},
 	string(casefile.Reorganised):     {VI: "Tổ chức thay đổi", EN: "Organisation changed"},
+	string(casefile.Migrated):        {VI: "Chuyển phiên bản thủ tục", EN: "Migrated to another version"},
 	string(casefile.Recomputed):      {VI: "Tính lại hạn", EN: "Due dates recalculated"},
 }
 

@@ -56,6 +56,16 @@ type Takeover struct {
 	DryRun   bool   `json:"dry_run,omitempty" doc:"Only say what would move"`
 }
 
+// VersionMove is the request body that migrates the open cases of a procedure.
+type VersionMove struct {
+	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure"`
+	From      int    `json:"from" minimum:"1" doc:"The faulty version"`
+	To        int    `json:"to" minimum:"1" doc:"The version that is in force"`
+	Reason    string `json:"reason" minLength:"1" maxLength:"2000" doc:"Why; it is recorded in each case"`
+	District  string `json:"district,omitempty" maxLength:"64" doc:"Only this district; defaults to all that the caller administers"`
+	Apply     bool   `json:"apply,omitempty" doc:"Record the migration; without it nothing changes"`
+}
+
 // IdempotencyParam is embedded in the input of operations that are safe to retry.
 type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
@@ -137,4 +147,9 @@ func (c *call) doCommand(in *struct {
 
 func (c *call) reassign(in *struct{ Body Takeover }) (doc view.Reassignment, err error) {
 	return c.within(in.Body.District).Reassign(c.ctx(), engine.Reassignment{From: in.Body.From, To: in.Body.To, DryRun: in.Body.DryRun})
+}
+
+func (c *call) migrate(in *struct{ Body VersionMove }) (doc view.Migration, err error) {
+	b := &in.Body
+	return c.client.Within(b.District).Migrate(c.ctx(), engine.Migration{Procedure: b.Procedure, From: b.From, To: b.To, Reason: b.Reason, Apply: b.Apply})
 }

@@ -37,6 +37,8 @@ var operationDescriptions = map[string]string{
 		"and `Idempotency-Key` so that the request can be sent again. A refusal is a problem that lists the events that are allowed.",
 	"case-reassign": "The caller must head the unit that holds each case, or a unit above it. Each case is decided by itself, and a refusal also gets status 200: " +
 		"read `refused`. The request can be sent again. Cases that are confidential to the caller are neither moved nor listed.",
+	"case-migrate": "Without `apply` it only says what would happen. Each case is decided by itself, and those that stay are counted under `reasons`. " +
+		"The request can be sent again. `cases` names only those that the caller may see; for a mere administrator it is empty.",
 	"case-due":     "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
 	"case-values":  "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
 	"case-receipt": "Whoever has the number and the code can follow the case without signing in, so give them only to the applicant.",

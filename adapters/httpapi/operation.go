@@ -74,6 +74,8 @@ var operations = []operation{
 		text("Thực hiện một bước", "Make a move")},
 	{"case-reassign", http.MethodPost, "/cases/reassign", engine.OpCaseDo, handle((*call).reassign),
 		text("Giao lại mọi hồ sơ của một công chức cho người khác", "Give all of an officer's open cases to another")},
+	{"case-migrate", http.MethodPost, "/cases/migrate", engine.OpCaseMigrate, handle((*call).migrate),
+		text("Chuyển hồ sơ đang giải quyết khỏi một phiên bản bị sai", "Move open cases off a faulty version of a procedure")},
 	{"case-due", http.MethodGet, "/cases/{case}/due", engine.OpCaseShow, handle((*call).showDues),
 		text("Vì sao đến hạn ngày này", "Explain how the due dates were calculated")},
 	{"case-values", http.MethodGet, "/cases/{case}/values", engine.OpCasePersonal, handle((*call).showValues),

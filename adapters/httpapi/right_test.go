@@ -51,6 +51,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"case-options":        {http.MethodPost, "/cases/{case}/options", `{}`},
 	"case-do":             {http.MethodPost, "/cases/{case}/commands", `{"event": "sign"}`},
 	"case-reassign":       {http.MethodPost, "/cases/reassign", `{"district": "{district}", "from": "{officer}", "to": "{officer}"}`},
+	"case-migrate":        {http.MethodPost, "/cases/migrate", `{"district": "{district}", "procedure": "extract", "from": 1, "to": 1, "reason": "so"}`},
 	"case-due":            {http.MethodGet, "/cases/{case}/due", ""},
 	"case-values":         {http.MethodGet, "/cases/{case}/values", ""},
 	"case-receipt":        {http.MethodGet, "/cases/{case}/receipt", ""},

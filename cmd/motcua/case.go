@@ -17,6 +17,7 @@ import (
 func caseCmd(a *app) *cobra.Command {
 	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and inspect cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a), caseReassignCmd(a),
+		caseMigrateCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
 		caseCorrectCmd(a), caseVoidCmd(a), caseConfirmCmd(a),
 		casePaperCmd(a), caseSlipCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseWatchCmd(a))

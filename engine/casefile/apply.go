@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -95,6 +96,8 @@ func Apply(c *Case, e *Entry) error {
 		c.applyReceipt(e)
 	case Voided:
 		c.applyVoid(e)
+	case Migrated:
+		c.applyMigration(e)
 	}
 	c.recordActivity(e)
 	c.Seq, c.At = e.Seq, e.At
@@ -161,7 +164,7 @@ func checkReferences(c *Case, e *Entry) string {
 			return "lifts a deadline that was not recorded"
 		}
 	}
-	return checkCorrectionEntry(c, e)
+	return cmp.Or(checkCorrectionEntry(c, e), checkMigrationEntry(c, e))
 }
 
 func (c *Case) applyOpening(e *Entry) {
@@ -272,11 +275,11 @@ func (c *Case) recordActivity(e *Entry) {
 			f.useUp(e)
 		}
 	}
-	if person || e.Kind.ChangesState() || e.Kind == Reorganised {
+	if person || e.Kind.ChangesState() || e.Kind == Reorganised || e.Kind == Migrated {
 		f.minExpect = e.Seq
 	}
 	if person || e.Kind.ChangesState() || e.Kind == Stayed || e.Kind == Resumed || e.Kind == Supplied ||
-		e.Kind == Recomputed || e.Kind == Reorganised || e.Kind == Notified {
+		e.Kind == Recomputed || e.Kind == Reorganised || e.Kind == Notified || e.Kind == Migrated {
 		f.notBefore = calendar.Later(f.notBefore, e.EffectiveAt())
 	}
 }

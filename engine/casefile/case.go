@@ -23,6 +23,8 @@ type Case struct {
 	Follows      string
 	Predecessor  Predecessor
 	Tightened    []TightenedLimit
+	// Former holds the identities of the versions that the case has migrated from, in that order.
+	Former []string
 
 	Seq      int64     // of the last entry; 0 before the opening
 	At       time.Time // of the last entry
@@ -207,8 +209,9 @@ func (c *Case) copyFrom(o *Case) {
 	tightened, data, documents, lacks := c.Tightened, c.Data, c.Documents, c.Lacks
 	states, events, children := c.StateCounts, c.EventCounts, c.Children
 	pauses, clocks, fold := c.Visit.Pauses, c.Clocks, c.fold
-	prompts := c.Prompts
+	prompts, former := c.Prompts, c.Former
 	*c = *o
+	c.Former = append(former[:0], o.Former...)
 	c.Prompts = append(prompts[:0], o.Prompts...)
 	c.fold.formerUnits = append(fold.formerUnits[:0], o.fold.formerUnits...)
 	c.fold.excluded = append(fold.excluded[:0], o.fold.excluded...)

@@ -98,6 +98,9 @@ type Command struct {
 	End    *ChildEnd
 	Reply  *NoticeReply
 	Passed *PassedCorrection
+
+	// Migration makes the command a migration.
+	Migration *MigrationRequest
 }
 
 // Channel tells how a command arrived and how its sender was authenticated. It is empty
@@ -158,13 +161,20 @@ type NoticeReply struct {
 // settled by itself, which a sweep at that instant reproduces. The text of personal
 // values and Expect are not in the journal and stay empty.
 //
-// c is the case before the entry. For an opening, fill it in from Entry.Opening.
+// c is the case before the entry. For an opening, fill it in from Entry.Opening. For a migration,
+// set Command.Migration.To to the version that Entry.Migration names.
 func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	switch e.Kind {
 	case ChildEnded:
 		return childEndedCommand(m, c, e)
 	case Notified:
 		return notifiedCommand(e)
+	case Migrated:
+		x := cmp.Or(e.Migration, &Migration{})
+		return &Command{
+			ID: e.Command, Digest: e.Digest, Channel: e.Channel, Migration: &MigrationRequest{From: x.From, By: x.By},
+			Inputs: []Input{{Name: procedure.NeedReason, Commitment: e.Reason}},
+		}
 	case Recomputed, Observed:
 		return nil
 	case Corrected:

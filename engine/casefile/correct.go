@@ -100,7 +100,7 @@ func (d *decider) chooseLimitAgain(e *Entry, name string) error {
 	case err != nil:
 		return err
 	case index != before && index != t.LimitIndex:
-		if own := a.Limits[t.LimitIndex].Limit; own.Until == "" && limit.Until == "" {
+		if own := d.baseLimit(t); own.Until == "" && limit.Until == "" {
 			limit.N += t.Limit.N - own.N
 		}
 		t.Limit, t.LimitIndex = limit, index

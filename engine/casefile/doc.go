@@ -61,6 +61,21 @@
 // and the correction is checked again then. No correction lifts an overdue or sets off an
 // automatic move, and none can be taken back.
 //
+// # Migration
+//
+// A case keeps the version that it was opened under, unless an administrator moves it off a faulty
+// one with [Command.Migration]. The case is settled under the old version, and gets one entry.
+//
+//   - The new version must be in force in the district. The entry changes no state, holder, value or
+//     count, and makes the last move final.
+//   - No step is skipped. The case's state must exist in the new version with the same owner, and be
+//     reachable there through steps that the case has been in.
+//   - No lateness is hidden or made. Every clock must start, pause and stop as before. A running limit
+//     is counted again from its start, and the first due stays. A limit that has run out does not
+//     change. If a new due has passed, or a move would follow by itself, the case stays.
+//   - A case also stays while it is suspended, has an open child or awaits a correction, and if its
+//     values do not fit the new version.
+//
 // # Encoding
 //
 // [EncodeEntry] writes the canonical bytes that are hashed, and its comment defines the

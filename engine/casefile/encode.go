@@ -25,8 +25,7 @@ import (
 //	12 calendar         24 child request {} *    36 correction {}
 //	                                             37 gap {}
 //	38 officer          39 answer (seq)          40 item {} *
-//	41 no take-back
-//	45 service
+//	41 no take-back     45 service               50 migration {}
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the
@@ -139,6 +138,24 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	c.documents(40, &e.Items)
 	c.boolean(41, &e.NoTakeBack)
 	str(c, 45, &e.Service)
+	if (c.isReading || e.Migration != nil) && c.begin(50) {
+		c.migration(&e.Migration)
+		c.end()
+	}
+}
+
+func (c *codec) migration(at **Migration) {
+	if c.isReading {
+		*at = new(Migration)
+	}
+	x := *at
+	num(c, 1, &x.From)
+	num(c, 2, &x.Version)
+	str(c, 3, &x.Identity)
+	str(c, 4, &x.Wording)
+	c.tightened(5, &x.Tightened)
+	str(c, 6, &x.By)
+	strs(c, 7, &x.NewWarnings)
 }
 
 func (c *codec) correction(x *Correction) {
@@ -211,6 +228,8 @@ func (c *codec) timerChange(tc *TimerChange) {
 	c.boolean(14, &tc.Timely)
 	c.boolean(15, &tc.Later)
 	c.instant(16, &tc.KeptStart)
+	c.limit(17, &tc.BaseLimit)
+	c.limit(18, &tc.FirstLimit)
 }
 
 func (c *codec) holder(tag uint64, h *Holder) {
@@ -260,7 +279,7 @@ func (c *codec) documents(tag uint64, list *[]Document) {
 }
 
 func (c *codec) limit(tag uint64, l *procedure.Limit) {
-	if c.begin(tag) {
+	if (c.isReading || *l != procedure.Limit{}) && c.begin(tag) {
 		c.calendarLimit(1, &l.Limit)
 		str(c, 2, &l.Until)
 		c.endOptional()
@@ -444,6 +463,7 @@ func (c *codec) caseFields(x *Case) {
 	}
 	num(c, 39, &x.Items)
 	str(c, 45, &x.Key)
+	strs(c, 50, &x.Former)
 }
 
 func (c *codec) timer(t *Timer) {
@@ -467,6 +487,8 @@ func (c *codec) timer(t *Timer) {
 	c.boolean(14, &t.Expired)
 	c.boolean(15, &t.TargetMissed)
 	num(c, 16, &t.FirstLimitIndex)
+	c.limit(17, &t.BaseLimit)
+	c.limit(18, &t.FirstLimit)
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {

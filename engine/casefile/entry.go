@@ -69,6 +69,8 @@ type Entry struct {
 	Questions []Question
 	// Correction is set if Kind.IsCorrection.
 	Correction *Correction
+	// Migration is set for Migrated.
+	Migration *Migration
 	// Gap is set for Reopened and ReceivedEarlier.
 	Gap Gap
 	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Excluded.
@@ -88,6 +90,22 @@ func (e *Entry) EffectiveAt() time.Time {
 
 // ByOfficer reports whether an officer made the entry.
 func (e *Entry) ByOfficer() bool { return isOfficer(e.Actor) }
+
+// Pins returns the identity of the version that an opening or a migration pins the case to, or "".
+func (e *Entry) Pins() string {
+	switch {
+	case e.Opening != nil:
+		return e.Opening.Identity
+	case e.Migration != nil:
+		return e.Migration.Identity
+	}
+	return ""
+}
+
+// AllowsMoreTime reports whether a correction or a migration gave a running timer a longer limit.
+func (e *Entry) AllowsMoreTime() bool {
+	return slices.ContainsFunc(e.TimerChanges, func(t TimerChange) bool { return t.Later })
+}
 
 // Handover is a change of the holding unit. It is zero if the unit stays the same.
 type Handover struct {
@@ -301,6 +319,9 @@ const (
 	Reopened Kind = "reopened"
 	// ReceivedEarlier counts the clocks that reception started from the stated instant.
 	ReceivedEarlier Kind = "received_earlier"
+	// Migrated pins an open case to another version of its procedure. It enters no state, and is
+	// neither progress nor a handover.
+	Migrated Kind = "migrated"
 	// Observed puts a case into the state that a foreign log reports, although the procedure
 	// does not allow it. No store accepts it.
 	Observed Kind = "observed"
@@ -311,7 +332,7 @@ var kinds = [...]Kind{
 	Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Excluded,
 	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
 	TargetMissed, Lifted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack, Observed,
-	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier,
+	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier, Migrated,
 }
 
 // ChangesState reports whether entries of this kind enter a state.

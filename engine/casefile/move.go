@@ -12,6 +12,9 @@ import (
 // decideCommand decides the command once everything due is settled. It writes one entry
 // or returns a refusal; the loop policy may do both.
 func (d *decider) decideCommand(now time.Time) error {
+	if d.cmd.Migration != nil {
+		return d.migrate(now)
+	}
 	if done, err := d.decideDelivery(now); done {
 		return err
 	}

@@ -70,8 +70,8 @@ func (d *decider) backdateTimer(e *Entry, t *Timer) error {
 	change := TimerChange{
 		Timer: t.Name, Kind: TimerBackdate, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue, Due: t.Due, Target: t.Target,
 	}
-	if limits := d.allowance(t.Name).Limits; len(limits) > 0 && t.Limit.Until == "" {
-		first, err := d.limitDue(limits[t.FirstLimitIndex].Limit, e.Gap.From, nil)
+	if limit := d.firstLimit(t); limit != (procedure.Limit{}) && t.Limit.Until == "" {
+		first, err := d.limitDue(limit, e.Gap.From, nil)
 		if err != nil {
 			return err
 		}

@@ -125,6 +125,8 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 	case run == nil:
 	case change.Kind == TimerCorrect:
 		r.choose(run, e, change.Limit)
+	case change.Kind == TimerMigrate:
+		run.recorded = change.BaseLimit
 	case change.Kind == TimerExtend:
 		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
 	}

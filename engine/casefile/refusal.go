@@ -33,6 +33,7 @@ const (
 	CodeLoopPolicy  Code = "loop_policy"          // one return too many
 	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
 	CodePending     Code = "pending"              // another correction waits for a head
+	CodeNotMigrated Code = "not_migrated"         // the case does not fit the other version of its procedure
 	CodeWatched     Code = "watched"              // the dossier is only watched: an official system moves it
 )
 

@@ -135,8 +135,8 @@ func (d *decider) recomputeTimer(e *Entry, t *Timer) (err error) {
 	if change.Target, err = d.timerTarget(t, d.c.State); err != nil {
 		return err
 	}
-	if own := d.allowance(t.Name).Limits; len(own) > 0 && t.Limit.Until == "" && (t.Run == 1 || t.Name == procedure.VisitClock) {
-		if change.FirstDue, err = d.limitDue(own[t.FirstLimitIndex].Limit, t.Started, nil); err != nil {
+	if first := d.firstLimit(t); first != (procedure.Limit{}) && t.Limit.Until == "" && (t.Run == 1 || t.Name == procedure.VisitClock) {
+		if change.FirstDue, err = d.limitDue(first, t.Started, nil); err != nil {
 			return err
 		}
 	}

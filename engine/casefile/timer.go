@@ -20,6 +20,9 @@ type Timer struct {
 	LimitIndex int
 	// FirstLimitIndex is the LimitIndex with which the run started, before any correction.
 	FirstLimitIndex int
+	// BaseLimit and FirstLimit stand in for the limits at these two indexes once the case has migrated,
+	// because the new version may not have them.
+	BaseLimit, FirstLimit procedure.Limit
 	// Started and Stopped belong to the latest run. FirstStarted is the start of run 1.
 	Started, Stopped, FirstStarted time.Time
 	// Pauses belong to the latest run. They are sorted and disjoint, and the last may be open.
@@ -80,10 +83,12 @@ type TimerChange struct {
 	// Promised is the date given in an apology. Timely means it was given before the due date.
 	Promised time.Time
 	Timely   bool
-	// Later means that a correction allows more time, even if a pause holds both dues off.
+	// Later means that a correction or a migration allows more time, even if a pause holds both dues off.
 	Later bool
 	// KeptStart is set for a start that counts from an earlier instant; see Predecessor.Receipt.
 	KeptStart time.Time
+	// BaseLimit and FirstLimit are set for a migration, like Limit and LimitIndex; see Timer.
+	BaseLimit, FirstLimit procedure.Limit
 }
 
 // TimerChangeKind names a change of a timer.
@@ -111,6 +116,8 @@ const (
 	TimerRecompute TimerChangeKind = "recompute"
 	// TimerBackdate counts run 1 from an earlier receipt, even if that run is over.
 	TimerBackdate TimerChangeKind = "backdate"
+	// TimerMigrate carries a timer over to another version, even if it has stopped.
+	TimerMigrate TimerChangeKind = "migrate"
 )
 
 // applyTimerChanges applies the entry's timer changes. It returns why one does not fit,
@@ -126,7 +133,7 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 			c.Clocks = upsert(c.Clocks, change.Timer, Timer{Name: change.Timer}, func(t *Timer) string { return t.Name })
 			t = c.Clock(change.Timer)
 		}
-		if change.Kind != TimerStart && change.Kind != TimerBackdate && !t.Active {
+		if change.Kind != TimerStart && change.Kind != TimerBackdate && change.Kind != TimerMigrate && !t.Active {
 			return "changes a timer that is not active"
 		}
 		if t.Expired && change.Kind != TimerStart && !change.DueAhead {
@@ -171,7 +178,13 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 	case TimerExtend:
 		t.Limit = change.Limit
 	case TimerCorrect:
+		if change.LimitIndex != t.LimitIndex {
+			t.BaseLimit = procedure.Limit{}
+		}
 		t.Limit, t.LimitIndex = change.Limit, change.LimitIndex
+	case TimerMigrate:
+		t.Limit, t.LimitIndex, t.FirstLimitIndex = change.Limit, change.LimitIndex, change.LimitIndex
+		t.BaseLimit, t.FirstLimit = change.BaseLimit, change.FirstLimit
 	case TimerRecompute:
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
@@ -189,13 +202,14 @@ func (t *Timer) start(change *TimerChange, at time.Time) {
 	if cap(pauses) == 0 {
 		pauses = make([]calendar.Pause, 0, spareCapacity)
 	}
-	since, first := t.FirstStarted, t.FirstDue
+	since, first, firstLimit := t.FirstStarted, t.FirstDue, t.FirstLimit
 	if change.Run == 1 || change.Timer == procedure.VisitClock {
-		since, first = at, change.FirstDue
+		since, first, firstLimit = at, change.FirstDue, procedure.Limit{}
 	}
 	*t = Timer{
 		Name: change.Timer, Active: true, Run: change.Run, Limit: change.Limit, LimitIndex: change.LimitIndex, Started: at, FirstStarted: since,
-		FirstLimitIndex: change.LimitIndex, Pauses: pauses, FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
+		FirstLimitIndex: change.LimitIndex, FirstLimit: firstLimit, Pauses: pauses,
+		FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
 	}
 }
 

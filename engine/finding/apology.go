@@ -27,13 +27,22 @@ func apologyDeadline(cal *calendar.Calendar, t *casefile.Timer, due time.Time) t
 	return last
 }
 
+// wasShortened reports whether a migration brought the due of a clock forward between an instant and an
+// entry. At that instant nobody knew that an apology was owed.
+func (s *search) wasShortened(clock string, since time.Time, e *history.Entry) bool {
+	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool {
+		return x.Kind == casefile.Migrated && x.At.After(since) &&
+			slices.ContainsFunc(x.TimerChanges, func(u casefile.TimerChange) bool { return u.Timer == clock && u.Due.Before(u.OldDue) })
+	})
+}
+
 // lateApology finds an apology that came too late. The unit that held the case at the
 // apology's deadline is answerable.
 type lateApology struct{}
 
 func (lateApology) find(s *search) {
 	s.eachPromise(func(e *history.Entry, u *casefile.TimerChange, _ *history.Entry) (f Finding, found bool) {
-		if f.From = apologyDeadline(e.DayCalendar, e.Before.Clock(u.Timer), u.Due); u.Timely || f.From.IsZero() {
+		if f.From = apologyDeadline(e.DayCalendar, e.Before.Clock(u.Timer), u.Due); u.Timely || f.From.IsZero() || s.wasShortened(u.Timer, f.From, e) {
 			return f, false
 		}
 		f.Parties = s.holderUntil(f.From, e)
@@ -99,7 +108,8 @@ func (missingApology) find(s *search) {
 		}
 		t := e.Before.Clock(e.Deadline.Timer)
 		by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
-		if by.After(s.Case.Opened) && !hasApologised(s.lastApology(e), t) && offers(s.Machine.State(e.Before.State), procedure.Apology) {
+		if by.After(s.Case.Opened) && !s.wasShortened(t.Name, by, e) && !hasApologised(s.lastApology(e), t) &&
+			offers(e.Machine.State(e.Before.State), procedure.Apology) {
 			s.report(e, Finding{From: by, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: s.holderUntil(by, e)})
 		}
 	}

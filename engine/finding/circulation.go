@@ -282,7 +282,7 @@ func (d passThrough) find(s *search) {
 			continue
 		}
 		if isWithin(e.DayCalendar, d.within, last.At, e.EffectiveAt()) &&
-			!isWithin(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(s.Machine.State(c.State)) {
+			!isWithin(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(e.Machine.State(c.State)) {
 			s.report(e, Finding{
 				Cites: []int64{last.Seq}, From: last.At,
 				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Holder}},

@@ -84,9 +84,9 @@ type Register interface {
 
 // Of returns the findings that a case's journal proves until an instant, in the order in
 // which they became true. It uses the indicators in force at the last entry until then.
-// Errors come from history.Of.
-func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time) ([]Finding, error) {
-	h, err := history.Of(r, m, entries, until)
+// former are the versions in casefile.Case.Former. Errors come from history.Of.
+func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time, former ...*procedure.Machine) ([]Finding, error) {
+	h, err := history.Of(r, m, entries, until, former...)
 	if err != nil {
 		return nil, err
 	}

@@ -50,9 +50,9 @@ func (d dueMoved) find(s *search) {
 
 // postpones reports whether a timer change gives a clock a later due, by an extension or
 // a later date. A date set while the case waited only makes up for the time that the
-// office lost.
+// office lost. A migration is not the holder's doing; the audit reports it.
 func postpones(e *history.Entry, u *casefile.TimerChange) bool {
-	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded {
+	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded || e.Kind == casefile.Migrated {
 		return false
 	}
 	return u.Later || u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)

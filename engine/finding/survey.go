@@ -154,6 +154,11 @@ func (s *Survey) finishEnded(at time.Time) error {
 // historyOf returns the history of a case, and starts one at its opening. It returns nil
 // for a case that is filtered out or was finished.
 func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
+	if h := s.open[id]; h != nil && e.Migration != nil {
+		m, err := s.Machine(e.Migration.Identity)
+		h.Versions = append(h.Versions, m)
+		return h, err
+	}
 	if e.Opening == nil {
 		return s.open[id], nil
 	}

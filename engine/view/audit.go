@@ -84,6 +84,7 @@ const (
 	CheckNames        Check = "names"         // officers' names are those that the register commits to
 	CheckLists        Check = "lists"         // lists of official systems have their digests, and replaced none
 	CheckClosure      Check = "closure"       // days were closed before they had passed
+	CheckMigration    Check = "migration"     // cases kept the version that they were opened under
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckService      Check = "service"       // no service acted under an officer's name
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
@@ -99,18 +100,18 @@ type AuditFinding struct {
 	Check Check `json:"check"`
 	// District is the id of the district.
 	District string `json:"district"`
-	// By is the author of the register record: an officer's id, or "command line". It is omitted,
-	// like At and Record, for a finding that is not about a record.
+	// By is the author of the register record or the migration: an officer's id, or "command line". It is
+	// omitted for other findings. At and Record are set only for a record.
 	By string `json:"by,omitempty"`
 	// At is when the record was made.
 	At *time.Time `json:"at,omitempty"`
 	// Record is its position in the register.
 	Record int64 `json:"record,omitempty"`
 	// Count counts the cases that a closure took off the overdue list, the sealed entries that a
-	// restore lost, or the entries that came from the command line or out of order.
+	// restore lost, the cases that were migrated, or the entries that came from the command line or out of order.
 	Count int64 `json:"count"`
-	// Cases are the numbers of the cases concerned, except confidential ones: all for a closure, and
-	// otherwise at most five.
+	// Cases are the numbers of the cases concerned, except confidential ones: all for a closure, all that
+	// a migration gave more time, and otherwise at most five.
 	Cases []string `json:"cases"`
 	// Message says all this in a sentence.
 	Message i18n.Text `json:"message"`

@@ -58,6 +58,8 @@ type Entry struct {
 	Review *Review `json:"review,omitempty"`
 	// Correction is set if the entry requests, declines or carries out a correction.
 	Correction *Correction `json:"correction,omitempty"`
+	// Migration is set if the entry moved the case to another version of its procedure.
+	Migration *VersionChange `json:"migration,omitempty"`
 	// Brief is set in the journal of a [CaseDetail].
 	Brief EntryBrief `json:"-"`
 }

@@ -18,9 +18,10 @@ type CaseProof struct {
 	Format     string        `json:"format"`
 	Number     string        `json:"number"`
 	Seal       string        `json:"seal"`
-	Entries    []ProvedLeaf  `json:"entries"`    // the case's journal
-	Definition string        `json:"definition"` // the canonical form of its procedure
-	Calendars  []ProvedLeaf  `json:"calendars"`  // the register's records of the calendars that the entries name
+	Entries    []ProvedLeaf  `json:"entries"`              // the case's journal
+	Definition string        `json:"definition"`           // the canonical form of the version that it was opened under
+	Migrations []string      `json:"migrations,omitempty"` // those of the versions that it migrated to, in order
+	Calendars  []ProvedLeaf  `json:"calendars"`            // the register's records of the calendars that the entries name
 	Values     []ProvedValue `json:"values"`
 }
 

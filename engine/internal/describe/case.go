@@ -32,6 +32,8 @@ type Case struct {
 	Definition  *procedure.Definition
 	Labels      *Labels
 	ChildLabels map[string]*Labels
+	// Former are the versions that the case has migrated from. Labels has their titles too.
+	Former []*procedure.Machine
 
 	// Entries are the journal, and History is made of them.
 	Entries []casefile.Entry

@@ -53,7 +53,7 @@ func CompareTimes(a, b time.Time) int {
 }
 
 // dueChanges returns the entries that moved the due of a timer in its last run: an extension,
-// a new date in the field that holds it, a corrected calendar or an earlier receipt.
+// a new date in the field that holds it, a corrected calendar, an earlier receipt or a migration.
 func (c *Case) dueChanges(timer string) []view.DueChange {
 	changes := []view.DueChange{}
 	for i := range c.Entries {
@@ -66,7 +66,7 @@ func (c *Case) dueChanges(timer string) []view.DueChange {
 			switch t.Kind {
 			case casefile.TimerStart:
 				changes = changes[:0]
-			case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute, casefile.TimerBackdate:
+			case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute, casefile.TimerBackdate, casefile.TimerMigrate:
 				if t.OldDue.Equal(t.Due) {
 					continue
 				}

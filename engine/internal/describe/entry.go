@@ -62,7 +62,7 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
 		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Documents: documentNames(e), Lacks: e.Lacks,
 		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack, Officer: e.Officer, Answer: e.Answer,
-		By: textIf(e.Actor != casefile.Engine, c.actor(e)), Message: c.message(e),
+		By: textIf(e.Actor != casefile.Engine || e.Migration != nil, c.actor(e)), Message: c.message(e),
 	}
 	if !e.Holder.IsZero() {
 		doc.Holder = new(c.Holder(e.Holder))
@@ -96,6 +96,9 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 	}
 	if e.Correction != nil {
 		doc.Correction = c.correction(e)
+	}
+	if x := e.Migration; x != nil {
+		doc.Migration = &view.VersionChange{From: x.From, To: x.Version, Identity: x.Identity, By: x.By}
 	}
 	if len(e.Questions) > 0 {
 		doc.Finding, doc.Cites = e.Questions[0].Indicator, questionCites(e)
@@ -226,7 +229,7 @@ func newTimerChange(t *casefile.TimerChange) view.TimerChange {
 		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
 		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
 	}
-	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend || t.Kind == casefile.TimerCorrect {
+	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend || t.Kind == casefile.TimerCorrect || t.Kind == casefile.TimerMigrate {
 		v.Limit = casefile.LimitText(t.Limit)
 	}
 	if t.Kind == casefile.TimerExtend {

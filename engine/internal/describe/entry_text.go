@@ -173,6 +173,9 @@ func (c *Case) action(e *casefile.Entry) string {
 		return who + event + c.say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the limit on returns")
 	case casefile.Recomputed:
 		return c.say("tính lại hạn theo lịch ", "due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
+	case casefile.Migrated:
+		return who + i18n.Textf("chuyển từ phiên bản %d sang phiên bản %d của thủ tục", "migrated from version %d to version %d of the procedure",
+			e.Migration.From, e.Migration.Version).In(c.Lang)
 	case casefile.Reorganised:
 		return c.say("tổ chức thay đổi", "the organisation changed") + c.heldBy(e)
 	case casefile.Erased:
@@ -190,6 +193,9 @@ func (c *Case) action(e *casefile.Entry) string {
 }
 
 func (c *Case) actor(e *casefile.Entry) string {
+	if e.Migration != nil {
+		return c.migrator(e.Migration)
+	}
 	who := c.Names.Officer(e.Actor)
 	switch e.Actor {
 	case casefile.Engine:
@@ -259,7 +265,7 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 		return what + c.say(" tạm dừng", " paused")
 	case casefile.TimerExtend:
 		return what + c.say(" gia hạn đến ", " extended until ") + due
-	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate:
+	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
 		if t.Due.Equal(t.OldDue) {
 			return ""
 		}

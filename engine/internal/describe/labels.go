@@ -2,6 +2,7 @@ package describe
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -44,6 +45,19 @@ func NewLabels(m *procedure.Machine) *Labels {
 		labels.Data[f.Name], labels.Choices[f.Name] = f.Title, f.Titles
 	}
 	return labels
+}
+
+// Or returns the labels together with the states, events and roles that only an earlier version has.
+// A case cannot migrate to a version that lacks its clocks, values or papers.
+func (l *Labels) Or(earlier *Labels) *Labels {
+	merge := func(own, other map[string]i18n.Text) map[string]i18n.Text {
+		all := maps.Clone(other)
+		maps.Copy(all, own)
+		return all
+	}
+	all := *l
+	all.States, all.Events, all.Roles = merge(l.States, earlier.States), merge(l.Events, earlier.Events), merge(l.Roles, earlier.Roles)
+	return &all
 }
 
 func titlesByName(list []procedure.Named) map[string]i18n.Text {

@@ -60,10 +60,12 @@ func (l *LookBack) Add(c *Case) error {
 		l.noteUndetermined(&runs[i])
 	}
 	l.addRemovedMoves(c)
-	if !l.seen[c.Machine] {
-		l.seen[c.Machine] = true
-		l.compareClocks(c.Machine)
-		l.compareSteps(c.Machine)
+	for _, m := range append([]*procedure.Machine{c.Machine}, c.Former...) {
+		if !l.seen[m] {
+			l.seen[m] = true
+			l.compareClocks(m)
+			l.compareSteps(m)
+		}
 	}
 	return nil
 }

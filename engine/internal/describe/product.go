@@ -44,7 +44,7 @@ func (c *Case) Products(officer string, from, to time.Time) (all []view.Product,
 
 // product describes the work that an entry completes. before and ledger stand before the entry.
 func (c *Case) product(e *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger, receivedAt time.Time) view.Product {
-	m := c.Machine
+	m := c.machineOf(before.Identity)
 	p := view.Product{
 		Case: c.File.ID, Number: c.Number, District: c.File.District, Procedure: m.Name, Title: m.Title.In(c.Lang), Did: m.Open.Title.In(c.Lang),
 		Entry: e.Seq, For: orNull(e.For), ForName: c.Names.Officers[e.For].Name, Issued: nonNil(e.Issued),

@@ -14,6 +14,8 @@ type Entry struct {
 	*casefile.Entry
 	// Before is the case just before the entry, without values, papers, children and counts.
 	Before *casefile.Case
+	// Machine is the version that Before is pinned to.
+	Machine *procedure.Machine
 	// DayCalendar is the calendar in force on the entry's day. It may have been corrected
 	// since.
 	DayCalendar *calendar.Calendar

@@ -37,7 +37,9 @@ type Register interface {
 type History struct {
 	Register Register
 	Until    time.Time
-	Machine  *procedure.Machine // the procedure the case is pinned to; nil for an observed case
+	Machine  *procedure.Machine // the version that the case is pinned to at Until; nil for an observed case
+	// Versions must hold every version that the entries pin the case to, by the time they are appended.
+	Versions []*procedure.Machine
 	// Case is the state at Until. Calendar is the calendar by which the case counts time,
 	// with all corrections that have reached it.
 	Case     *casefile.Case
@@ -57,9 +59,12 @@ type History struct {
 
 // Of builds the history of a case from its journal, ignoring entries after until. It
 // keeps the entries, so the caller must not change them afterwards. Errors come from
-// casefile.Apply or from [History.Settle].
-func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time) (*History, error) {
+// casefile.Apply or from [History.Settle]. former are the versions that the case has migrated from.
+func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time, former ...*procedure.Machine) (*History, error) {
 	h := New(r, m)
+	if h.Versions = append(h.Versions, former...); len(former) > 0 {
+		h.Machine = former[0]
+	}
 	for i := range entries {
 		if entries[i].At.After(until) {
 			break
@@ -74,7 +79,7 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 // New returns an empty history, for callers that read a log with the interleaved
 // journals of many cases.
 func New(r Register, m *procedure.Machine) *History {
-	return &History{Machine: m, Case: &casefile.Case{}, Register: r}
+	return &History{Machine: m, Versions: []*procedure.Machine{m}, Case: &casefile.Case{}, Register: r}
 }
 
 // Append adds the next entry and keeps the pointer. After an error, which comes from
@@ -86,7 +91,7 @@ func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.Reopened && 0 < e.TakesBack && e.TakesBack < e.Seq {
 		h.blankEnding(&h.Entries[e.TakesBack-1])
 	}
-	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(e), DayCalendar: h.Register.Calendar(e.Calendar)})
+	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(e), Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
 	x := &h.Entries[len(h.Entries)-1]
 	h.Calendar = x.DayCalendar
 	h.classify(x)
@@ -97,7 +102,22 @@ func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.Lifted && 0 < e.Deadline.Lifts && e.Deadline.Lifts < e.Seq {
 		h.Entries[e.Deadline.Lifts-1].Refuted = true
 	}
+	if e.Migration != nil {
+		if err := h.migrate(e); err != nil {
+			return err
+		}
+	}
 	return casefile.Apply(h.Case, e)
+}
+
+// migrate switches to the version of a migration that has not been applied yet.
+func (h *History) migrate(e *casefile.Entry) error {
+	i := slices.IndexFunc(h.Versions, func(m *procedure.Machine) bool { return m != nil && m.Identity == e.Migration.Identity })
+	if i < 0 || h.Machine.Identity != h.Case.Identity {
+		return &casefile.FoldError{Case: h.Case.ID, Seq: e.Seq, Reason: "migrates between versions that were not given"}
+	}
+	h.Machine = h.Versions[i]
+	return nil
 }
 
 // takeBack adds an entry that undoes a move. The move and its consequences keep their
@@ -106,7 +126,7 @@ func (h *History) takeBack(e *casefile.Entry) error {
 	if err := casefile.Apply(h.Case, e); err != nil {
 		return err
 	}
-	h.Entries = append(h.Entries, Entry{Entry: e, DayCalendar: h.Register.Calendar(e.Calendar)})
+	h.Entries = append(h.Entries, Entry{Entry: e, Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
 	from := e.TakesBack - 1
 	before := h.Entries[from].Before
 	for i := range h.Entries[from:] {
@@ -115,7 +135,7 @@ func (h *History) takeBack(e *casefile.Entry) error {
 			Seq: x.Seq, At: x.At, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
 			Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, Holder: before.Holder, Wait: before.Wait, TakesBack: e.TakesBack,
 		}
-		*x = Entry{Entry: &blank, Before: before, DayCalendar: x.DayCalendar}
+		*x = Entry{Entry: &blank, Before: before, Machine: x.Machine, DayCalendar: x.DayCalendar}
 	}
 	h.Holds, h.Settled, h.progressSeq, h.pool = [NumLevels][]Hold{}, time.Time{}, 0, handover{}
 	for i := range h.Entries[:from] {
@@ -137,7 +157,7 @@ func (h *History) blankEnding(x *Entry) {
 		Seq: x.Seq, At: x.At, Effective: x.Effective, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
 		Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, TakesBack: x.Seq,
 	}
-	*x = Entry{Entry: &blank, Before: x.Before, DayCalendar: x.DayCalendar}
+	*x = Entry{Entry: &blank, Before: x.Before, Machine: x.Machine, DayCalendar: x.DayCalendar}
 }
 
 // Settle appends the entries that fall due until an instant and are not written yet,

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -91,6 +92,18 @@ func (m *Machines) Source(ctx context.Context, identity string) ([]byte, error) 
 func (m *Machines) Get(ctx context.Context, identity string) (*procedure.Machine, error) {
 	found, err := m.get(ctx, identity)
 	return found.Machine, err
+}
+
+// Former returns the versions that a case has migrated from, in that order.
+func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*procedure.Machine, err error) {
+	for _, identity := range c.Former {
+		found, err := m.Get(ctx, identity)
+		if err != nil {
+			return nil, err
+		}
+		former = append(former, found)
+	}
+	return former, nil
 }
 
 func (m *Machines) get(ctx context.Context, identity string) (Published, error) {

@@ -153,8 +153,8 @@ func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile
 }
 
 // JournalUpTo returns the entries of a case up to and including a record of a district's log, with the
-// case's procedure and number. The caller must not change the entries.
-func (n *Node) JournalUpTo(ctx context.Context, district string, rec store.Record) (entries []casefile.Entry, m *procedure.Machine, number store.Number, err error) {
+// versions that they pin the case to, in order, and its number. The caller must not change the entries.
+func (n *Node) JournalUpTo(ctx context.Context, district string, rec store.Record) (entries []casefile.Entry, versions []*procedure.Machine, number store.Number, err error) {
 	k := store.Key{District: district, Case: rec.Case}
 	if rec.Seq > 1 {
 		_, err = walkJournal(ctx, n.Store, k, rec.Seq-1, func(e *casefile.Entry) error {
@@ -173,10 +173,14 @@ func (n *Node) JournalUpTo(ctx context.Context, district string, rec store.Recor
 	if !isCached {
 		row, err = n.CaseRow(ctx, k)
 	}
-	if err == nil {
-		m, err = n.Machines.Get(ctx, entries[0].Opening.Identity)
+	for i := 0; err == nil && i < len(entries); i++ {
+		if identity := entries[i].Pins(); identity != "" {
+			var m *procedure.Machine
+			m, err = n.Machines.Get(ctx, identity)
+			versions = append(versions, m)
+		}
 	}
-	return entries, m, row.Number, err
+	return entries, versions, row.Number, err
 }
 
 // walkJournal calls step for each entry of a case up to and including seq, and returns

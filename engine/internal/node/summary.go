@@ -213,8 +213,12 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	if err != nil {
 		return store.Summary{}, err
 	}
+	former, err := n.Machines.Former(ctx, c)
+	if err != nil {
+		return store.Summary{}, err
+	}
 	now = calendar.Later(now, c.At)
-	h, err := history.Of(state, m, entries, now)
+	h, err := history.Of(state, m, entries, now, former...)
 	if err != nil {
 		return store.Summary{}, err
 	}

@@ -20,8 +20,9 @@ type caseAudit struct {
 	*audit
 	row         *store.Row
 	id          string
-	c           *casefile.Case // the case after the entries read so far
-	m           *procedure.Machine
+	c           *casefile.Case       // the case after the entries read so far
+	m           *procedure.Machine   // the version that c is pinned to
+	former      []*procedure.Machine // those that it has migrated from
 	chain       journal.Chain
 	entries     []casefile.Entry                         // read so far
 	position    int64                                    // in the log, of the last of them
@@ -132,6 +133,9 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 	if err := casefile.Apply(ca.c, &e); err != nil {
 		return ca.discrepancy(want, journal.Unreadable(err))
 	}
+	if e.Migration != nil {
+		ca.former, ca.m = append(ca.former, ca.m), ca.machines[ca.c.Identity]
+	}
 	ca.noteInstant(e.At)
 	ca.entries = append(ca.entries, e)
 	ca.commitments[e.Seq] = record.Commitments(&e)
@@ -168,7 +172,7 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	if o.Case != ca.id || o.District != ca.row.District {
 		return ca.discrepancy(e.Seq, journal.Differs("case_id", ca.row.District+"/"+ca.id, o.District+"/"+o.Case))
 	}
-	if ca.m = ca.machines[o.Identity]; ca.m == nil {
+	if ca.m = ca.inWording(o.Identity, o.Wording); ca.m == nil {
 		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
 	ca.c.Key, ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
@@ -209,6 +213,12 @@ func redecideFailed(err error) i18n.Text {
 // The resulting entries must come next in the journal.
 func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 	cmd := casefile.CommandOf(ca.m, ca.c, e)
+	if e.Kind == casefile.Migrated {
+		x := cmp.Or(e.Migration, &casefile.Migration{})
+		if cmd.Migration.To = ca.inWording(x.Identity, x.Wording); cmd.Migration.To == nil {
+			return ca.discrepancy(e.Seq, missingDefinition(ca.c.Procedure, x.Identity))
+		}
+	}
 	err := casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf)
 	var refusal *casefile.Refusal
 	if err != nil && (!errors.As(err, &refusal) || len(ca.buf.Entries) == 0) {
@@ -226,6 +236,18 @@ func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 		ca.redecided = append(ca.redecided, redecidedEntry{rec, ca.buf.Entries[i].Kind, ca.buf.Entries[i].At})
 	}
 	return nil
+}
+
+// inWording returns the version with an identity, or nil. Its texts may have been reworded since an
+// entry was decided, which changes no rule, so it bears the wording that the entry names.
+func (a *audit) inWording(identity, wording string) *procedure.Machine {
+	m := a.machines[identity]
+	if m == nil || m.Wording == wording {
+		return m
+	}
+	reworded := *m
+	reworded.Wording = wording
+	return &reworded
 }
 
 // auditPredecessor checks an opening's description of the case it follows against that case's

@@ -36,13 +36,17 @@ type districtScope struct {
 	seals []heldSeal // in the order of their receipt
 	times timeline
 
+	migrations  map[migration]*migrated
 	commandLine tally             // entries that were made there
 	services    map[string]*tally // entries under officers' names, by the service that sent them
 	lifted      map[int64]*tally  // cases that a calendar took off the overdue list, by its instant in microseconds
 }
 
 func newDistrictScope(d store.District) districtScope {
-	return districtScope{district: d, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{}}
+	return districtScope{
+		district: d, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{},
+		migrations: map[migration]*migrated{},
+	}
 }
 
 // noteInstant advances a.last to at.

@@ -42,14 +42,18 @@ func (t *tally) list(limit int) string {
 	return " (" + strings.Join(t.cases, ", ") + ")"
 }
 
-// noteFindings counts the case's entries from the command line and from services, and the calendars that
+// noteFindings counts the case's migrations, its entries from the command line and from services, and the calendars that
 // took it off the overdue list.
 func (ca *caseAudit) noteFindings() {
 	var typed int64
 	var sent map[string]int64 // by service
 	var recomputed time.Time  // the instant of the last new calendar, until it has lifted something
 	for i := range ca.entries {
-		switch e := &ca.entries[i]; {
+		e := &ca.entries[i]
+		if e.Migration != nil {
+			ca.noteMigration(e)
+		}
+		switch {
 		case e.Channel == casefile.ChannelCommandLine:
 			typed++
 		case e.Service != "" && e.ByOfficer():
@@ -81,20 +85,25 @@ func (a *audit) report(f view.AuditFinding) {
 	}
 }
 
+// author names the author of a record or of a migration.
+func author(by string) i18n.Text {
+	if by == register.CommandLine {
+		return i18n.Text{VI: "dòng lệnh", EN: "the command line"}
+	}
+	return i18n.Verbatim("«" + by + "»")
+}
+
 // reportRecord adds a finding about the author of a record.
 func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, what i18n.Text) {
-	by := i18n.Verbatim("«" + r.By + "»")
-	if r.By == register.CommandLine {
-		by = i18n.Text{VI: "dòng lệnh", EN: "the command line"}
-	}
 	a.report(view.AuditFinding{
 		Check: check, By: r.By, At: &r.At, Record: r.Position, Count: t.count, Cases: t.cases,
-		Message: i18n.Textf("%s, %v (sổ đăng ký, mục %d): %v", "%s, by %v (register, record %d): %v", a.minute(r.At), by, r.Position, what),
+		Message: i18n.Textf("%s, %v (sổ đăng ký, mục %d): %v", "%s, by %v (register, record %d): %v", a.minute(r.At), author(r.By), r.Position, what),
 	})
 }
 
 // reportCases adds what was found in the district's cases.
 func (a *audit) reportCases() {
+	a.reportMigrations()
 	if t := &a.commandLine; t.count > 0 {
 		a.report(view.AuditFinding{Check: view.CheckCommandLine, Count: t.count, Cases: t.cases, Message: i18n.Textf(
 			"số mục được ghi từ dòng lệnh, nơi ai cũng lấy được tên của bất kỳ công chức nào, là %d%s",

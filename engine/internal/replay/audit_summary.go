@@ -43,7 +43,7 @@ func (ca *caseAudit) auditSummary() error {
 	for _, at := range []time.Time{ca.c.At, calendar.Later(ca.c.At, ca.now)} {
 		var h *history.History
 		if err == nil {
-			h, err = history.Of(ca.state, ca.m, ca.entries, at)
+			h, err = history.Of(ca.state, ca.m, ca.entries, at, ca.former...)
 		}
 		if err != nil {
 			return ca.discrepancy(ca.c.Seq, journal.Unreadable(err))

@@ -107,6 +107,8 @@ def commitments(fields):
 
 def check_proof(proof):  # returns the lines that say what was proved
     members = dict(format=str, number=str, seal=str, entries=list, definition=str, calendars=list, values=list)
+    if proof.get("migrations"):
+        members["migrations"] = list
     require({name: type(value) for name, value in proof.items()} == members, "members are missing, unknown or of a wrong type")
     require(proof["format"] == "motcua-proof-1", "the format is unknown")
     seal = check_seal(proof["seal"])
@@ -126,7 +128,9 @@ def check_proof(proof):  # returns the lines that say what was proved
         report.append(f"Entry {seq} at {time} UTC: kind {kind!r}, event {event!r}, actor {actor!r}")
         previous_hash = entry_hash
     opening = dict(read_fields(dict(entries[1]).get(28, b"")))
-    identity = sha256(b"motcua-procedure-1\n" + proof["definition"].encode()).hex()
+    identity, *later = (sha256(b"motcua-procedure-1\n" + text.encode()).hex() for text in [proof["definition"], *proof.get("migrations", [])])
+    migrations = [dict(read_fields(data)).get(3) for fields in entries.values() for tag, data in fields if tag == 50]
+    require(migrations == [text.encode() for text in later], "the definitions are not those that the entries migrate to")
     require(opening.get(2) == seal["district"].encode(), "the first entry does not name the seal's district")
     require(opening.get(5) == identity.encode(), "the definition is not the procedure of the first entry")
     report.append(f"The file's procedure ({identity}) and calendars are those that the entries name.")

@@ -83,10 +83,11 @@ func (v *verifier) parse() error {
 }
 
 // checkEntries checks that the entries are the beginning of one journal of the seal's district, that
-// the seal covers each, and that the definition is that of the case.
+// the seal covers each, and that the definitions are those of the case.
 func (v *verifier) checkEntries() error {
 	chain := journal.Chain{Header: entryHeader}
 	var c casefile.Case
+	var identities []string // that the entries migrate to
 	for i, leaf := range v.proof.Entries {
 		seq, hash := int64(i)+1, journal.Hash(leaf.Bytes)
 		fail := func(why any) error { return i18n.NewError("mục %d: %v", "entry %d: %v", seq, why) }
@@ -109,6 +110,9 @@ func (v *verifier) checkEntries() error {
 		if err := casefile.Apply(&c, &e); err != nil {
 			return fail(journal.Unreadable(err))
 		}
+		if e.Migration != nil {
+			identities, v.doc.Version = append(identities, c.Identity), c.Version
+		}
 		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, Service: e.Service, State: c.State, Unit: c.Holder.Unit}
 		if c.Visit.Active && !c.Visit.Due.IsZero() {
 			shown.Due = new(c.Visit.Due)
@@ -117,6 +121,9 @@ func (v *verifier) checkEntries() error {
 	}
 	if len(v.entries) == 0 {
 		return i18n.NewError("không có mục nào", "it has no entries")
+	}
+	if !slices.EqualFunc(identities, v.proof.Migrations, func(identity, definition string) bool { return identity == procedure.IdentityOf([]byte(definition)) }) {
+		return i18n.NewError("các định nghĩa không phải của những phiên bản mà hồ sơ chuyển sang", "the definitions are not those of the versions that the case migrated to")
 	}
 	return nil
 }

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+)
+
+func caseMigrateCmd(a *app) *cobra.Command {
+	var m engine.Migration
+	var from, to, district, at string
+	open := func(ctx context.Context) (*session, error) {
+		if m.Apply {
+			return a.openForUpdate(ctx, cli.Existing)
+		}
+		return a.open(ctx, a.DB, cli.ReadOnly)
+	}
+	c := &cobra.Command{
+		Use:   "migrate NAME --from VERSION --to VERSION --reason TEXT",
+		Short: a.Say("Chuyển hồ sơ đang giải quyết khỏi một phiên bản bị sai", "Move open cases off a faulty version of a procedure"),
+		Long: a.Say(`Chuyển hồ sơ đang giải quyết sang phiên bản mà địa phương đang áp dụng. Không có --apply thì chỉ liệt kê, chưa ghi gì.
+Bước và người xử lý không đổi. Thời hạn đang chạy được tính lại từ lúc bắt đầu; hồ sơ đã quá hạn vẫn quá hạn.
+Hồ sơ không khớp phiên bản mới thì ở lại, kèm lý do. Chạy lại lệnh, kể cả sau khi bị ngắt, không gây hại gì.`,
+			`Move open cases to the version that is in force in their ward. Without --apply, only list them.
+
+Step and holder stay. A running limit is counted again from its start, and a case that is overdue stays
+overdue. A case that does not fit the new version stays behind, with the reason. It is safe to run the
+command again, also after it was interrupted.`),
+		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + a.Say(`"ghi nhầm thời hạn"`, `"the limit was mistyped"`),
+		Args:    cobra.ExactArgs(1),
+		RunE: withSession(open, func(ctx context.Context, s *session, args []string) (err error) {
+			if m.From, err = parseVersion(from); err != nil {
+				return err
+			}
+			if m.To, err = parseVersion(to); err != nil {
+				return err
+			}
+			if m.Procedure, err = s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, args[0]); err != nil {
+				return err
+			}
+			return s.migrateCases(ctx, m, district, at)
+		}),
+	}
+	f := a.Flags(c)
+	f.Require(&from, "--from VERSION", "phiên bản bị sai", "Take the open cases of this version")
+	f.Require(&to, "--to VERSION", "phiên bản đang áp dụng", "Move them to this version, which must be in force")
+	f.Require(&m.Reason, "--reason TEXT", "vì sao; được ghi vào từng hồ sơ", "Record this reason in each case")
+	f.Add(&m.Apply, "--apply", "ghi thật; không có thì chỉ liệt kê", "Record the migration; without it nothing changes")
+	f.Add(&district, "--district DISTRICT", "chỉ địa phương này; bỏ trống là tất cả", "Migrate only in this district (default: all)")
+	f.Add(&m.By, "--as OFFICER", "quản trị viên nào chuyển; bỏ trống thì ghi: người vận hành", "Record this administrator as the author (default: the operator)")
+	f.Add(&at, "--at TIME", "thời điểm, cùng với --apply (chỉ với đồng hồ ảo)", "With --apply, migrate at this time (virtual clock only)")
+	return c
+}
+
+// migrateCases runs a migration and prints it. Cases that stay are no failure, but wards that did not answer are.
+func (s *session) migrateCases(ctx context.Context, m engine.Migration, district, at string) error {
+	if at != "" && !m.Apply {
+		return cli.BadInput("--at chỉ dùng cùng --apply", "--at needs --apply")
+	}
+	instant, err := s.commandTime(ctx, at)
+	if err == nil && !instant.IsZero() {
+		err = s.engine.Advance(ctx, instant)
+	}
+	if err == nil && district != "" {
+		err = s.within(ctx, &district)
+	}
+	if err != nil {
+		return err
+	}
+	bar := s.app.Progress(-1, s.app.Say("chuyển phiên bản", "migrating cases"))
+	m.Progress = bar.Set
+	doc, err := s.Migrate(ctx, m)
+	bar.Done()
+	if err := s.app.PrintResult(doc, err); err != nil {
+		return err
+	}
+	if doc.DryRun && doc.Migrated > 0 {
+		s.advise("Thêm --apply để chuyển.", "Add --apply to migrate them.")
+	}
+	if len(doc.Missing) > 0 {
+		return cli.ErrRejected
+	}
+	return nil
+}

@@ -1,0 +1,139 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// obstacle returns why the case must stay on its version, whatever its timers, or the zero text.
+func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
+	c := d.c
+	switch {
+	case d.view.Version(to.Name) != to.Version:
+		return i18n.Textf("địa phương không đang áp dụng phiên bản %d", "version %d is not in force in the ward", to.Version)
+	case to.Confidential != d.m.Confidential || to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By):
+		return textOtherReaders
+	case c.Suspended():
+		return textIsSuspended
+	case slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() }):
+		return textOpenChild
+	case c.Pending != nil:
+		return textAwaitsHead
+	case c.Supplied:
+		return textWaitIsOver
+	}
+	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.clockObstacle(to), d.dataObstacle(to))
+}
+
+// stepObstacle requires the case's state to be the same step in both versions. No state is mapped to
+// another, so a case in a removed step must complete it.
+func (d *decider) stepObstacle(to *procedure.Machine) i18n.Text {
+	was, is := d.m.State(d.c.State), to.State(d.c.State)
+	switch {
+	case is == nil || is.Final():
+		return i18n.Textf("phiên bản mới không có bước «%s»; hồ sơ phải qua bước này trước", "the new version has no step «%s»; the case must complete it first", was.Title)
+	case is.Owner != was.Owner || is.WaitsFor != was.WaitsFor || is.Task != was.Task || opensMore(is, was):
+		return i18n.Textf("ở phiên bản mới, bước «%s» do người khác xử lý hoặc chờ việc khác",
+			"in the new version, «%s» has another holder or waits for something else", was.Title)
+	}
+	return i18n.Text{}
+}
+
+// opensMore reports whether a state opens a child case that its earlier form did not.
+func opensMore(is, was *procedure.State) bool {
+	return slices.ContainsFunc(is.Opens, func(c procedure.Child) bool {
+		return !slices.ContainsFunc(was.Opens, func(o procedure.Child) bool { return o.Name == c.Name })
+	})
+}
+
+// pastObstacle requires that the new version can reach the case's state through steps that the case
+// has been in, with the same owners and children, and by moves that it has made. So the case skips no
+// step that the new version puts before it. A move may have a new name, unless it bars its maker from
+// another.
+func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
+	wasMade := func(s *procedure.State, mv *procedure.Move) bool {
+		was := d.m.State(s.Name)
+		if countOf(d.c.StateCounts, s.Name) == 0 || was == nil || was.Owner != s.Owner || opensMore(s, was) {
+			return false
+		}
+		return countOf(d.c.EventCounts, mv.Event) > 0 || was.Move(mv.Event) == nil && !to.Separates(mv.Event)
+	}
+	if to.LeadsTo(d.c.State, wasMade) {
+		return i18n.Text{}
+	}
+	return i18n.Textf("trước «%s», phiên bản mới đòi hỏi một bước mà hồ sơ chưa qua",
+		"before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
+}
+
+// clockObstacle requires every clock to start, pause and stop as before, and to have a limit still.
+func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
+	for _, was := range d.m.Clocks {
+		if is := to.Clock(was.Name); is == nil || !is.RunsLike(was) || len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0 {
+			return i18n.Textf("ở phiên bản mới, «%s» không còn, hoặc bắt đầu, tạm dừng, kết thúc ở bước khác",
+				"in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
+		}
+	}
+	return i18n.Text{}
+}
+
+// dataObstacle requires the new version to know what the case has, and the case to have what the new
+// version relies on.
+func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
+	differs := func(name string) i18n.Text {
+		return i18n.Textf("ở phiên bản mới, «%s» không còn hoặc có kiểu khác", "in the new version, «%s» is removed or has another type", d.titleOf(name))
+	}
+	for i := range d.c.Data {
+		name := d.c.Data[i].Name
+		was, is := d.m.Field(name), to.Field(name)
+		if was == nil || is == nil || is.Type != was.Type || is.Personal != was.Personal ||
+			slices.ContainsFunc(was.Values, func(v string) bool { return !slices.Contains(is.Values, v) }) {
+			return differs(name)
+		}
+	}
+	for i := range d.m.Documents {
+		name := d.m.Documents[i].Name
+		if to.Document(name) == nil && (findDocument(d.c.Documents, name) != nil || slices.Contains(d.c.Lacks, name)) {
+			return differs(name)
+		}
+	}
+	for _, name := range to.Assumes(d.c.State) {
+		if findDatum(d.c.Data, name) == nil && findDocument(d.c.Documents, name) == nil {
+			return i18n.Textf("phiên bản mới cần «%s» mà hồ sơ không có", "the new version relies on «%s», which the case lacks", (&decider{m: to}).titleOf(name))
+		}
+	}
+	return i18n.Text{}
+}
+
+// timerTitle returns the title of a clock, or of the limit of the visit.
+func (d *decider) timerTitle(name string) i18n.Text {
+	if name == procedure.VisitClock {
+		return labelVisit
+	}
+	return d.titleOf(name)
+}
+
+var (
+	textNotOpen         = text("hồ sơ không đang giải quyết", "the case is not open")
+	textOtherVersion    = text("hồ sơ đang theo phiên bản khác", "the case is on another version")
+	textNoAdministrator = text("chỉ quản trị viên của địa phương được chuyển phiên bản", "only an administrator of the ward may migrate a case")
+	textOtherReaders    = text("phiên bản mới sẽ thay đổi ai được xem hồ sơ", "the new version would change who may read the case")
+	textIsSuspended     = text("hồ sơ đang tạm đình chỉ", "the case is suspended")
+	textOpenChild       = text("còn hồ sơ thành phần chưa kết thúc", "a child case is still open")
+	textAwaitsHead      = text("có việc sửa sai sót đang chờ xác nhận", "a correction waits for confirmation")
+	textWaitIsOver      = text("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested papers have come; the case must move on first")
+)
+
+func textOtherKindOfLimit(title i18n.Text) i18n.Text {
+	return i18n.Textf("ở phiên bản mới, «%s» thuộc loại khác nên không tính lại được", "in the new version, «%s» is of another kind and cannot be counted again", title)
+}
+
+func textNewDuePassed(title i18n.Text) i18n.Text {
+	return i18n.Textf("theo phiên bản mới, «%s» đã hết", "under the new version, «%s» would have run out already", title)
+}
+
+func textMovesAtOnce(title i18n.Text) i18n.Text {
+	return i18n.Textf("theo phiên bản mới, «%s» sẽ tự động xảy ra ngay", "under the new version, «%s» would happen by itself at once", title)
+}

@@ -1,0 +1,152 @@
+package replay_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// migrationTime is when the case "a" has missed the limit of its step, but not that of the whole case.
+var migrationTime = monday.Add(2 * day)
+
+// beforeMigration returns a ward with one case on version 1. Version 2 is in force, and allows more time.
+func beforeMigration(t *testing.T) *ward {
+	w := newWard(t, inMemory())
+	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
+	for version, days := range map[string]string{"2": "4", "3": "40"} {
+		text := strings.NewReplacer("version: 1", "version: "+version, "within: 2 working", "within: "+days+" working", "within: 1 working day", "within: 2 working days").Replace(permit)
+		_, err := w.engine.Operator().Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+		must(t, err)
+	}
+	w.play(load(monday.Add(time.Hour), "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)), settle(migrationTime))
+	return w
+}
+
+func migrate(w *ward) error {
+	_, err := w.engine.Operator().Migrate(w.Context(), engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "mistyped", Apply: true})
+	return err
+}
+
+// forgeMigration returns a ward whose migration was altered, and then stored with fresh hashes and a row to match.
+func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward {
+	ctx, honest, w := t.Context(), beforeMigration(t), beforeMigration(t)
+	honest.play(step{"migrate", migrationTime, migrate})
+	key := uuid.MustParse(id("a"))
+	row, err := store.Case(ctx, w.store, "ward", key)
+	must(t, err)
+	c, head, err := record.DecodeCase(&row)
+	must(t, err)
+	var e casefile.Entry
+	for rec, err := range honest.store.Journal(ctx, "ward", key, c.Seq) {
+		must(t, err)
+		e, err = record.DecodeEntry(rec)
+		must(t, err)
+	}
+	alter(w, &e)
+	rec, err := record.EncodeEntry(head, &e)
+	must(t, err)
+	change := store.Change{Expect: c.Seq, Since: c.At, Register: e.Register, Entries: []store.Record{rec}}
+	if casefile.Apply(c, &e) != nil {
+		c.Seq, c.At = e.Seq, e.At
+	}
+	change.Row, err = record.EncodeCase(c, rec.Hash)
+	must(t, err)
+	after, err := store.Case(ctx, honest.store, "ward", key)
+	must(t, err)
+	change.Row.Number, change.Row.Wake = row.Number, after.Wake
+	private, err := honest.store.Private(ctx, "ward", key)
+	must(t, err)
+	for _, p := range private {
+		if p.Seq == e.Seq {
+			change.Private = append(change.Private, p)
+		}
+	}
+	out, err := w.store.Commit(ctx, []store.Change{change})
+	if must(t, err); out[0].Kind != store.Won {
+		t.Fatalf("%+v", out[0])
+	}
+	w.start(w.store)
+	return w
+}
+
+// The audit decides a migration again, in the database and in an audit copy. A proof has no rules to
+// decide by, but refuses what no migration may do.
+func TestAForgedMigrationIsCaught(t *testing.T) {
+	for name, x := range map[string]struct {
+		alter            func(w *ward, e *casefile.Entry)
+		isSound, isProof bool
+	}{
+		"none":              {func(*ward, *casefile.Entry) {}, true, true},
+		"a later due":       {func(_ *ward, e *casefile.Entry) { e.TimerChanges[1].Due = e.TimerChanges[1].Due.Add(day) }, false, true},
+		"by the holder":     {func(_ *ward, e *casefile.Entry) { e.Migration.By = "binh" }, false, true},
+		"by a stranger":     {func(_ *ward, e *casefile.Entry) { e.Migration.By = "province:x" }, false, true},
+		"a lifted overdue":  {func(_ *ward, e *casefile.Entry) { e.TimerChanges[0].DueAhead = true }, false, false},
+		"a missed due":      {func(_ *ward, e *casefile.Entry) { e.TimerChanges[0].Due = e.At.Add(day) }, false, false},
+		"past the signing":  {func(_ *ward, e *casefile.Entry) { e.To, e.Outcome = "done", "done" }, false, false},
+		"to another holder": {func(_ *ward, e *casefile.Entry) { e.Holder.Unit = "office" }, false, false},
+		"in a note":         {func(_ *ward, e *casefile.Entry) { e.Kind = casefile.Noted }, false, false},
+		"to a version that is not in force": {func(w *ward, e *casefile.Entry) {
+			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 3)
+			must(w, err)
+			e.Migration.Version, e.Migration.Identity, e.Migration.Wording = 3, p.Identity, p.Wording
+		}, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := forgeMigration(t, x.alter)
+			v := audit(t, w.store, nil)
+			if v.OK != x.isSound || !v.OK && v.FirstDiscrepancy.Seq != 3 {
+				t.Errorf("the audit:\n%s", v.Text("en"))
+			}
+			err := sqlite.WriteAtomically(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "copy.db")}, true, func(to *sqlite.Store) error {
+				_, err := w.engine.Backup(t.Context(), to, engine.BackupOptions{ForAudit: true})
+				return err
+			}, func(auditCopy *sqlite.Store) error {
+				v = audit(t, auditCopy, nil)
+				return nil
+			})
+			if (err == nil && v.OK) != x.isSound {
+				t.Errorf("the audit copy: %v\n%s", err, v.Text("en"))
+			}
+			doc, err := w.engine.Operator().Prove(t.Context(), id("a"), engine.ProofOptions{})
+			must(t, err)
+			if check, err := engine.VerifyProof(marshal(t, doc), nil); err != nil || check.OK != x.isProof {
+				t.Errorf("the proof: %+v, %v", check, err)
+			}
+		})
+	}
+}
+
+func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
+	w := beforeMigration(t)
+	w.play(step{"migrate", migrationTime, migrate})
+	doc, err := w.engine.Operator().Prove(t.Context(), id("a"), engine.ProofOptions{})
+	must(t, err)
+	python, _ := exec.LookPath("python3")
+	check := func(name string, p view.CaseProof, want bool) {
+		file, path := marshal(t, p), filepath.Join(t.TempDir(), "proof.json")
+		if v, err := engine.VerifyProof(file, nil); err != nil || v.OK != want || want && v.Version != 2 {
+			t.Errorf("%s: %+v, %v", name, v, err)
+		}
+		must(t, os.WriteFile(path, file, 0o600))
+		if python != "" && (exec.CommandContext(t.Context(), python, "-IS", "check_proof.py", path).Run() == nil) != want {
+			t.Errorf("%s: the checker in Python disagrees", name)
+		}
+	}
+	check("as it is", doc, true)
+	doc.Migrations = []string{doc.Definition}
+	check("with another version", doc, false)
+	doc.Migrations = nil
+	check("without the version", doc, false)
+}

@@ -1,0 +1,241 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Migration asks to move the open cases of a procedure off a faulty version.
+type Migration struct {
+	Procedure string
+	// From and To are published versions. To must be in force in a case's ward, and may be the lower.
+	From, To int
+	// Reason is required. Each case keeps it, like the reason of a move.
+	Reason string
+	// By is the administrator whom the entries name, by id or name, or "district:id" for one of another
+	// ward. Only [Engine.Operator] may set it. Any other client names its own officer.
+	By string
+	// Apply records the migration. Without it, Migrate only tells what would happen.
+	Apply bool
+	// Progress, if set, is called with the number of cases done so far.
+	Progress func(cases int)
+}
+
+// Migrate pins the open cases of a version to another, in the client's ward or, if it has none, in all
+// that the caller administers. Each case gets one entry in a transaction of its own, so after an error
+// or a crash a repeat migrates the rest.
+//
+// State, holder, values and counts stay. A running limit is counted again from its start; one that has
+// run out does not change. A case that does not fit the new version stays, with the reason; package
+// casefile has the rules. The document counts all cases, and names those that the caller may see.
+//
+// An unknown version is ErrNotFound. Equal versions and a blank reason are ErrInvalid.
+func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
+	begin := c.begin
+	if m.Apply || c.isRewound() {
+		begin = c.beginChange
+	}
+	ctx, q, err := begin(ctx)
+	if err != nil {
+		return view.Migration{}, err
+	}
+	wards, err := q.wardsFor(ctx, OpCaseMigrate)
+	if err != nil {
+		return view.Migration{}, err
+	}
+	x := &migrator{call: q, Migration: m}
+	if err := x.prepare(ctx); err != nil {
+		return view.Migration{}, err
+	}
+	authors := make([]string, len(wards))
+	for i, ward := range wards { // before anything is written
+		if authors[i], err = x.author(ctx, ward); err != nil {
+			return view.Migration{}, err
+		}
+	}
+	for i, ward := range wards {
+		if err := x.migrateWard(ctx, ward, authors[i]); err != nil {
+			return view.Migration{}, err
+		}
+	}
+	describe.SortMigration(&x.doc)
+	x.doc.DryRun, x.doc.Missing = !m.Apply, q.missingWards()
+	return x.doc, nil
+}
+
+// maxReasonBytes is what the reason of a move may take.
+const maxReasonBytes = 4096
+
+// migrator is one call of Migrate.
+type migrator struct {
+	*call
+	Migration
+	to  *procedure.Machine
+	doc view.Migration
+}
+
+// prepare checks the request and finds its versions.
+func (x *migrator) prepare(ctx context.Context) error {
+	switch {
+	case x.From < 1 || x.To < 1 || x.From == x.To:
+		return newError(ErrInvalid, "cần hai phiên bản khác nhau, đánh số từ 1", "two different versions are needed, numbered from 1")
+	case strings.TrimSpace(x.Reason) == "":
+		return newError(ErrInvalid, "chưa nêu lý do chuyển phiên bản", "the migration has no reason").
+			withHint("nêu phiên bản cũ sai ở đâu", "say what is wrong with the old version")
+	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
+		return newError(ErrInvalid, "lý do dài quá 4 KB hoặc không phải UTF-8", "the reason is longer than 4 KB, or is not UTF-8")
+	}
+	from, err := x.published(ctx, x.Procedure, x.From)
+	if err != nil {
+		return err
+	}
+	to, err := x.published(ctx, x.Procedure, x.To)
+	if err != nil {
+		return err
+	}
+	x.to, x.doc = to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
+	return nil
+}
+
+// author returns whom the entries of a ward name.
+func (x *migrator) author(ctx context.Context, ward string) (_ string, err error) {
+	client := x.client
+	switch {
+	case !client.isOperator && x.By != "" && x.By != client.who.Officer:
+		return "", errImpersonation()
+	case !client.isOperator:
+		return x.authorIn(ctx, ward)
+	case x.By == "":
+		return "", nil
+	}
+	who := Identity{District: ward, Officer: x.By}
+	if home, officer, ok := strings.Cut(x.By, ":"); ok {
+		who = Identity{District: home, Officer: officer}
+	}
+	if who.Officer, err = x.resolve(ctx, NounOfficer, who.District, "", who.Officer); err != nil {
+		return "", err
+	}
+	_, named, err := client.engine.As(who).begin(ctx)
+	if err == nil {
+		err = named.check(ctx, OpCaseMigrate, ward, "")
+	}
+	if err != nil {
+		return "", err
+	}
+	return named.authorIn(ctx, ward)
+}
+
+// migrateWard takes the open cases in the logs of a ward one by one.
+func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
+	logs, err := x.logs(ctx, ward)
+	if err != nil {
+		return err
+	}
+	reach, err := x.reach(ctx, OpCaseList, ward)
+	if err != nil {
+		return err
+	}
+	for _, log := range logs {
+		for row, err := range store.All(ctx, x.store, store.Query{District: log, Status: store.Open}) {
+			if err != nil {
+				return wrap(err)
+			}
+			l, err := x.decodeRow(ctx, &row)
+			if err == nil && l.Procedure == x.Procedure && l.Version == x.From {
+				err = x.migrateCase(ctx, l, by, reach > ReachNothing)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
+func (x *migrator) migrateCase(ctx context.Context, l loadedCase, by string, mayList bool) error {
+	r, err := x.newRequest(ctx, by, keyOf(l.District, l.ID))
+	if err != nil {
+		return err
+	}
+	before, result, err := x.try(ctx, l, *r)
+	if err == nil && result.Refusal == nil && x.Apply {
+		var done Result
+		done, err = x.execute(ctx, r)
+		if refused, ok := errors.AsType[*RefusedError](err); ok { // somebody has just changed the case
+			result, err = describe.MigrationResult{Refusal: refused.Refusal}, nil
+		} else if err == nil && !done.Replayed {
+			result = describe.MigrationResult{Entry: &done.Entry, After: done.after}
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
+		return nil // it has ended or migrated meanwhile
+	}
+	d, err := x.describe(ctx, loadedCase{before, l.machine, l.number})
+	if err != nil {
+		return err
+	}
+	isHidden, err := x.isHidden(ctx, l.machine, before)
+	if err != nil {
+		return err
+	}
+	if d.AddMigration(&x.doc, x.to, result, mayList && !isHidden); x.Progress != nil {
+		x.Progress(x.doc.Migrated + x.doc.Stayed)
+	}
+	return nil
+}
+
+// newRequest returns the request that migrates a case now.
+func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*request, error) {
+	r, err := x.draftRequest(Command{Values: map[string]string{Reason: x.Reason}})
+	if err == nil {
+		x.now, err = x.commandTime(ctx, r.cmd.At)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.cmd.Actor, r.key, r.now = casefile.Engine, k, x.now
+	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by}
+	r.id, err = node.NewID(r.now, r.random)
+	return r, err
+}
+
+// try decides a request without storing anything. before is the case with what has fallen due.
+func (x *migrator) try(ctx context.Context, l loadedCase, r request) (before *casefile.Case, result describe.MigrationResult, err error) {
+	state, err := x.register(ctx, l.District)
+	if err == nil && state.Calendar(l.Calendar) == nil { // another node has seen more of the register
+		state, err = x.node.Districts.Refresh(ctx, l.District)
+	}
+	if err != nil {
+		return nil, result, wrap(err)
+	}
+	var settled, migrated casefile.Decision
+	now := node.AfterLastRecord(state, r.now)
+	if err := casefile.DecideIn(l.machine, state, state.Timeline, l.Case, nil, now, &settled); err != nil {
+		return nil, result, wrap(err)
+	}
+	before = settled.After()
+	cmd, err := r.prepare(before, l.machine, state.LatestCalendar())
+	if err == nil {
+		err = casefile.DecideIn(l.machine, state, state.Timeline, before, cmd, now, &migrated)
+	}
+	if errors.As(err, &result.Refusal) {
+		return before, result, nil
+	}
+	if err == nil {
+		result.Entry, result.After = &migrated.Entries[0], migrated.After()
+	}
+	return before, result, wrap(err)
+}

@@ -1,0 +1,468 @@
+package engine_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// amendments are changes that a next version of the permit may make, as pairs of old and new text.
+var amendments = map[string][]string{
+	"longer":       {"within: 5 working days,", "within: 9 working days,"},
+	"shorter":      {"within: 5 working days,", "within: 3 working days,"},
+	"chosen":       {"within: 5 working days,", "within: [{when: data.size > 4, within: 12 working days}, 4 working days],"},
+	"in hours":     {"within: 5 working days,", "within: 60 working hours,", "legal: 3 working days", "legal: 8 working hours", "[1 working day after]", "[50%]"},
+	"longer steps": {"    within: 1 working day\n", "    within: 2 working days\n"},
+	"shorter wait": {"within: 5 days", "within: 2 days"},
+	"stops sooner": {"stops: [collect]", "stops: [sign]"},
+	"no signing":   {"to: sign}", "to: collect}", signingStep, "", "boss: Lãnh đạo | Boss, ", ""},
+	"a review": {"to: sign}", "to: review}", "  collect:\n", `  review:
+    owner: boss
+    duty: Xem xét | Review
+    within: 1 working day
+    moves:
+      agree: {title: Đồng ý | Agree, to: sign}
+  collect:
+`},
+	"renamed":     {"pass: {", "submit: {", "not_by: [pass]", "not_by: [submit]"},
+	"desk signs":  {"owner: boss", "owner: desk", "boss: Lãnh đạo | Boss, ", ""},
+	"silence":     {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
+	"a new fact":  {"data:\n", "data:\n  urgent: {type: boolean, title: Gấp | Urgent}\n", "name, size]", "name, size, urgent]", "at_most: 2,", "at_most: 2, when: data.urgent,"},
+	"a text size": {"size: {type: integer", "size: {type: string"},
+}
+
+const signingStep = `  sign:
+    owner: boss
+    duty: Ký | Sign
+    within: 1 working day
+    moves:
+      sign: {title: Ký | Sign, not_by: [pass], to: collect}
+      back: {title: Trả lại | Send back, needs: [reason], sends_back: true, at_most: 2, to: check}
+`
+
+// amend publishes the first permit with amendments as a version, and puts it in force.
+func (c *city) amend(version int, names ...string) {
+	c.t.Helper()
+	text := replaced(files["permit"], "version: 1", "version: "+strconv.Itoa(version))
+	for _, name := range names {
+		text = strings.NewReplacer(amendments[name]...).Replace(text)
+	}
+	_, err := c.Publish(c.t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+	must(c.t, err)
+	c.load(wardOn(version))
+}
+
+func wardOn(version int) string {
+	return replaced(staffedWard, "version: 1", "version: "+strconv.Itoa(version))
+}
+
+func migration(from, to int, apply bool) engine.Migration {
+	return engine.Migration{Procedure: "permit", From: from, To: to, Reason: "a typing error", Apply: apply}
+}
+
+func (c *city) migrate(from, to int, apply bool) view.Migration {
+	c.t.Helper()
+	doc, err := c.Migrate(c.t.Context(), migration(from, to, apply))
+	must(c.t, err)
+	return doc
+}
+
+func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
+	for _, x := range []struct {
+		amendment, moves string
+		days             int
+		want             string // why it stays, or what becomes of its dues
+	}{
+		{"longer", "", 0, "Limit: 09/03/2026 17:00 → 13/03/2026 17:00"},
+		{"longer", "more", 0, "Limit: 12/03/2026 17:00 → 18/03/2026 17:00"},
+		{"longer", "", 8, "OVERDUE"},
+		{"shorter", "", 4, "«Limit» would have run out already"},
+		{"in hours", "more", 0, "«Limit» is of another kind"},
+		{"shorter wait", "pass sign", 0, "1 case would migrate"},
+		{"stops sooner", "", 0, "starts, pauses or stops at other steps"},
+		{"no signing", "pass", 0, "has no step «Sign»"},
+		{"no signing", "", 0, "no longer pass «Sign»"},
+		{"a review", "pass", 0, "requires a step that the case has not been through"},
+		{"a review", "", 0, "1 case would migrate"},
+		{"desk signs", "pass", 0, "has another holder"},
+		{"silence", "pass", 1, "«Tacit» would happen by itself at once"},
+		{"a new fact", "", 0, "relies on «Urgent»"},
+		{"a text size", "", 0, "«Size» is removed or has another type"},
+		{"longer", "consult", 0, "a child case is still open"},
+	} {
+		c := cityRunning(t, files["permit"])
+		id := c.open("").Case
+		for event := range strings.FieldsSeq(x.moves) {
+			cmd := engine.Command{Event: event, Actor: cmp.Or(map[string]string{"sign": "chi"}[event], "an")}
+			if event == "more" {
+				cmd.Values = map[string]string{engine.Reason: "busy"}
+			}
+			_, err := c.Do(t.Context(), id, cmd)
+			must(t, err)
+		}
+		c.amend(2, x.amendment)
+		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, x.days).Add(time.Minute)))
+		if text := c.migrate(1, 2, false).Text("en"); !strings.Contains(text, x.want) {
+			t.Errorf("%s, after %q: no %q in\n%s", x.amendment, x.moves, x.want, text)
+		}
+	}
+}
+
+// unmigrated is what a migration must leave as it is.
+type unmigrated struct {
+	State              string
+	Holder             *view.Holder
+	Overdue            bool
+	First, Missed      map[string]*time.Time
+	Findings, Messages []string
+	Holders            []view.HolderTime
+}
+
+func (c *city) unmigrated(id string, entries int) unmigrated {
+	v := c.caseOf("ward", id)
+	c.checkProofs(&v)
+	u := unmigrated{State: v.State, Holder: v.Holder, Overdue: v.Overdue, First: map[string]*time.Time{}, Missed: map[string]*time.Time{}, Holders: v.Holders}
+	for _, d := range v.Dues {
+		if u.First[d.Name] = d.First; d.Overdue {
+			u.Missed[d.Name] = d.Due
+		}
+	}
+	for _, f := range v.Findings {
+		u.Findings = append(u.Findings, f.ID+f.Message)
+	}
+	for _, e := range v.Journal[:entries] {
+		u.Messages = append(u.Messages, e.Message)
+	}
+	return u
+}
+
+// migrateAndCheck migrates after a dry run, and checks that nothing else has changed.
+func (c *city) migrateAndCheck(from, to int) view.Migration {
+	t := c.t
+	now, err := c.Now(t.Context())
+	must(t, errors.Join(err, c.Advance(t.Context(), now.Add(time.Minute))))
+	rows, before := c.rows("ward"), map[string]unmigrated{}
+	for _, f := range rows {
+		before[f.ID] = c.unmigrated(f.ID, int(f.Seq))
+	}
+	written := len(c.log("ward"))
+	plan := c.migrate(from, to, false)
+	if len(c.log("ward")) != written {
+		t.Error("the dry run wrote")
+	}
+	doc := c.migrate(from, to, true)
+	if plan.DryRun = false; !reflect.DeepEqual(plan, doc) {
+		t.Errorf("the dry run said\n%s\nbut\n%s", plan.Text("en"), doc.Text("en"))
+	}
+	for _, f := range rows {
+		if after := c.unmigrated(f.ID, int(f.Seq)); !reflect.DeepEqual(before[f.ID], after) {
+			t.Errorf("case %s was\n%+v\nand is\n%+v", f.ID, before[f.ID], after)
+		}
+		then, err := c.AtEntry(f.ID, f.Seq).Case(t.Context(), f.ID)
+		if must(t, err); then.Version != f.Version {
+			t.Errorf("before its migration, case %s had version %d", f.ID, then.Version)
+		}
+	}
+	if again := c.migrate(from, to, true); again.Migrated > 0 || again.Stayed != doc.Stayed {
+		t.Errorf("a repeat:\n%s", again.Text("en"))
+	}
+	return doc
+}
+
+// checkSignatures checks that a case is past the signature only if the signature was made or its
+// version had none, that nobody left the signature but by signing, and the same for the review.
+func (c *city) checkSignatures(signs, reviews map[int]bool) {
+	for _, f := range c.rows("ward") {
+		version, state, made := 0, "", map[string]bool{}
+		for _, e := range casefile.WithoutTakenBack(c.journal("ward", f.ID)) {
+			switch {
+			case e.Opening != nil:
+				version = e.Opening.Version
+			case e.Migration != nil:
+				version = e.Migration.Version
+			}
+			state, made[e.Event] = cmp.Or(e.To, state), true
+			if state == "sign" && (!signs[version] || reviews[version] && !made["agree"]) || state == "collect" && signs[version] && !made["sign"] && !made["tacit"] {
+				c.t.Errorf("case %s is in %q under version %d after only %v", f.ID, state, version, made)
+			}
+		}
+	}
+}
+
+// Whatever the cases have been through and whatever the next versions change, a migration moves no
+// case, hides and makes no lateness, and skips no signature. Everything that reads the cases still
+// works. MOTCUA_CRASH_ROUNDS sets the number of histories.
+func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
+	rounds, err := strconv.Atoi(cmp.Or(os.Getenv(crashRounds), "3"))
+	must(t, err)
+	limits, steps := []string{"longer", "shorter", "chosen", "in hours"}, []string{"no signing", "a review", "renamed", "silence", "longer steps", "shorter wait"}
+	var migrated, late, stayed int
+	for seed := range uint64(rounds) {
+		r, c := rand.New(rand.NewPCG(seed, 1)), cityRunning(t, files["permit"])
+		signs, reviews := map[int]bool{1: true}, map[int]bool{}
+		for version := 2; version <= 3; version++ {
+			c.workAtRandom(r.Uint64(), 70)
+			step := steps[(2*int(seed)+version-2+int(seed)/3)%len(steps)]
+			c.amend(version, limits[r.IntN(len(limits))], step)
+			signs[version], reviews[version] = step != "no signing", step == "a review"
+			for from := 1; from < version; from++ {
+				doc := c.migrateAndCheck(from, version)
+				for _, x := range doc.Cases {
+					if x.Migrated && x.Overdue {
+						late++
+					}
+				}
+				migrated, stayed = migrated+doc.Migrated, stayed+doc.Stayed
+			}
+		}
+		c.workAtRandom(r.Uint64(), 30)
+		c.load(wardOn(3) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
+		c.checkSignatures(signs, reviews)
+		c.checkEverythingReads()
+	}
+	if migrated == 0 || late == 0 || stayed == 0 {
+		t.Errorf("too little was tried: %d migrated, %d of them late, and %d stayed", migrated, late, stayed)
+	}
+}
+
+func (c *city) checkEverythingReads() {
+	t, ctx := c.t, c.t.Context()
+	must(t, c.Settle(ctx))
+	c.checkAudit()
+	c.report(view.ReportQuery{Designed: true, Network: true})
+	lookBack(t.(*testing.T), c.Client, files["permit"])
+	_, err := c.Products(ctx, "chi", "2026-03")
+	must(t, err)
+	_, err = c.Feed(ctx, view.FeedID{}, 10_000)
+	must(t, err)
+	for _, listed := range c.cases("ward", engine.Query{Details: true}) {
+		_, err := c.Slip(ctx, engine.SlipQuery{Kind: view.SlipControl, Case: listed.ID})
+		must(t, err)
+	}
+	c.backup(engine.BackupOptions{District: "ward"})
+}
+
+// The first due outlasts a new calendar, an earlier receipt and a way there and back. The receipt
+// says what it said, and the last move is final.
+func TestWhatACaseKeepsOfItsFirstVersion(t *testing.T) {
+	c := cityRunning(t, files["permit"])
+	id := c.open("").Case
+	receipt := func() string {
+		s, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
+		must(t, err)
+		return fmt.Sprint(s)
+	}
+	printed, legal := receipt(), *c.row("ward", id).Clock("legal")
+	c.do(id, "pass", "an", monday)
+	c.amend(2, "longer")
+	c.migrateAndCheck(1, 2)
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: engine.TakeBack, Actor: "an"}); refusal(err) != "final" {
+		t.Errorf("taking back: %v", err)
+	}
+	c.load(wardOn(2) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
+	must(t, c.Advance(t.Context(), monday.Add(time.Hour)))
+	if k := c.row("ward", id).Clock("legal"); !k.FirstDue.Equal(legal.FirstDue) || !k.Due.After(legal.Due) || !strings.Contains(receipt(), "09/03/2026") {
+		t.Errorf("first due %v, due %v; the receipt was\n%s\nand is\n%s", k.FirstDue, k.Due, printed, receipt())
+	}
+	c.load(wardOn(1))
+	if c.migrateAndCheck(2, 1); !c.row("ward", id).Clock("legal").Due.Equal(legal.Due) {
+		t.Error("the way back did not restore the due")
+	}
+	c.checkEverythingReads()
+}
+
+// A subscriber gets each entry with the version of its time. Nobody owes an apology from before the
+// migration that shortened the limit.
+func TestWhatFollowsAShortenedLimit(t *testing.T) {
+	apology := "  sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology, except: [collect, ask]}\n  withdraw:"
+	first := strings.NewReplacer("  withdraw:", apology, "data:\n", "data:\n  promised: {type: date, title: Hẹn | Promised}\n").Replace(files["permit"])
+	for days, isOwed := range map[int]bool{1: true, 3: false} {
+		c := cityRunning(t, first)
+		var kinds []casefile.Kind
+		must(t, c.On(t.Context(), "test", func(_ context.Context, e view.Event) error {
+			kinds = append(kinds, e.Entry.Kind)
+			return nil
+		}))
+		id := c.open("").Case
+		second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working", "within: 3 working").Replace(first)
+		_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+		must(t, err)
+		c.load(wardOn(2))
+		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, days)))
+		c.migrateAndCheck(1, 2)
+		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+		v := c.caseOf("ward", id)
+		if slices.ContainsFunc(v.Findings, func(f view.Finding) bool { return strings.Contains(f.Indicator, "apology") }) != isOwed || len(kinds) != len(v.Journal) {
+			t.Errorf("migrated after %d days: delivered %v, found %+v", days, kinds, v.Findings)
+		}
+	}
+}
+
+// New words for a version change none of the decisions that were made under it.
+func TestTheAuditSurvivesARewording(t *testing.T) {
+	c := cityRunning(t, files["permit"])
+	c.open("")
+	c.amend(2, "longer")
+	c.migrateAndCheck(1, 2)
+	for version := range 2 {
+		p, err := c.Procedure(t.Context(), "permit", version+1)
+		must(t, err)
+		_, err = c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(string(p.File), "| Check", "| Check well"))})
+		must(t, err)
+	}
+	if v, err := engine.AuditStore(t.Context(), c.store, nil); err != nil || !v.OK {
+		t.Error(v.Text("en"), err)
+	}
+}
+
+func TestOnlyAnAdministratorMigrates(t *testing.T) {
+	c := cityRunning(t, files["permit"])
+	c.load(otherWard)
+	id := c.open("").Case
+	c.amend(3, "chosen")
+	c.amend(2, "longer")
+	must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
+	with := func(by, reason string) engine.Migration {
+		return engine.Migration{Procedure: "permit", From: 1, To: 2, By: by, Reason: reason, Apply: true}
+	}
+	for _, x := range []struct {
+		client *engine.Client
+		m      engine.Migration
+		want   error
+	}{
+		{c.as("ward", "an"), with("", "so"), engine.ErrDenied},
+		{c.as("other", "gam").Within("ward"), with("", "so"), engine.ErrDenied},
+		{c.as("ward", "gam"), with("em", "so"), engine.ErrDenied},
+		{c.Client, with("an", "so"), engine.ErrDenied},
+		{c.as("ward", "gam"), with("", " "), engine.ErrInvalid},
+		{c.as("ward", "gam"), with("", strings.Repeat("x", 5000)), engine.ErrInvalid},
+		{c.as("ward", "gam"), migration(1, 4, true), engine.ErrNotFound},
+		{c.as("other", "gam").Within(""), with("", "so"), nil},
+		{c.as("ward", "gam"), migration(1, 3, true), nil}, // it is not in force
+	} {
+		if _, err := x.client.Migrate(t.Context(), x.m); !errors.Is(err, x.want) || c.row("ward", id).Version != 1 {
+			t.Errorf("%.60v: %v, want %v", fmt.Sprint(x.m), err, x.want)
+		}
+	}
+	doc, err := c.as("ward", "gam").Migrate(t.Context(), with("", "the law says nine days"))
+	if must(t, err); doc.Migrated != 1 || len(doc.Cases) > 0 {
+		t.Errorf("an administrator sees %+v", doc)
+	}
+	if e := c.caseOf("ward", id).Journal[1]; e.Migration.By != "gam" || e.ReasonText != "the law says nine days" {
+		t.Errorf("%+v", e)
+	}
+	audit, err := c.Audit(t.Context(), "")
+	if must(t, err); !strings.Contains(audit.Text("en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
+		t.Error(audit.Text("en"))
+	}
+}
+
+// A confidential case migrates like any other, but is only counted. No migration makes it public.
+func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
+	secret := files["permit"] + "confidential: true\n"
+	c := cityRunning(t, secret)
+	id := c.open("").Case
+	for i, text := range []string{strings.NewReplacer("by: [desk, applicant]", "by: [desk, boss]").Replace(secret), secret} {
+		version := i + 2
+		_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(text, "version: 1", "version: "+strconv.Itoa(version)))})
+		must(t, err)
+		c.load(replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
+		must(t, c.Advance(t.Context(), monday.Add(time.Duration(version)*time.Minute)))
+		doc, err := c.as("ward", "hoa").Migrate(t.Context(), migration(1, version, true))
+		if must(t, err); doc.Migrated != i || doc.Stayed != 1-i || len(doc.Cases) > 0 || len(c.row("ward", id).Former) != i {
+			t.Errorf("to version %d: %+v", version, doc)
+		}
+	}
+}
+
+// Each commit fails in turn, before or after its effect. A repeat migrates each case exactly once.
+func TestAnInterruptedMigrationIsFinishedByARepeat(t *testing.T) {
+	for n := range 6 {
+		c := cityRunning(t, files["permit"])
+		for range 3 {
+			c.open("")
+		}
+		c.amend(2, "longer")
+		must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
+		faulty := storetest.NewFaulty(c.store)
+		broken := reopen(t, faulty, nil)
+		faulty.Inject(storetest.Fault{Op: "Commit", Call: n/2 + 1, After: n%2 == 1})
+		if _, err := broken.Migrate(t.Context(), migration(1, 2, true)); !faulty.Fired() || err != nil && !errors.Is(err, engine.ErrUnavailable) {
+			t.Fatalf("fault %d: %v", n, err)
+		}
+		c.migrate(1, 2, true)
+		c.checkMigratedOnce(3)
+	}
+}
+
+func (c *city) checkMigratedOnce(cases int) {
+	c.t.Helper()
+	rows := c.rows("ward")
+	if len(rows) != cases || slices.ContainsFunc(rows, func(f *casefile.Case) bool { return f.Version != 2 || len(f.Former) != 1 }) {
+		c.t.Errorf("not each of %d cases has migrated once", cases)
+	}
+	c.checkAudit()
+}
+
+// migrateAll is the process that is killed.
+func migrateAll(db string) error {
+	ctx := context.Background()
+	e, s, err := engineOver(ctx, os.Getenv(crashStore), db, false)
+	if err != nil {
+		return err
+	}
+	m := migration(1, 2, true)
+	m.Progress = func(int) { fmt.Print(".") }
+	_, err = e.Operator().Migrate(ctx, m)
+	return errors.Join(err, s.Close())
+}
+
+func TestAMigrationSurvivesKill9(t *testing.T) {
+	const cases = 30
+	db := crashStores["sqlite"].fresh(t)
+	e, s, err := engineOver(t.Context(), "sqlite", db, true)
+	must(t, err)
+	defer s.Close()
+	c := cityOf(t, e, s)
+	c.load(inspectorate)
+	c.load(staffedWard)
+	for range cases {
+		_, err := c.openNow("")
+		must(t, err)
+	}
+	c.amend(2, "longer")
+	for isDone := false; !isDone; {
+		cmd := exec.Command(os.Args[0])
+		cmd.Env = append(os.Environ(), crashStore+"=sqlite", crashDB+"="+db, crashMigrate+"=1", crashStart+"="+strconv.FormatInt(reformBegan.UnixNano(), 10))
+		cmd.Stderr = os.Stderr
+		out, err := cmd.StdoutPipe()
+		must(t, err)
+		must(t, cmd.Start())
+		for n := 5 + rand.IntN(8); n > 0 && !isDone; n-- { // it is killed in the midst of the next case
+			_, err := out.Read(make([]byte, 1))
+			isDone = err != nil
+		}
+		if !isDone {
+			_ = cmd.Process.Kill()
+		}
+		if err := cmd.Wait(); isDone {
+			must(t, err)
+		}
+	}
+	c.checkMigratedOnce(cases)
+}

@@ -1,0 +1,107 @@
+package view
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Migration is the result of moving the open cases of a procedure from one version to another. The
+// totals count all cases. Cases names only those that the caller may see.
+type Migration struct {
+	Procedure string `json:"procedure"` // the name of the procedure
+	Title     string `json:"title"`     // its title
+	From      int    `json:"from"`      // the version that the cases leave
+	To        int    `json:"to"`        // the version that they go to
+	DryRun    bool   `json:"dry_run"`   // whether nothing was recorded, so that it says what would happen
+	Migrated  int    `json:"migrated"`  // how many cases go to the new version
+	Later     int    `json:"later"`     // how many of these get more time
+	Stayed    int    `json:"stayed"`    // how many stay on the old version
+	// RemovedSteps are the titles of the old version's steps that the new one lacks. A case that has
+	// migrated will not pass them.
+	RemovedSteps []string          `json:"removed_steps"`
+	Reasons      []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
+	Cases        []MigrationCase   `json:"cases"`             // by ward and number
+	Missing      Missing           `json:"missing,omitempty"` // the wards that could not be read, and were left as they are
+}
+
+// MigrationReason counts the cases that stay on their version for one reason.
+type MigrationReason struct {
+	Reason string `json:"reason"` // in a sentence
+	Cases  int    `json:"cases"`  // how many
+}
+
+// MigrationCase is what a migration does to one case.
+type MigrationCase struct {
+	ID         string     `json:"id"`          // the id of the case
+	Number     string     `json:"number"`      // its public case number
+	District   string     `json:"district"`    // the id of the district whose log has it
+	State      string     `json:"state"`       // the name of its state, which does not change
+	StateTitle string     `json:"state_title"` // the title of that state
+	Holder     *Holder    `json:"holder"`      // who holds it, which does not change
+	Overdue    bool       `json:"overdue"`     // whether an office is late, which does not change
+	Migrated   bool       `json:"migrated"`    // whether it goes to the new version
+	DueBefore  *time.Time `json:"due_before"`  // its earliest running due under the old version; null if it has none
+	DueAfter   *time.Time `json:"due_after"`   // the same afterwards
+	Reason     *string    `json:"reason"`      // why it stays; null if it migrates
+	// Dues says in words how each running limit moves or, if none does, what the due stays.
+	Dues []string `json:"dues"`
+}
+
+// VersionChange is the part of an entry that moved its case to another version of the procedure.
+type VersionChange struct {
+	From     int    `json:"from"`         // the version before
+	To       int    `json:"to"`           // the version from this entry on
+	Identity string `json:"identity"`     // the SHA-256, in hexadecimal, of that version's rules
+	By       string `json:"by,omitempty"` // the administrator's id, or "district:id"; omitted for the operator
+}
+
+// Text lists the cases that migrate, and then the reasons for which others stay, with their cases.
+func (d Migration) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line(p.Say("%s, phiên bản %d → phiên bản %d", "%s, version %d → version %d"), d.Title, d.From, d.To)
+	switch {
+	case d.Migrated+d.Stayed == 0:
+		p.Line(p.Say("Không có hồ sơ nào đang giải quyết theo phiên bản %d.", "No open case is on version %d."), d.From)
+	case d.DryRun:
+		p.Line(p.Say("Sẽ chuyển %s; ở lại: %d.", "%s would migrate; %d would stay."), p.Cases(d.Migrated), d.Stayed)
+	default:
+		p.Line(p.Say("Đã chuyển %s; ở lại: %d.", "%s migrated; %d stayed."), p.Cases(d.Migrated), d.Stayed)
+	}
+	d.writeCases(&p, "")
+	if d.Later > 0 {
+		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the first due."), p.Cases(d.Later))
+	}
+	if d.Migrated > 0 && len(d.RemovedSteps) > 0 {
+		p.Line(p.Say("Hồ sơ đã chuyển không còn qua bước «%s».", "Migrated cases no longer pass «%s»."), strings.Join(d.RemovedSteps, "», «"))
+	}
+	for _, r := range d.Reasons {
+		p.Line(p.Say("Ở lại (%s): %s", "Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
+		d.writeCases(&p, r.Reason)
+	}
+	if d.DryRun {
+		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))
+	}
+	return p.String() + d.Missing.Text(lang)
+}
+
+// writeCases writes the cases that stay for a reason, or those that migrate for "".
+func (d *Migration) writeCases(p *Printer, reason string) {
+	var rows Table
+	for i := range d.Cases {
+		c := &d.Cases[i]
+		if deref(c.Reason) != reason {
+			continue
+		}
+		cells := []string{c.Number + textIf(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE")), truncate(c.StateTitle, 30), truncate(c.Holder.label(), 30)}
+		for _, due := range c.Dues {
+			rows.Row(append(cells, due)...)
+			cells = make([]string, len(cells))
+		}
+	}
+	if len(rows) > 0 {
+		p.Table("  ", 4, rows...)
+	}
+}
