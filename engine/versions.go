@@ -92,7 +92,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 		case named == 0:
 			if later := o.unpublishedVersion(p.Name, local); later > p.Version {
 				warn(p.Name, "«%s» đã có phiên bản %d, nhưng hồ sơ mới vẫn theo phiên bản %d cho đến khi nó được áp dụng",
-					"there is a version %[2]d of «%[1]s», but new cases get version %[3]d until it is adopted", p.Name, later, p.Version)
+					"«%s» has a version %d, but new cases get version %d until it is adopted", p.Name, later, p.Version)
 			}
 		}
 		list = append(list, p)
