@@ -41,6 +41,8 @@ func (s *server) mountAdmin(mux *http.ServeMux) {
 		"POST /admin/invitation":   (*administration).invite,
 		"GET /admin/tokens":        (*administration).tokens,
 		"POST /admin/tokens":       (*administration).tokens,
+		"GET /admin/webhooks":      (*administration).webhooks,
+		"POST /admin/webhooks":     (*administration).webhooks,
 	} {
 		mux.Handle(pattern, s.handle(administer(handler)))
 	}
@@ -142,9 +144,11 @@ func (a *administration) showAdmin() (err error) {
 		p.MissingYear = year
 	}
 	p.Sections = []adminSection{a.staffSection(), a.calendarSection(p.MissingYear), a.unitSection(), a.procedureSection(), {
-		Title: a.say("Chương trình và tệp", "Programs and files"),
+		Title:   a.say("Chương trình khác", "Other programs"),
+		Actions: []link{a.link("Khóa truy cập", "Tokens", "/admin/tokens"), a.link("Webhook", "Webhooks", "/admin/webhooks")},
+	}, {
+		Title: a.say("Tệp địa phương", "District file"),
 		Actions: []link{
-			a.link("Khóa truy cập", "Tokens", "/admin/tokens"),
 			a.link("Tải tệp địa phương về", "Download the district file", "/admin/district.yaml"),
 			a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
 		},

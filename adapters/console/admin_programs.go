@@ -75,10 +75,7 @@ func (a *administration) tokens() error {
 		row := programRow{ID: t.ID, Title: t.Name, Detail: dateRange(a.cal.DateOf(t.Made), a.cal.DateOf(t.Until))}
 		if t.Service != nil {
 			s := *t.Service
-			s.Procedures = nil
-			for _, name := range t.Service.Procedures {
-				s.Procedures = append(s.Procedures, cmp.Or(a.district.Runs(name).Title, name))
-			}
+			s.Procedures = a.procedureTitles(s.Procedures)
 			row.Detail += "; " + s.Describe(a.lang)
 		}
 		if t.IsSuspended {
@@ -92,10 +89,6 @@ func (a *administration) tokens() error {
 
 // askService asks what a program may do, and for how long.
 func (a *administration) askService(form *inputs) (s engine.Service, life time.Duration) {
-	var runs []view.Choice
-	for _, p := range a.district.Procedures {
-		runs = append(runs, view.Choice{Value: p.Procedure, Title: p.Title})
-	}
 	s.Name = form.ask("name", "text", a.say("Tên chương trình", "Name of the program"), "").hint(a.say("Chữ thường không dấu, như: cong-dvc", "In lower case, like: portal")).Value()
 	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Số ngày hiệu lực", "Days of validity"), "90").Value(), 10, 16) // 0 is refused
 	whom := form.tick("for", a.say("Được làm thay", "It may act for"), nil, []view.Choice{
@@ -104,6 +97,64 @@ func (a *administration) askService(form *inputs) (s engine.Service, life time.D
 	})
 	s.ForApplicants, s.ForOfficers = whom.Has("applicants"), whom.Has("officers")
 	s.Tasks = strings.Fields(form.ask("tasks", "text", a.say("Tác vụ tự động", "Automatic tasks"), "").hint(a.say("Nếu thủ tục có giao cho chương trình.", "If a procedure gives it any.")).Value())
-	s.Procedures = form.tick("procedures", a.say("Thủ tục", "Procedures"), nil, sortedChoices(runs)).Values
+	s.Procedures = a.askProcedures(form).Values
 	return s, time.Duration(days) * 24 * time.Hour
+}
+
+func (a *administration) askProcedures(form *inputs) *input {
+	var runs []view.Choice
+	for _, p := range a.district.Procedures {
+		runs = append(runs, view.Choice{Value: p.Procedure, Title: p.Title})
+	}
+	return form.tick("procedures", a.say("Thủ tục", "Procedures"), nil, sortedChoices(runs))
+}
+
+func (a *administration) procedureTitles(names []string) (titles []string) {
+	for _, name := range names {
+		titles = append(titles, cmp.Or(a.district.Runs(name).Title, name))
+	}
+	return titles
+}
+
+// webhooks lists the webhooks. A POST first removes, retries or adds one.
+func (a *administration) webhooks() error {
+	form, err := a.newInputs()
+	if err != nil {
+		return err
+	}
+	p := &programsPage{
+		adminLayout: a.newAdminLayout(a.say("Webhook", "Webhooks")), FormTitle: a.say("Thêm webhook", "Add a webhook"),
+		Lead: a.say("Mỗi bước của hồ sơ được báo đến các địa chỉ này, không kèm dữ liệu cá nhân.", "Every move of a case is posted to these addresses, without personal data."),
+	}
+	asked := engine.Webhook{
+		URL:        form.ask("url", "url", a.say("Địa chỉ", "Address"), "").required().Value(),
+		Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Tick none for all.")).Values,
+	}
+	switch p.Inputs = form.all; {
+	case form.posted.Has("remove"):
+		err = a.client.RemoveWebhook(a.ctx(), form.posted.Get("remove"))
+	case form.posted.Has("retry"):
+		err = a.client.RetryWebhook(a.ctx(), form.posted.Get("retry"))
+	case form.posted != nil:
+		var added view.Webhook
+		added, err = a.client.AddWebhook(a.ctx(), asked)
+		p.Secret = added.Secret
+	}
+	doc, listErr := a.client.Webhooks(a.ctx())
+	if listErr != nil {
+		return listErr
+	}
+	for _, w := range doc.Webhooks {
+		row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("Mọi thủ tục", "All procedures"))}
+		if w.IsPartial {
+			row.Detail += a.say("; có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ", "; from before a merger, so it gets only some of the cases")
+		}
+		if w.Failure != nil {
+			row.Warning, row.Detail = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked), row.Detail+"; "+w.Failure.Error
+			row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}
+		}
+		row.Buttons = append(row.Buttons, view.Choice{Value: "remove", Title: a.say("Gỡ", "Remove")})
+		p.Rows = append(p.Rows, row)
+	}
+	return a.showPrograms(p, err)
 }

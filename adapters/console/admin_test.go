@@ -75,7 +75,7 @@ func TestOnlyAnAdministratorAdministers(t *testing.T) {
 	before := act.districtFile()
 	for _, route := range []string{
 		"GET /admin?", "GET /admin/district.yaml?", "GET /admin/tokens?", "POST /admin/tokens?", "POST /admin/cancellation?plan=1",
-		"GET /admin/invitation?officer=an", "POST /admin/invitation?officer=an", "GET /history?",
+		"/admin/webhooks?", "GET /admin/invitation?officer=an", "POST /admin/invitation?officer=an", "GET /history?",
 		"/admin/officer?", "/admin/departure?officer=an", "/admin/absence?officer=an", "/admin/unit?", "/admin/merger?unit=mot-cua",
 		"/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?",
 	} {
@@ -206,6 +206,17 @@ func TestATokenIsIssuedAndRevoked(t *testing.T) {
 	id := regexp.MustCompile(`name="revoke" value="(\w+)"`).FindStringSubmatch(page.text)[1]
 	act.expect(act.post("lan", "/admin/tokens", url.Values{"revoke": {id}}), http.StatusSeeOther)
 	act.expect(act.get("lan", "/admin/tokens"), http.StatusOK, "Chưa có.")
+}
+
+func TestAWebhookIsAddedAndRemoved(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.expect(act.post("khoa", "/admin/webhooks", url.Values{"url": {"ftp://portal.example"}}), http.StatusUnprocessableEntity, `value="ftp://portal.example"`)
+	page := act.post("khoa", "/admin/webhooks", url.Values{"url": {"https://portal.example/in"}, "procedures": {"permit"}})
+	act.expect(page, http.StatusOK, "<code>whsec_", "<b>https://portal.example/in</b>")
+	id := regexp.MustCompile(`name="remove" value="([^"]+)"`).FindStringSubmatch(page.text)[1]
+	act.expect(act.post("lan", "/admin/webhooks", url.Values{"remove": {id}}), http.StatusSeeOther)
+	act.expect(act.get("lan", "/admin/webhooks"), http.StatusOK, "Chưa có.")
+	act.expect(act.get("an", "/history"), http.StatusOK, "portal.example")
 }
 
 // The steps of a ward's year, by clicks and without scripts.
