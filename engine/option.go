@@ -19,8 +19,9 @@ import (
 // refused. A command must leave out whatever the form does not ask for.
 //
 // If o names an event, only that option is returned; one that the procedure does not know is a
-// [*RefusedError]. For the operator without an Actor, persons are not checked. Options writes
-// nothing, and ignores o.ID and o.At; use [Client.At] for another instant.
+// [*RefusedError], and so is an officer's for an applicant. For the operator without an Actor, persons
+// are not checked. Options writes nothing, and ignores o.ID and o.At;
+// use [Client.At] for another instant.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {
@@ -135,6 +136,9 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 		}
 	}
 	if c.client.who.isApplicant() {
+		if event != "" && d.File.Started() && options[0].Refusal != nil && !slices.Contains(options[0].By, Applicant) {
+			return nil, c.refusalError(ctx, r, d.Machine, options[0].Refusal)
+		}
 		options = describe.ApplicantOptions(options)
 	}
 	return d.Options(options), nil

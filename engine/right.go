@@ -168,6 +168,8 @@ func (c *call) check(ctx context.Context, op Operation, district, officer string
 	switch {
 	case r == nil:
 		return errDenied(i18n.Verbatim(string(op)))
+	case c.client.who.Service != nil && !IsOpenToServices(op):
+		return newError(ErrDenied, "không dịch vụ nào có quyền này: "+r.Title.VI, "no service has this right: "+r.Title.EN)
 	case (op == OpTokenNew || op == OpPasswordReset) && c.client.who.Channel == WithToken: // the result would outlive the token
 		return newError(ErrDenied, "khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
 			"a token cannot be used to issue tokens or password links; sign in instead")

@@ -120,6 +120,12 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	if must(t, err); len(doc.Values) != 1 || doc.Values["size"] != "3" || doc.Progress == nil || len(doc.Next) != 2 || doc.Next[0].Event != "withdraw" {
 		t.Errorf("their case: %+v", doc)
 	}
+	if text := doc.Text(i18n.EN); strings.Contains(text, "not claimed") {
+		t.Errorf("Binh has it, but they read:\n%s", text)
+	}
+	if _, err := pat.Options(t.Context(), opened.Case, engine.Opening{Command: engine.Command{Event: "pass"}}); refusal(err) != "not_yours" {
+		t.Errorf("the form of an officer's move: %v", err)
+	}
 }
 
 func TestApplicantsOfAServiceAreApart(t *testing.T) {

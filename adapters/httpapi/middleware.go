@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -164,8 +165,12 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
 	}
 	if who := &state.caller; who.District != "" {
-		attrs = append(attrs, slog.String("who", who.District+"/"+who.Officer), slog.String("channel", string(who.Channel)))
-		if who.Service != nil { // never its applicant, whose id is personal
+		actor := cmp.Or(who.Officer, engine.Program)
+		if who.Applicant != "" { // whose id is personal
+			actor = engine.Applicant
+		}
+		attrs = append(attrs, slog.String("who", who.District+"/"+actor), slog.String("channel", string(who.Channel)))
+		if who.Service != nil {
 			attrs = append(attrs, slog.String("service", who.Service.Name))
 		}
 	}

@@ -107,7 +107,7 @@ type Holder struct {
 	UnitTitle   string  `json:"unit_title,omitempty"`   // the name of the unit; omitted if unknown
 	Role        string  `json:"role"`                   // the role of the procedure in which it holds the case
 	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
-	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed or assigned
+	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed or assigned, and for an applicant
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
 	// Vacant reports whether nobody in the unit has the role. It is set only for a case's current
 	// holder.
@@ -115,6 +115,8 @@ type Holder struct {
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.
 	Back *time.Time `json:"back"`
+	// IsUnnamed reports that the reader is not told whether an officer has the case.
+	IsUnnamed bool `json:"-"`
 }
 
 // Heading returns the title of the procedure, followed by the subject if there is one.
@@ -202,7 +204,7 @@ func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 	} else {
 		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
 		if c.Holder.Officer == nil {
-			holder += p.Say(", chưa phân công", ", not claimed")
+			holder += textIf(!c.Holder.IsUnnamed, p.Say(", chưa phân công", ", not claimed"))
 		} else {
 			holder = c.Holder.officerLabel() + ", " + holder
 		}

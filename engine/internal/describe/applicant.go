@@ -22,7 +22,7 @@ func withoutOfficer(h *view.Holder) *view.Holder {
 	if h == nil {
 		return nil
 	}
-	return &view.Holder{Unit: h.Unit, UnitTitle: h.UnitTitle, Role: h.Role, RoleTitle: h.RoleTitle, Vacant: h.Vacant}
+	return &view.Holder{Unit: h.Unit, UnitTitle: h.UnitTitle, Role: h.Role, RoleTitle: h.RoleTitle, Vacant: h.Vacant, IsUnnamed: true}
 }
 
 // ApplicantDetail is Detail for the applicant. The journal has only the entries that they made.
