@@ -171,7 +171,7 @@ type Opening struct {
 	// must not be personal.
 	//
 	// A ward has one case for each key. The same opening by the same actor returns the first result,
-	// and any other is an ErrConflict. So the key replaces ID, which must be empty.
+	// until one of its values is erased. Any other is an ErrConflict. So the key replaces ID, which must be empty.
 	Key string
 	// Follows is the ref of an earlier case of the same ward that this one corrects, repeats or
 	// appeals against. It may be empty.

@@ -368,10 +368,11 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 		return Result{}, wrap(err)
 	}
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
-	// Once a value is erased, the two commands can no longer be compared. A service gets no benefit
-	// of that doubt, because the first may have been another person's.
-	if digest, salted := r.digest(private); digest != entry.Digest && (salted == len(record.Commitments(&entry)) || r.service != nil) {
-		if r.newCase != nil && r.newCase.Key != "" {
+	// Once a value is erased, the two commands can no longer be compared. A service or a key gets no
+	// benefit of that doubt, because the first may have been another person's.
+	hasKey := r.newCase != nil && r.newCase.Key != ""
+	if digest, salted := r.digest(private); digest != entry.Digest && (salted == len(record.Commitments(&entry)) || r.service != nil || hasKey) {
+		if hasKey {
 			return Result{}, errKeyInUse(r.newCase.Key)
 		}
 		c.config.Log.WarnContext(ctx, "a command id was reused with different content",

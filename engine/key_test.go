@@ -80,6 +80,19 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 	}
 }
 
+func TestAnErasureDoesNotFreeAKey(t *testing.T) {
+	c := virtualCity(t)
+	_, err := c.OpenCase(t.Context(), keyed("PP-1"))
+	must(t, err)
+	_, err = c.Do(t.Context(), "PP-1", engine.Command{Event: engine.Erase, Field: "name", Actor: "an", Values: map[string]string{engine.Reason: "asked"}})
+	must(t, err)
+	other := keyed("PP-1")
+	other.Actor, other.Values["name"] = "binh", "Somebody Else"
+	if r, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("another application was taken for a retry: %+v, %v", r, err)
+	}
+}
+
 func TestKeysSurviveAMerger(t *testing.T) {
 	c := virtualCity(t)
 	c.load(strings.NewReplacer("district: ward", "district: hamlet", "head: an", "head: ba", "{an:", "{ba:", "binh", "bon", "chi", "nam").Replace(ward))
