@@ -84,14 +84,22 @@ func (c *city) districtFile() (f *organisation.File, position int64) {
 	return source.District("", []byte(doc.File)).File, doc.Position
 }
 
+// versionInForce returns the version of the district's only procedure.
+func (c *city) versionInForce() int {
+	c.t.Helper()
+	d, err := c.District(c.t.Context())
+	must(c.t, err)
+	return d.Procedures[0].Version
+}
+
 func TestAnOlderReplicaUndoesNothing(t *testing.T) {
 	for _, order := range [][]int{{1, 2, 1, 2}, {2, 1}, {1, 3, 2, 1}} {
 		s, newest := memory.New(memory.Config{Virtual: true}), 0
 		for _, n := range order {
 			c, logged := start(t, s, release(n, ownBorough))
 			newest = max(newest, n)
-			if f, _ := c.districtFile(); f.Procedures[0].Version != newest || strings.Contains(logged, "WARN") {
-				t.Errorf("%v: release %d runs %+v, and logs %s", order, n, f.Procedures, logged)
+			if c.versionInForce() != newest || strings.Contains(logged, "WARN") {
+				t.Errorf("%v: release %d runs version %d, and logs %s", order, n, c.versionInForce(), logged)
 			}
 			c.checkAudit()
 		}
@@ -111,8 +119,8 @@ func TestReplicasThatStartTogetherEndWithTheNewestFile(t *testing.T) {
 		}
 		replicas.Wait()
 		c, _ := start(t, s, release(1, ownBorough))
-		if f, _ := c.districtFile(); f.Procedures[0].Version != 3 {
-			t.Fatalf("it runs %+v", f.Procedures)
+		if v := c.versionInForce(); v != 3 {
+			t.Fatalf("it runs version %d", v)
 		}
 	}
 }
