@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/tools/txtar"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -98,10 +99,10 @@ func TestDialects(t *testing.T) {
 		"a merged time":            {title + head + one + two + "B3;Ký;Giám đốc;\n" + total, plainly + " signer(as step_2)", "! line 5 has no time of its own"},
 		"a range":                  {title + head + one + two + "B3;Ký;Giám đốc;3-5 ngày\n" + total, plainly + " signer", "! line 5: «3-5 ngày» is not one limit"},
 		"a time of day":            {title + head + one + two + "B3;Ký;Giám đốc;Ngay sau khi nhận, trước 15 giờ\n" + total, plainly + " signer", "! line 5: «Ngay sau"},
-		"rows without an amount":   {title + head + one + two + "B3;Niêm yết;Hội đồng;Không tính thời gian\nB4;Ký;Giám đốc;Không quy định\nB5;Trả kết quả;Một cửa;Giờ hành chính\n" + total, plainly + " role_1(Không tính thời gian) signer collect", "! line 5 is not counted"},
+		"rows without an amount":   {title + head + one + two + "B3;Niêm yết;Hội đồng;Không tính thời gian\nB4;Ký;Giám đốc;Không quy định\nB5;Trả kết quả;Một cửa;Giờ hành chính\n" + total, plainly + " hoi_dong(Không tính thời gian) signer collect", "! line 5 is not counted"},
 		"sub-steps under a sum":    {title + head + one + "B2;Giải quyết;Sở;2,5 ngày\n;Xét;Chuyên viên;2 ngày\n;Ký;Giám đốc;1/2 ngày\n" + total, begin + "one_stop(0,5 ngày) officer(2 ngày) signer(1/2 ngày)", "! line 4 is the total of a part"},
 		"only subtotals":           {title + head + one + "Cộng;;;0,5 ngày\n" + two + "Cộng;;;2,5 ngày\n", "1 Cấp phép [1.000001] 3 days:", "! line 4 is the total of a part", "! line 6 is the total of a part", "! the table states no total"},
-		"two offices":              {title + head + "I;Tại xã;;\nB1;Xét;Công chức xã;1 ngày\nII;Tại Sở;;2 ngày\nB1;Xét;Chuyên viên Sở;2 ngày\n" + total, begin + "officer(1 ngày) officer_2(2 ngày)", "! line 3 is not a step", "! line 5 is not a step"},
+		"two offices":              {title + head + "I;Tại xã;;\nB1;Xét;Công chức xã;1 ngày\nII;Tại Sở;;2 ngày\nB1;Xét;Chuyên viên Sở;2 ngày\n" + total, begin + "officer(1 ngày) chuyen_vien_so(2 ngày)", "! line 3 is not a step", "! line 5 is not a step"},
 		"headings on a new page":   {title + head + one + "\n12\n" + head + two + total, plainly, "! line 5 is not a step"},
 		"two procedures, one head": {plain + "2. Thủ tục cấp lại (1.000002);;;\n" + one + two + total, plainly, "6 Cấp lại [1.000002] 3"},
 		"a table for each case": {title + "a) Trường hợp mới\n" + head + one + two + total + "b) Trường hợp cũ\n" + head + one + two + total,
@@ -284,5 +285,14 @@ func TestDraftsRecogniseWhatIsPublished(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: %s", name, got)
 		}
+	}
+}
+
+func TestDialectsOfOtherProvinces(t *testing.T) {
+	archive, err := txtar.ParseFile("testdata/dialects.txt")
+	must(t, err)
+	for _, f := range archive.Files {
+		parts := strings.Split(strings.TrimSpace(string(f.Data)), "\n=> ")
+		t.Run(f.Name, func(t *testing.T) { check(t, parts[0], parts[1:]...) })
 	}
 }

@@ -3,6 +3,7 @@ package annex
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -50,14 +51,52 @@ var (
 	bareNumber = regexp.MustCompile(`^(?:` + numberForm + `)$`)
 	looseMark  = regexp.MustCompile(`(\d) ?([,/]) ?(\d)`)
 	brackets   = regexp.MustCompile(`\([^()]*\)`)
-	spelling   = strings.NewReplacer("nửa ngày", "1/2 ngày", "một ngày", "1 ngày", "1⁄2", "1/2", "1⁄4", "1/4")
+	spelling   = strings.NewReplacer("nửa ngày", "1/2 ngày", "một ngày", "1 ngày", "nửa giờ", "30 phút", "1⁄2", "1/2", "1⁄4", "1/4", "½", " 1/2", "¼", " 1/4", "¾", " 3/4")
+	// spelledOut matches a cell that is one small number in words, halfDay one that is a morning or
+	// an afternoon, and minuteMark one like 30'.
+	spelledOut  = regexp.MustCompile(`^(\p{L}+) (?:ngày|giờ)`)
+	numberWords = []string{"một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười"}
+	halfDay     = regexp.MustCompile(`^(?:0?1|một) buổi`)
+	minuteMark  = regexp.MustCompile(`^(\d+) ?['’p]$`)
+	// mixedNumber matches "2 1/2" and "2 và 1/2", and andAHalf "2 ngày rưỡi".
+	mixedNumber = regexp.MustCompile(`(?:^|[ (])\d+ +(?:và +)?(?:1/2|1/4|3/4) `)
+	andAHalf    = regexp.MustCompile(`(\d+) (ngày|giờ) rưỡi`)
+	decimals    = strings.NewReplacer(" và", "", " 1/2", ",5", " 1/4", ",25", " 3/4", ",75")
+	// compound matches "01 ngày 04 giờ" and "1 giờ 30 phút".
+	compound = regexp.MustCompile(`^\d+ (?:ngày(?: làm việc)?,? (?:và )?\d+ giờ|giờ,? (?:và )?\d+ phút)(?: làm việc)?$`)
 )
+
+// inDigits returns a text in lower case, with its amounts written as the procedure language has them.
+func inDigits(text string) string {
+	text = looseMark.ReplaceAllString(strings.ToLower(strings.TrimRight(text, ".;* ")), "$1$2$3")
+	if bareNumber.MatchString(text) {
+		return text
+	}
+	text = strings.Join(strings.Fields(spelling.Replace(text)), " ")
+	if m := spelledOut.FindStringSubmatch(text); m != nil && slices.Contains(numberWords, m[1]) {
+		text = fmt.Sprint(slices.Index(numberWords, m[1])+1) + text[len(m[1]):]
+	}
+	text = minuteMark.ReplaceAllString(halfDay.ReplaceAllString(text, "1/2 ngày"), "$1 phút")
+	return mixedNumber.ReplaceAllStringFunc(andAHalf.ReplaceAllString(text, "$1,5 $2"), decimals.Replace)
+}
+
+// oneAmount returns the amount that the time of a step comes to, or zero if it is none or several.
+func oneAmount(text, unit string) amount {
+	list, ok := mainAmounts(text, unit)
+	switch {
+	case !ok || len(list) == 0 || len(list) > 2 || begins(words(text), "khong tinh"):
+	case len(list) == 1, list[0].unit != list[1].unit && list[0].minutes() == list[1].minutes() && !compound.MatchString(inDigits(text)):
+		return list[0]
+	case compound.MatchString(inDigits(text)):
+		return amountOfMinutes(list[0].minutes()+list[1].minutes(), hasPrefix(list[0].unit, "giờ"), list[0].isWorking() || list[1].isWorking())
+	}
+	return amount{}
+}
 
 // amountsIn returns the amounts in a text. It reports false if there are also some that cannot be
 // read. A number alone is in the given unit, if there is one.
 func amountsIn(text, unit string) (list []amount, ok bool) {
-	text = spelling.Replace(looseMark.ReplaceAllString(strings.ToLower(strings.TrimRight(text, ".;* ")), "$1$2$3"))
-	if bareNumber.MatchString(text) {
+	if text = inDigits(text); bareNumber.MatchString(text) {
 		text += " " + unit
 	}
 	ok = true
@@ -149,6 +188,11 @@ func (t *table) readTotal(closing *row) amount {
 			above = t.firstAmount(r.line, r.text()[at[0]:], "")
 		}
 	}
+	if heading := t.columns.headings.cell(t.columns.time); above.isZero() && !has(words(heading), "moi", "tinh", "bang") && !strings.Contains(heading, "=") {
+		if list, ok := amountsIn(heading, ""); ok && len(list) == 1 && !strings.Contains(heading, "/") {
+			above = list[0]
+		}
+	}
 	var total amount
 	if closing != nil {
 		text := closing.own(t.columns.time)
@@ -176,7 +220,7 @@ func (t *table) readTotal(closing *row) amount {
 		total = above
 	}
 	switch {
-	case total.unit == "giờ" && strings.HasSuffix(t.columns.unit, working):
+	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
 		total = total.inWorkingTime()
 	case total.unit == "giờ":
 		t.note("tổng %s được tính cả ngày lẫn đêm; nếu là giờ làm việc, hãy ghi rõ", "the total of %s is counted round the clock; if office hours are meant, write «giờ làm việc»", total)
@@ -184,6 +228,12 @@ func (t *table) readTotal(closing *row) amount {
 		t.note("tiêu đề cột ghi ngày làm việc nhưng tổng ghi %s; tổng được tính cả ngày nghỉ", "the heading says working days but the total says %s; the total counts days off too", total)
 	}
 	return total
+}
+
+// countsEightHours reports whether a total in hours was worked out from days, as in "5 ngày x 08 giờ".
+func (t *table) countsEightHours(closing *row) bool {
+	says := func(r row) bool { return has(words(r.text()), "x 08 gio", "x 8 gio", "08 gio ngay", "8 gio ngay") }
+	return slices.ContainsFunc(t.about, says) || closing != nil && says(*closing)
 }
 
 // statedTotal matches where a title, or a line above a table, begins to state the total.

@@ -13,6 +13,7 @@ type step struct {
 	Step
 	line        int
 	label, duty string
+	office      string // where the person works, if a column says so
 	section     string // the heading of a part that begins here
 	amount      amount
 	isSub       bool // it has no number of its own, or one such as 3.1
@@ -41,6 +42,8 @@ func (t *table) readSteps() (steps []step, closing *row) {
 		case len(steps) == 0 && len(r.filled()) > 2 && columnNumbers.MatchString(r.text()):
 		case len(steps) == 0 && r.text() == s.Time && c.unit == "" && !strings.ContainsAny(s.Time, "0123456789"):
 			c.unit = unitOfHeading(s.Time) // the second row of the headings
+		case len(steps) == 0 && s.label+s.duty+s.Role == "" && oneAmount(s.Time, "ngày").isZero() && len(r.filled()) > 1:
+			t.note("đã lấy theo cột «%s» trong các cột «%s»", "the column «%s» was taken among «%s»", shorten(s.Time, 120), shorten(r.text(), 200))
 		case isTotal(r), len(steps) > 0 && r.text() == s.Time && r.line == t.rows[len(t.rows)-1].line && r.merged == 0:
 			if closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line && !begins(unnumbered(r.text()), "tong") {
 				t.note("dòng %d, sau bảng, không được dùng: «%s»", "line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
@@ -54,10 +57,7 @@ func (t *table) readSteps() (steps []step, closing *row) {
 			section = r.text()
 			t.note("dòng %d không phải một bước, chỉ giữ làm chú thích: «%s»", "line %d is not a step and is kept only as a comment: «%s»", r.line, shorten(section, 200))
 		default:
-			list, ok := mainAmounts(s.Time, cmp.Or(c.unit, "ngày"))
-			if ok && len(list) == 1 && !begins(words(s.Time), "khong tinh") {
-				s.amount = list[0]
-			}
+			s.amount, s.office = oneAmount(s.Time, cmp.Or(c.unit, "ngày")), r.cell(c.agency)
 			steps, section = append(steps, s), ""
 		}
 	}
@@ -103,7 +103,7 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 		switch subs := steps[i+1 : end]; {
 		case len(subs) > 0 && s.Role == "" && s.Time == "":
 			t.note("dòng %d không phải một bước, chỉ giữ làm chú thích: «%s»", "line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
-		case len(subs) > 1 && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds):
+		case len(subs) > 1 && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
 			t.noteSubtotal(s.line, s.label+" "+s.Time)
 		default:
 			kept = append(kept, s)
@@ -150,6 +150,8 @@ func (t *table) setLimits(steps []step) {
 			t.note("dòng %d không tính thời gian: hồ sơ chờ ở đó và thời hạn chung tạm dừng", "line %d is not counted: a case waits there, and the total is paused", s.line)
 		case begins(w, "trong ngay") && strings.Count(w, " ") < 4:
 			s.within = "trong ngày"
+		case s.Time == "":
+			t.note("dòng %d không ghi thời gian; bước này chỉ chịu thời hạn chung", "line %d gives no time; only the total binds this step", s.line)
 		case !isFree:
 			t.note("dòng %d: «%s» không phải một thời hạn; bước này chỉ chịu thời hạn chung", "line %d: «%s» is not one limit; only the total binds this step", s.line, shorten(s.Time, 200))
 		}
@@ -159,6 +161,20 @@ func (t *table) setLimits(steps []step) {
 
 // role is a role that the template lacks.
 type role struct{ name, title string }
+
+// applicant matches the words for whoever files the dossier.
+var applicant = regexp.MustCompile(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nha dau tu|hoac|va)(?: |$))+$`)
+
+// roleName names a role after its title. A ward binds a name for all its procedures, so a mere number
+// would give one office the work of another.
+func roleName(title string, taken []role) string {
+	stem := cmp.Or(strings.ReplaceAll(NameOf(title), "-", "_"), "role")
+	name := stem
+	for n := 1; !strings.Contains(name, "_") || slices.ContainsFunc(taken, func(r role) bool { return r.name == name }); n++ {
+		name = fmt.Sprint(stem, "_", n)
+	}
+	return name
+}
 
 // setOwners gives each step a role, and returns the roles that the file must declare. Once a
 // dossier has left an office, through its clerk or into another part of the table, a new text
@@ -172,15 +188,24 @@ func (t *table) setOwners(steps []step) (own []role) {
 		if s.section != "" {
 			clear(here)
 		}
-		kind, text := RoleOf(s.Role), words(s.Role)
-		if kind == "one_stop" || kind == "" && s.Role == "" && s.name == "collect" {
+		kind, text := RoleOf(s.Role+" "+s.office), words(s.Role)
+		switch {
+		case kind == "one_stop" || s.Role == "" && s.name == "collect":
 			s.owner = "one_stop"
+			continue
+		case applicant.MatchString(text):
+			s.owner = "one_stop"
+			t.note("dòng %d là việc của người nộp; Bộ phận Một cửa giữ hồ sơ ở bước này", "line %d is the applicant's; the one-stop desk holds the case there", s.line)
+			continue
+		case s.Role == "" && i > 0 && s.section == "":
+			s.owner = steps[i-1].owner
+			t.note("dòng %d không ghi ai thực hiện; đã lấy theo dòng trên", "line %d does not say who acts; the row above was taken", s.line)
 			continue
 		}
 		if s.owner = cmp.Or(byText[text], here[kind]); s.owner == "" {
 			count[kind]++
 			if s.owner = kind; kind == "" || count[kind] > 1 {
-				s.owner = fmt.Sprint(cmp.Or(kind, "role"), "_", count[kind])
+				s.owner = roleName(s.Role, own)
 				own = append(own, role{s.owner, cmp.Or(s.Role, "Chưa ghi người thực hiện")})
 			}
 		}

@@ -24,14 +24,14 @@ func readHeadings(r row) (columns, bool) {
 	if len(r.cells) < 3 {
 		return c, false
 	}
-	var labels, duties, roles []int
+	var labels, duties, roles, others []int
 	for i, text := range r.cells {
 		switch w := words(text); {
 		case stepLabel.MatchString(w):
 			return c, false
 		case w == "" || len(w) > 110:
-		case begins(w, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian", "dinh muc thoi gian"):
-			if c.time < 0 {
+		case begins(w, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian", "dinh muc thoi gian", "tg"):
+			if c.time < 0 || has(w, "sau cat giam", "sau khi cat giam") {
 				c.time, c.unit = i, unitOfHeading(text)
 			}
 		case begins(w, "tt", "stt", "so tt", "so thu tu", "thu tu", "buoc", "cac buoc", "ten buoc"):
@@ -46,6 +46,21 @@ func readHeadings(r row) (columns, bool) {
 			roles = slices.Insert(roles, 0, i)
 		case begins(w, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") && !has(w, "phoi hop", "tinh"):
 			roles = append(roles, i)
+		case !strings.ContainsAny(w, "0123456789") && !begins(w, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
+			others = append(others, i)
+		}
+	}
+	// In what is surely a row of headings, a column that is still missing may have its word anywhere.
+	if len(labels) > 0 || len(duties) > 0 && c.time >= 0 && !timeWords.MatchString(words(r.cells[c.time])) {
+		for _, i := range others {
+			switch w := words(r.cells[i]); {
+			case c.time < 0 && has(w, "thoi gian", "thoi han"):
+				c.time, c.unit = i, unitOfHeading(r.cells[i])
+			case len(duties) == 0 && has(w, "noi dung", "cong viec") && !has(w, "trach nhiem", "nguoi"):
+				duties = append(duties, i)
+			case len(roles) == 0 && has(w, "trach nhiem", "thuc hien", "xu ly", "giai quyet", "phu trach", "dam nhiem", "chu tri") && !has(w, "thoi gian", "phoi hop"):
+				roles = append(roles, i)
+			}
 		}
 	}
 	// A column such as "Trình tự" or "Các bước" holds whichever of label and duty no other does.
@@ -265,6 +280,12 @@ func (f *finder) introduce(t *table, text []row) {
 		return
 	}
 	t.line, t.title, t.about = text[at].line, text[at].text(), text[at:]
+	for _, r := range text[:at] {
+		if !isCase(t.title) && nationalCode.MatchString(t.title) && nationalCode.MatchString(r.text()) && len(r.filled()) == 1 {
+			t.note("dòng %d nêu một thủ tục không có bảng riêng; nếu dùng chung bảng này, hãy thêm mã của nó: «%s»",
+				"line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
+		}
+	}
 	if !isCase(t.title) || nationalCode.MatchString(t.title) {
 		return
 	}
@@ -284,6 +305,9 @@ var (
 	laterCase = regexp.MustCompile(`^(?:[b-zđ][.)]|\d+\.[2-9])`)
 )
 
+// keyed matches a line that gives a value after a few words, such as "Địa điểm thực hiện: …".
+var keyed = regexp.MustCompile(`^[^:(]{1,50}:`)
+
 // titleAmong returns the index of the title among the lines above a table, or their number if
 // none is a title. It is the last paragraph that is not a detail, or else the last such row.
 func titleAmong(text []row) int {
@@ -292,6 +316,7 @@ func titleAmong(text []row) int {
 		w := unnumbered(r.text())
 		isDetail := strings.Count(w, " ") < 1 || hasPrefix(r.text(), "(") || isTotal(r) ||
 			begins(w, "thoi han", "thoi gian", "ma tthc", "ma so", "ma thu tuc", "ghi chu", "luu y", "so do", "co quan thuc hien", "le phi", "phi le phi") ||
+			begins(w, "dia diem", "doi tuong", "co quan", "noi", "cach thuc", "ket qua", "thanh phan", "can cu", "yeu cau", "phi") && keyed.MatchString(r.text()) ||
 			begins(w, "quy trinh", "trinh tu", "cac buoc", "noi dung quy trinh") && strings.Count(w, " ") < 7 && !nationalCode.MatchString(r.text())
 		switch {
 		case isDetail:

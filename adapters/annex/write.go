@@ -115,7 +115,7 @@ var (
 	titleLead = regexp.MustCompile(`(?i)^(?-i:\P{Ll}*LĨNH VỰC \P{Ll}*? \d+\. )?(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
 	// titleCode matches the codes in a title, and titleTime the total at its end.
 	titleCode = regexp.MustCompile(`(?i)[ –-]*\(?(?:mã [\p{L} ]{0,30}:? ?)?(?:\d\.\d{6}[.\dH]*[,; ]*)+\)?`)
-	titleTime = regexp.MustCompile(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)[^:]{0,20}:.*$`)
+	titleTime = regexp.MustCompile(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
 )
 
 // plainTitle returns a title without its number, codes and total.
