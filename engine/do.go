@@ -123,6 +123,9 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	if err != nil {
 		return Result{}, wrap(err)
 	}
+	if err := checkReceipt(cmd, tx.Loaded.Machine, tx.Loaded.Calendar); err != nil {
+		return Result{}, err
+	}
 
 	// Decide and commit. If another writer was faster, Commit reloads the case.
 	for done := false; !done; {

@@ -52,8 +52,24 @@ func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildReq
 	return n.send(ctx, m.from, &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, m.entry.At, nil)
 }
 
+// checkChildInForce returns an ErrNotFound if the version that a child would get applies only from a later date.
+func (n *Node) checkChildInForce(ctx context.Context, req *casefile.ChildRequest, at time.Time) error {
+	state, err := n.Districts.Get(ctx, req.District)
+	if err != nil {
+		return err
+	}
+	p, err := n.Machines.Find(ctx, req.Procedure, state.Timeline.At(AfterLastRecord(state, at)).Version(req.Procedure))
+	if err == nil && state.LatestCalendar().DateOf(at) < p.Legal.From {
+		err = fmt.Errorf("version %d of %q applies only from %s: %w", p.Version, req.Procedure, p.Legal.From, store.ErrNotFound)
+	}
+	return err
+}
+
 // createChild executes the opening of a child. A refusal is returned as the error.
 func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *casefile.ChildRequest, at time.Time) error {
+	if err := n.checkChildInForce(ctx, req, at); err != nil {
+		return err
+	}
 	parent, err := n.readCase(ctx, parentKey)
 	if err != nil {
 		return err
