@@ -30,6 +30,9 @@ type Adoption struct {
 	// On is the date from which new cases get the version. 0 means the date from which the version
 	// says it applies, or now. An earlier date than either is refused.
 	On calendar.Date
+	// Roles fills the roles of the version that a ward has nobody for. Each key is such a role, and its value
+	// another role: whoever has that one in the ward gets this one too, at once, and their units are bound to it.
+	Roles map[string]string
 	// Cancel drops what is scheduled, and leaves what is in force.
 	Cancel bool
 	// Withdraw takes a version out of force and off the schedule. Each ward returns to the version
@@ -65,7 +68,7 @@ func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 		return view.Rollout{}, err
 	}
 	r := &rollout{call: q, Adoption: a, isCommon: q.check(checkCtx, OpProcedurePublish, "", "") == nil}
-	for _, step := range []func(context.Context) error{r.findSubject, r.findWards, r.checkWards} {
+	for _, step := range []func(context.Context) error{r.findSubject, r.checkRoles, r.findWards, r.checkWards} {
 		if err := step(ctx); err != nil {
 			return view.Rollout{}, err
 		}

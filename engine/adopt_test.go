@@ -363,3 +363,64 @@ func TestAdoptIsUndoneByNoFile(t *testing.T) {
 		p.checkAudit()
 	}
 }
+
+func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
+	p := virtualProvince(t)
+	p.publish(letterFile(4, "chair"))
+	p.load(strings.NewReplacer("an: [desk]", "an: [desk, chair]", "boss: desk", "boss: desk, chair: desk").Replace(commune("b")))
+	for _, roles := range []map[string]string{{"chair": "nobody"}, {"chair": "boss", "administrator": "boss"}} {
+		if _, err := p.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 4, Roles: roles}); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%v: %v", roles, err)
+		}
+	}
+	expectChair := func(ward, want string) {
+		t.Helper()
+		d, err := p.Within(ward).District(t.Context())
+		must(t, err)
+		if got := fmt.Sprint(d.Units[0].Officers["an"], d.Units[0].Officers["chi"]); got != want {
+			t.Errorf("in %s the roles are %s, want %s", ward, got, want)
+		}
+	}
+	a := engine.Adoption{Version: 4, Roles: map[string]string{"chair": "boss"}, DryRun: true}
+	p.adopt(a)
+	expectChair("a", "[desk] [boss]")
+	a.DryRun = false
+	p.adopt(a)
+	p.adopt(a)
+	p.expect("a4 b4 c4")
+	expectChair("a", "[desk] [boss chair]")
+	expectChair("b", "[desk chair] [boss]")
+}
+
+// No case runs under a version before its date: not by an earlier receipt, and not as a child.
+func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
+	p := virtualProvince(t)
+	today := calendar.DateOf(monday.Year(), monday.Month(), monday.Day())
+	dated := func(name string, from calendar.Date, more ...string) engine.File {
+		return engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(append(more,
+			"letter", name, "[Luật]", fmt.Sprintf("[Luật], from: %q", from))...).Replace(string(letterFile(1, "boss").Text)))}
+	}
+	p.publish(dated("reply", today+30, "by: desk", "by: parent"), dated("ask", today+1, "duty: Soạn | Draft,",
+		"duty: Soạn | Draft, waits_for: child, opens: {reply: {procedure: reply, at: desk}},", "Pass, to: sign", "Pass, after: all children, to: sign"))
+	p.load(strings.Replace(commune("a"), "[letter]", "[letter, ask, reply]", 1))
+	must(t, p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+
+	ward, reason := p.Within("a"), map[string]string{engine.Reason: "Mất điện"}
+	o := engine.Opening{Procedure: "ask", Received: today.String() + " 10:00", Command: engine.Command{Actor: "an", Values: reason}}
+	_, early := ward.OpenCase(t.Context(), o)
+	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "ask", Command: engine.Command{Actor: "an"}})
+	must(t, err)
+	reason[engine.Stated] = o.Received
+	_, later := ward.Do(t.Context(), opened.Case, engine.Command{Event: engine.ReceivedEarlier, Actor: "an", Values: reason})
+	for _, err := range []error{early, later} {
+		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a dossier that was received on") {
+			t.Errorf("an earlier receipt gives %v", err)
+		}
+	}
+	must(t, p.Settle(t.Context()))
+	c, err := ward.Case(t.Context(), opened.Case)
+	must(t, err)
+	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome == nil || *c.Children[0].Outcome != "cancelled" {
+		t.Errorf("case %s has the child %+v", opened.Number, c.Children[0])
+	}
+}

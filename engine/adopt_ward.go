@@ -31,6 +31,7 @@ type wardRollout struct {
 	status       view.RolloutStatus
 	machine      node.Published // of To
 	obstacles    source.Obstacles
+	toFill       []string // the roles that it lacks and Adoption.Roles names
 	movedDues    int
 	err          error // why it was not written
 }
@@ -115,7 +116,7 @@ func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
 	if r.Calendar != nil {
 		isSame, err = r.checkCalendar(ctx, w)
 	} else if w.To != 0 && !isSame {
-		w.obstacles = source.CheckAdoption(w.state.Timeline.Latest(), w.machine.Machine, w.machine.Definition)
+		err = r.findObstacles(w)
 	}
 	switch o := &w.obstacles; {
 	case len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0:
@@ -261,6 +262,9 @@ func (r *rollout) write(ctx context.Context) error {
 }
 
 func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
+	if err := r.fillRoles(ctx, w); err != nil {
+		return err
+	}
 	var kept string // the name of the new plan
 	switch w.status {
 	case view.RolloutScheduled:

@@ -348,7 +348,7 @@ func (req *request) publishFile() error {
 	case err != nil:
 		return err
 	}
-	return req.redirect("/procedures/" + m.Procedure + "?version=" + strconv.Itoa(m.Version))
+	return req.redirect("/procedures/" + m.Procedure + "/adopt?version=" + strconv.Itoa(m.Version))
 }
 
 // downloadFile returns the edited file as an attachment.

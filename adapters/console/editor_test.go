@@ -123,7 +123,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	form := formOf(page, sure)
 	form.Set("text", regexp.MustCompile(`(?m)^    (duty: .*)$`).ReplaceAllString(strings.ReplaceAll(form.Get("text"), "outcome:", "national_status: 9, outcome:"), "    $1\n    national_status: 4"))
 	got := p.post("chi", "/editor/publish", form)
-	if to := got.Header().Get("Location"); to != "/procedures/permit?version=2" {
+	if to := got.Header().Get("Location"); to != "/procedures/permit/adopt?version=2" {
 		t.Fatalf("%d, %s\n%s", got.Code, to, got.text)
 	}
 	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -65,6 +66,7 @@ type procedurePage struct {
 	Runs              []districtUse
 	Basis, Unverified []string
 	Papers            []string
+	CanAdopt          bool
 }
 
 // clockRule is a time limit of the whole case.
@@ -88,7 +90,7 @@ func (req *request) showProcedure() error {
 	p := procedurePage{
 		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(&doc),
 		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
-		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified,
+		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified, CanAdopt: req.can(engine.OpProcedureAdopt, req.user.District),
 	}
 	for _, k := range doc.Clocks {
 		p.Clocks = append(p.Clocks, clockRule{k.Title.In(req.lang), k.Allowance.In(req.lang)})

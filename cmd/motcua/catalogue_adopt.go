@@ -48,6 +48,8 @@ A FILE is a procedure, which is published first, or a calendar.`),
 	f.Add(dateFlag(&o.On), "--on DATE", "ngày có hiệu lực; bỏ trống: ngày ghi trong thủ tục, hoặc ngay bây giờ",
 		"Schedule it for this date (default: the date in the procedure, or now)")
 	f.Add(&o.Districts, "--district DISTRICT", "chỉ ở địa phương này; ghi được nhiều lần", "Only in this district; may be repeated")
+	f.Add(&o.Roles, "--role ROLE=OTHER", "nơi nào chưa có ai làm ROLE thì giao thêm cho người đang làm OTHER; ghi được nhiều lần",
+		"Where nobody has ROLE, give it to those who have OTHER; may be repeated")
 	f.Add(&o.Cancel, "--cancel", "hủy lịch áp dụng chưa đến ngày", "Cancel what is scheduled")
 	f.Add(&o.Withdraw, "--withdraw", "thu hồi: trở lại phiên bản trước; không nêu phiên bản thì thôi hẳn thủ tục",
 		"Withdraw it and go back to the version before; without a version, stop the procedure")
@@ -146,8 +148,8 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 // advise names the verbs for what is left to do.
 func (o *catalogueAdopt) advise(s *session, doc *view.Rollout) {
 	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.Status == view.RolloutRefused }) {
-		s.advise("Sửa tệp của các nơi đó và nạp bằng motcua district load, hoặc nêu những nơi đã sẵn sàng bằng --district.",
-			"Mend their files and load them with motcua district load, or name those that are ready with --district.")
+		s.advise("Sửa tệp của các nơi đó và nạp bằng motcua district load, giao vai trò còn thiếu bằng --role, hoặc nêu những nơi đã sẵn sàng bằng --district.",
+			"Mend their files and load them with motcua district load, fill missing roles with --role, or name those that are ready with --district.")
 	}
 	if i := slices.IndexFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.OpenCases > 0 && 0 < d.To && d.To < d.From }); i >= 0 {
 		command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", doc.Procedure, doc.Districts[i].From, doc.Districts[i].To)

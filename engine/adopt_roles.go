@@ -1,0 +1,72 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// checkRoles returns an ErrInvalid if Roles names a role that the version does not have.
+func (r *rollout) checkRoles(context.Context) error {
+	for _, role := range sortedKeys(r.Roles) {
+		if r.Calendar != nil || r.subject.Role(role) == nil {
+			return &Error{Kind: ErrInvalid, Message: i18n.Textf("%v không có vai trò «%s»", "%v has no role «%s»", r.subjectText(), role)}
+		}
+	}
+	return nil
+}
+
+// findObstacles finds what keeps a ward from running its version, once Roles has filled what it can.
+func (r *rollout) findObstacles(w *wardRollout) error {
+	t, m := w.state.Timeline, w.machine
+	w.obstacles = source.CheckAdoption(t.Latest(), m.Machine, m.Definition)
+	w.toFill = slices.DeleteFunc(slices.Concat(w.obstacles.Unbound, w.obstacles.Vacant), func(role string) bool { return r.Roles[role] == "" })
+	if len(w.toFill) == 0 {
+		return nil
+	}
+	after, err := t.Preview(r.filled(t.Latest(), w))
+	if err == nil {
+		w.obstacles = source.CheckAdoption(after, m.Machine, m.Definition)
+	}
+	return wrap(err)
+}
+
+// filled returns the file of a ward in which each role to fill has gone to the officers of its like.
+func (r *rollout) filled(org *organisation.View, w *wardRollout) *organisation.File {
+	f := org.File(w.district, nil)
+	for _, role := range w.toFill {
+		for _, u := range org.Units() {
+			for _, officer := range u.OfficersInRole(r.Roles[role]) {
+				officers := f.Unit(u.ID).Officers
+				o := &officers[slices.IndexFunc(officers, func(o organisation.Officer) bool { return o.ID == officer })]
+				if !slices.Contains(o.Roles, role) {
+					o.Roles = append(o.Roles, role)
+				}
+				f.Bind(role, u.ID)
+			}
+		}
+	}
+	return f
+}
+
+// fillRoles records the roles that a ward gets, in each of its registers.
+func (r *rollout) fillRoles(ctx context.Context, w *wardRollout) error {
+	if len(w.toFill) == 0 {
+		return nil
+	}
+	for _, log := range append(w.state.Timeline.Latest().Continues(), w.district) {
+		_, err := r.appendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
+			org := s.Timeline.Latest()
+			return s.RecordsForFacts(organisation.Diff(org.File(w.district, nil).Facts(), r.filled(org, w).Facts()), w.by, now)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
