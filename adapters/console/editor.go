@@ -257,7 +257,10 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 		for _, m := range doc.RemovedMoves {
 			since.Notes = append(since.Notes, req.say("%d hồ sơ đã dùng “%s” ở bước “%s”; việc này không còn.", "%d case(s) used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
 		}
-		since.Notes = append(append(since.Notes, doc.Unknown...), doc.Missing.Text(req.lang))
+		if len(doc.Unknown) > 0 {
+			since.Notes = append(since.Notes, req.say("Không thể biết: ", "What this cannot know: ")+strings.Join(doc.Unknown, " "))
+		}
+		since.Notes = append(since.Notes, doc.Missing.Text(req.lang))
 		since.IsWorse = doc.WouldBeLate > doc.WereLate
 	}
 	return since, nil

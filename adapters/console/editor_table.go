@@ -63,6 +63,9 @@ func (req *request) addTable(p *editorPage, table *source.Table) {
 	if after, err := strconv.Atoi(req.r.PostForm.Get("add")); err == nil || len(t.Rows) == 0 {
 		if after <= 0 || after > len(t.Rows) {
 			after = len(t.Rows)
+			if after > 0 && t.Rows[after-1].Name == "collect" { // the hand-over stays last
+				after--
+			}
 		}
 		t.Rows = slices.Insert(t.Rows, after, stepRow{})
 	}

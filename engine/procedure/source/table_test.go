@@ -63,7 +63,9 @@ func TestTableEdits(t *testing.T) {
 		"a free role takes the title": {2, func(x *source.Table) {
 			x.Steps = append(x.Steps, source.TableStep{Who: "Trưởng phòng", Duty: "Xem"}, source.TableStep{Who: "Chủ tịch", Duty: "Duyệt"})
 		}, "head: Trưởng phòng;chu_tich: Chủ tịch;step_4:;owner: signer", "signer: Chủ tịch"},
-		"a known role": {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
+		"a hand-over with a limit":   {1, func(x *source.Table) { x.Steps[3].Within = "2 giờ" }, "step_5:", "collect:"},
+		"a step after the hand-over": {1, func(x *source.Table) { x.Steps = append(x.Steps, source.TableStep{Who: "Văn thư", Duty: "Lưu"}) }, "step_5:;step_6:", "collect:"},
+		"a known role":               {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
 		"papers and fields": {2, func(x *source.Table) {
 			x.Papers = append(x.Papers[:1], source.TableItem{Title: "Ảnh", IsOptional: true})
 			x.Fields = append(x.Fields, source.TableItem{Title: "Diện tích (m²)", Type: "decimal"})

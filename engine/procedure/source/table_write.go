@@ -119,11 +119,16 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 	read, rows := slices.Clone(old.pairs), make([]pair, len(t.Steps))
 	taken := slices.Clone(read)
 	for i, s := range t.Steps {
-		if tidy(s.Who+s.Within+s.Duty) == "" {
+		if s.isEmpty() {
 			continue
 		}
+		rows[i] = old.take(s.Name)
+		_, isTimed := parseLimit(tidy(s.Within))
+		if s.Name == collectState && (isTimed || slices.ContainsFunc(t.Steps[i+1:], func(s TableStep) bool { return !s.isEmpty() })) {
+			rows[i].key.text = "" // only the last step, without a limit, is the hand-over
+		}
 		// A new step never gets the name of a removed one, because versions are compared by name.
-		if rows[i] = old.take(s.Name); rows[i].key.text == "" {
+		if rows[i].key.text == "" {
 			rows[i].key.text = freeName("step", len(taken)+1, (&node{pairs: taken}).hasKey)
 			taken = append(taken, rows[i])
 		}
@@ -155,6 +160,8 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 	dropReferences(steps, old.pairs)
 	root.putMap("steps", steps)
 }
+
+func (s TableStep) isEmpty() bool { return tidy(s.Who+s.Within+s.Duty) == "" }
 
 func ownersOf(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
