@@ -101,24 +101,24 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	if err != nil {
 		return view.Event{}, err
 	}
-	entries, versions, number, err := e.node.JournalUpTo(ctx, delivery.District, delivery.Record)
+	j, err := e.node.JournalUpTo(ctx, delivery)
 	if err != nil {
 		return view.Event{}, wrap(err)
 	}
-	entry := &entries[len(entries)-1]
+	entry := &j.Entries[len(j.Entries)-1]
 	district, err := q.district(ctx, delivery.District)
 	if err != nil {
 		return view.Event{}, err
 	}
-	former, m := versions[:len(versions)-1], versions[len(versions)-1]
-	h, err := history.Of(district.Register, m, entries, entry.At, former...)
+	former, m := j.Versions[:len(j.Versions)-1], j.Versions[len(j.Versions)-1]
+	h, err := history.Of(district.Register, m, j.Entries, entry.At, former...)
 	if err != nil {
 		return view.Event{}, wrap(err)
 	}
 	if !withNames {
 		district.Names = &describe.Names{District: district.Names.District}
 	}
-	d := &describe.Case{District: district, File: h.Case, Machine: m, Number: number.String(), Now: entry.At, Entries: entries, History: h}
+	d := &describe.Case{District: district, File: h.Case, Machine: m, Number: j.Number, Now: entry.At, Entries: j.Entries, History: h}
 	if err := q.addProcedure(ctx, d); err != nil {
 		return view.Event{}, err
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -223,6 +224,44 @@ func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 	}
 }
 
+// The disk is rolled back under a running engine. The positions that it has passed are used again, and
+// their new entries are delivered.
+func TestASubscriptionNoticesAShorterHistory(t *testing.T) {
+	ctx, s := t.Context(), &swappedStore{virtualCity(t).store}
+	c := reopen(t, s, nil)
+	b := c.subscribe("mail", nil)
+	c.open("")
+	c.open("")
+	must(t, c.Settle(ctx))
+	earlier := virtualCity(t)
+	secret, err := s.Secret(ctx, "ward")
+	must(t, errors.Join(err, earlier.store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, monday)))
+	s.Store = earlier.store
+	id := c.open("").Case
+	c.wantEpochs("shrunk")
+	must(t, c.Settle(ctx))
+	b.want(t, id, "opened")
+}
+
+// What an event says depends neither on when it is delivered, nor on what the engine has cached.
+func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
+	c := virtualCity(t)
+	first, second := c.subscribe("first", nil), c.subscribe("second", nil)
+	reopen(t, c.store, nil).subscribe("late", nil)
+	id := c.open("").Case
+	for i, move := range []string{"pass", engine.TakeBack, "consult"} {
+		c.do(id, move, "an", monday.Add(time.Duration(i)*time.Minute))
+	}
+	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 20)))
+	c = reopen(t, c.store, nil)
+	late := c.subscribe("late", nil)
+	must(t, c.Settle(t.Context()))
+	all := kinds(c.journal("ward", id))
+	if want := late.want(t, id, all); !reflect.DeepEqual(first.want(t, id, all), want) || !reflect.DeepEqual(second.want(t, id, all), want) {
+		t.Errorf("%+v\n%+v\n%+v", first.events, second.events, want)
+	}
+}
+
 func TestASubscriptionFollowsAMergedWard(t *testing.T) {
 	c := virtualCity(t)
 	b := c.subscribe("mail", nil)
@@ -317,6 +356,60 @@ func TestEnginesShareASubscription(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		b.want(t, id, "opened")
 	})
+}
+
+// unsavedCursors is a store that fails to move a subscription's cursor while isFailing is set.
+type unsavedCursors struct {
+	store.Store
+	isFailing bool
+}
+
+func (s *unsavedCursors) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
+	if s.isFailing && reader == "on:mail" {
+		return store.ErrUnavailable
+	}
+	return s.Store.SetCursor(ctx, district, reader, from, to)
+}
+
+// shortLog is a store whose districts seem to end at their first entry, as for a node that has not polled yet.
+type shortLog struct{ store.Store }
+
+func (s shortLog) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	all, err := s.Store.Districts(ctx, names...)
+	for i := range all {
+		all[i].Log = min(all[i].Log, 1)
+	}
+	return all, err
+}
+
+// One engine passes entries under a parked case, and cannot save its cursor. Another, which has not heard
+// of those entries, ends the parking.
+func TestNoEventIsLostBetweenTwoEngines(t *testing.T) {
+	ctx, s := t.Context(), &unsavedCursors{Store: virtualCity(t).store}
+	isDown := true
+	b := &inbox{accept: func(context.Context, view.Event) error {
+		if isDown {
+			return errors.New("down")
+		}
+		return nil
+	}}
+	first, second := reopen(t, s, nil), reopen(t, shortLog{s.Store}, nil)
+	must(t, errors.Join(first.On(ctx, "mail", b.handle), second.On(ctx, "mail", b.handle)))
+	id := first.open("").Case
+	first.do(id, "pass", "an", monday)
+	s.isFailing = true
+	if err := first.Settle(ctx); !errors.Is(err, engine.ErrUnavailable) {
+		t.Fatal(err)
+	}
+	isDown, s.isFailing = false, false
+	must(t, second.Retry(ctx, "mail"))
+	first.do(id, "sign", "chi", monday)
+	must(t, first.Settle(ctx))
+	var lines strings.Builder
+	for _, e := range b.events {
+		fmt.Fprintln(&lines, e.Case, e.Entry.Seq, e.ID)
+	}
+	must(t, checkReceipts(lines.String(), map[string]int64{id: 3}))
 }
 
 // cursorCounter counts the calls that a store gets about single districts' cursors, notes and logs.

@@ -50,7 +50,7 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 // concernsTask reports whether an entry may give a program a task, change its input or end its time.
 func concernsTask(e *casefile.Entry) bool {
 	return e.Wait == procedure.WaitsForProgram || e.Kind == casefile.Resumed || e.Kind == casefile.TakenBack ||
-		e.Kind == casefile.Corrected || e.Kind == casefile.Expired
+		e.Kind == casefile.Corrected || e.Kind == casefile.Migrated || e.Kind == casefile.Expired
 }
 
 // awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.

@@ -28,21 +28,28 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 	found := c.Found()
 	docs, answers := make([]view.Finding, len(found)), finding.AnswerEntries(c.History)
 	for i := range found {
-		f := &found[i]
-		docs[i] = c.finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
-		docs[i].ID = finding.ID(found, i)
+		docs[i] = c.foundAt(i)
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
 	}
 	return docs
 }
 
-// Proved describes the findings whose evidence ends with the last entry.
-func (c *Case) Proved() []view.Finding {
-	last := c.File.Seq
-	if !slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return f.Seq == last }) {
-		return nil
+// Proved describes the findings whose evidence ends with the last entry. They have no answers yet.
+func (c *Case) Proved() (docs []view.Finding) {
+	for i, f := range c.Found() {
+		if f.Seq == c.File.Seq {
+			docs = append(docs, c.foundAt(i))
+		}
 	}
-	return slices.DeleteFunc(c.Findings(c.Journal()), func(f view.Finding) bool { return !slices.Contains(f.Entries, last) })
+	return docs
+}
+
+// foundAt describes one of Found, without its answers.
+func (c *Case) foundAt(i int) view.Finding {
+	f := &c.Found()[i]
+	doc := c.finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
+	doc.ID = finding.ID(c.Found(), i)
+	return doc
 }
 
 // questionCites returns the evidence of all findings that an entry answers, in ascending order.

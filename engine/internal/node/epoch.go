@@ -396,6 +396,7 @@ func (n *Node) forget() {
 	n.Districts.forget()
 	n.Machines.forget()
 	n.cache.forget()
+	n.journals.forget()
 	n.lineage.guard.Forget()
 }
 

@@ -78,6 +78,7 @@ type Node struct {
 	committer     *committer
 	rows          *batcher[store.Key, store.Row]
 	cache         cache
+	journals      journalCache
 	caseLocks     caseLocks
 	workers       districtWorkers
 	subscriptions subscriptions

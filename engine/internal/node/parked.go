@@ -167,14 +167,15 @@ func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 	}
 	p.mu.Unlock()
 	for _, row := range due {
-		p.enqueue(ctx, turn{Record: store.Record{Case: row.Case, Position: p.read}, isRetry: true})
+		p.enqueue(ctx, turn{Record: store.Record{Case: row.Case}, isRetry: true})
 	}
 	return more, nil
 }
 
-// retry handles the entries of a parked case up to a position of the log, and then erases its note.
-// Later entries are queued behind it, or will be.
-func (p *session) retry(ctx context.Context, row Parked, upTo int64) error {
+// retry handles the entries of a parked case to the end of its journal, and then erases its note. It must
+// not stop where this session has read the log, because an earlier one may have passed more under that note.
+func (p *session) retry(ctx context.Context, row Parked) error {
+	var position int64
 	for rec, err := range p.store.Journal(ctx, p.district, row.Case, row.Seq-1) {
 		if errors.Is(err, store.ErrCorrupt) {
 			row.Request = p.latestRequest()
@@ -183,10 +184,7 @@ func (p *session) retry(ctx context.Context, row Parked, upTo int64) error {
 		if err != nil {
 			return err
 		}
-		if rec.Position > upTo {
-			break
-		}
-		if !p.wants(rec) {
+		if position = rec.Position; !p.wants(rec) {
 			continue
 		}
 		if ok, err := p.attempt(ctx, rec, row); !ok {
@@ -199,6 +197,8 @@ func (p *session) retry(ctx context.Context, row Parked, upTo int64) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.parked, row.Case)
+	p.retried[row.Case] = position
+	p.observe(position)
 	return nil
 }
 

@@ -2,7 +2,6 @@ package node
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -150,37 +149,6 @@ func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile
 		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.Text{VI: "hồ sơ không có nhật ký", EN: "the case has no journal"}}
 	}
 	return entries, c, err
-}
-
-// JournalUpTo returns the entries of a case up to and including a record of a district's log, with the
-// versions that they pin the case to, in order, and its number. The caller must not change the entries.
-func (n *Node) JournalUpTo(ctx context.Context, district string, rec store.Record) (entries []casefile.Entry, versions []*procedure.Machine, number store.Number, err error) {
-	k := store.Key{District: district, Case: rec.Case}
-	if rec.Seq > 1 {
-		_, err = walkJournal(ctx, n.Store, k, rec.Seq-1, func(e *casefile.Entry) error {
-			entries = append(entries, *e)
-			return nil
-		})
-	}
-	last, decodeErr := record.DecodeEntry(rec)
-	if err = cmp.Or(err, decodeErr); err != nil {
-		return nil, nil, number, err
-	}
-	if entries = append(entries, last); entries[0].Opening == nil {
-		return nil, nil, number, &store.CorruptError{District: district, Case: k.Case, Why: i18n.Text{VI: "nhật ký thiếu mục tiếp nhận", EN: "the journal has no opening"}}
-	}
-	row, isCached := n.cache.get(k) // a number never changes
-	if !isCached {
-		row, err = n.CaseRow(ctx, k)
-	}
-	for i := 0; err == nil && i < len(entries); i++ {
-		if identity := entries[i].Pins(); identity != "" {
-			var m *procedure.Machine
-			m, err = n.Machines.Get(ctx, identity)
-			versions = append(versions, m)
-		}
-	}
-	return entries, versions, row.Number, err
 }
 
 // walkJournal calls step for each entry of a case up to and including seq, and returns

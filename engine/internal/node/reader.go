@@ -276,6 +276,13 @@ func (p *progress) setSaved(position int64) {
 	p.saved = max(p.saved, position)
 }
 
+// rewind forgets what was handled after the stored cursor.
+func (p *progress) rewind() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.done, p.own = p.saved, nil
+}
+
 func (p *progress) isStarted() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -1,8 +1,10 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -105,10 +107,11 @@ type session struct {
 	queues  map[uuid.UUID][]turn // of the cases that have work; the first of each is under way
 	queued  int64                // the log is queued or done up to here
 	parked  map[uuid.UUID]Parked
-	request string // the latest request to retry; see [Node.RequestRetry]
+	retried map[uuid.UUID]int64 // the position up to which a retry has handled a case ahead of the log
+	request string              // the latest request to retry; see [Node.RequestRetry]
 }
 
-// turn is a record to handle, or the retry of a parked case up to a position.
+// turn is a record to handle, or the retry of a parked case.
 type turn struct {
 	store.Record
 	isRetry bool
@@ -129,7 +132,7 @@ func (n *Node) follow(ctx context.Context, s *subscriber, started func(), linger
 	}
 	ctx, done := n.untilForgotten(ctx)
 	defer done()
-	p := &session{subscriber: s, node: n, queues: map[uuid.UUID][]turn{}}
+	p := &session{subscriber: s, node: n, queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{}}
 	if ok, err := p.prepare(ctx, started); !ok {
 		return false, err
 	}
@@ -188,10 +191,15 @@ func (p *session) run(outer context.Context, started func(), lingers bool) error
 		keeper.Wait()
 		err = context.Cause(ctx)
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(time.Second, p.node.Lease/claimRenewals))
 	defer cancel()
-	if p.loaded && !errors.Is(context.Cause(outer), errForgotten) {
-		_ = p.saveReached(last) // on failure entries are handled again
+	isSaved := p.loaded && !errors.Is(context.Cause(outer), errForgotten)
+	if isSaved && p.noteReached() > p.value {
+		saveErr := p.renew(last)
+		isSaved, err = saveErr == nil, cmp.Or(err, saveErr)
+	}
+	if !isSaved {
+		p.progress.rewind() // what this session has passed rests on notes that the next holder may change
 	}
 	_ = p.claim.release(last)      // on failure the claim runs out
 	for _, row := range p.parked { // a retry may have been interrupted
@@ -234,21 +242,21 @@ func (p *session) keepClaim(ctx context.Context, ended <-chan struct{}, lapse *t
 		case <-ticker.C:
 		}
 		began := time.Now()
-		err := p.claim.hold(ctx)
-		if err == nil {
-			lapse.Reset(p.node.Lease - time.Since(began))
-			err = p.saveReached(ctx)
-		}
-		if err != nil {
+		if err := p.renew(ctx); err != nil {
 			p.stop(err)
 			return
 		}
+		lapse.Reset(p.node.Lease - time.Since(began))
 	}
 }
 
-// saveReached moves the stored cursor up to the first record that is not done.
-func (p *session) saveReached(ctx context.Context) error {
+// renew renews the claim, and moves the stored cursor up to the first record that was not done before.
+// The renewal proves that no other node has worked meanwhile.
+func (p *session) renew(ctx context.Context) error {
 	reached := p.noteReached()
+	if err := p.claim.hold(ctx); err != nil {
+		return err
+	}
 	if err := p.moveTo(ctx, reached); err != nil {
 		return err
 	}
@@ -270,6 +278,7 @@ func (p *session) noteReached() int64 {
 			}
 		}
 	}
+	maps.DeleteFunc(p.retried, func(_ uuid.UUID, position int64) bool { return position <= reached })
 	p.mu.Unlock()
 	p.progress.advanceTo(reached)
 	return reached
@@ -366,11 +375,12 @@ func (p *session) drain(ctx context.Context, t turn) {
 func (p *session) take(ctx context.Context, t turn) error {
 	p.mu.Lock()
 	row, isParked := p.parked[t.Case]
+	isHandled := t.Position <= p.retried[t.Case]
 	p.mu.Unlock()
 	switch {
 	case isParked && (t.isRetry || p.sub.ReadsPresent):
-		return p.retry(ctx, row, t.Position)
-	case isParked || t.isRetry: // the retry reads the entry from the journal
+		return p.retry(ctx, row)
+	case isParked || isHandled || t.isRetry: // a retry reads the entry from the journal
 		return nil
 	}
 	_, err := p.attempt(ctx, t.Record, Parked{})
