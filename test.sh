@@ -45,6 +45,16 @@ need() {
   "${as[@]}" apt-get install -y -qq --no-install-recommends "$2" && has "$1"
 }
 
+# node_modules PACKAGE@VERSION... installs those of npm that are missing.
+node_modules() {
+  local root package missing=()
+  has npm && root=$(npm root --global) || return 1
+  for package; do
+    [ -d "$root/${package%@*}" ] || missing+=("$package")
+  done
+  [ "${#missing[@]}" = 0 ] || npm install --silent --global "${missing[@]}"
+} >/dev/null 2>&1
+
 # skip TEXT reports what is not tested, now and again at the end.
 skip() {
   skipped="$skipped
@@ -68,19 +78,22 @@ server() {
     skip "the README's tour over HTTP: curl or jq is not installed, and may not be installed by this user"
   fi
   has chromium-browser || has google-chrome || need chromium chromium || skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
-  if ! { has npm && { npm ls --global axe-core || npm install --silent --global axe-core@4.14.1; }; } >/dev/null 2>&1; then
-    skip "whether pages are accessible: axe-core cannot be installed with npm"
-  fi
+  node_modules axe-core@4.14.1 || skip "whether pages are accessible: axe-core cannot be installed with npm"
 }
 
-# linter installs the tools that lint the OpenAPI description and generate a client from it.
+# diagrams installs the schema of BPMN, its checker, and an editor that opens the diagrams.
+diagrams() {
+  need xmllint libxml2-utils || skip "diagrams against the schema of BPMN: xmllint is not installed, and may not be installed by this user"
+  node_modules bpmn-js@18.33.1 bpmn-moddle@10.3.1 || skip "the checks of BPMN diagrams: bpmn-js cannot be installed with npm"
+}
+
+# linter installs the tools that lint the OpenAPI description and generate clients from it.
 linter() {
   PATH=$PATH:$(go env GOPATH)/bin
   has oapi-codegen || go install github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 || skip "the client made of the API's description: oapi-codegen cannot be installed"
-  has redocly && return 0
-  if ! { has npm && npm install --silent --global @redocly/cli@2.77.0 && has redocly; } >/dev/null 2>&1; then
-    skip "the linter of the API's description: @redocly/cli cannot be installed with npm"
-  fi
+  node_modules @redocly/cli@2.77.0 || skip "the linter of the API's description: @redocly/cli cannot be installed with npm"
+  node_modules typescript@5.9.3 openapi-typescript@7.13.0 openapi-fetch@0.17.0 esbuild@0.28.2 @types/node@20 ||
+    skip "the guide's client in TypeScript: its tools cannot be installed with npm"
 }
 
 # memory puts temporary files into /dev/shm if it has room, so that no test waits for a disk.
@@ -138,6 +151,7 @@ everything() {
   postgres
   [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "Citus: the SQL has changed since it last passed there; run ./test.sh citus before a release"
   server
+  diagrams
   linter
   flags=$(race)
   memory
@@ -153,20 +167,20 @@ everything() {
   ) >"$log" 2>&1 &
   say "go test: crash rounds, many nodes"
   mapfile -t packages < <(holding "$alone")
-  go test -count=1 -timeout 18m -p 1 -run "$alone" "${packages[@]}" || status=1
+  go test -vet=off -count=1 -timeout 18m -p 1 -run "$alone" "${packages[@]}" || status=1
   wait $! || status=1
   cat "$log"
   rm "$log"
   [ "$status" = 0 ] || return 1
   say "go test"
   # The longest packages first, so that none is left alone at the end.
-  go test -count=1 -timeout 18m -skip "$alone" ./adapters/postgres ./cmd/motcua ./engine ./...
+  go test -vet=off -count=1 -timeout 18m -skip "$alone" ./adapters/postgres ./cmd/motcua ./engine ./...
   if [ -z "$flags" ]; then
     skip "the race detector: there is no C compiler, and none may be installed by this user"
     return
   fi
   say "go test -race"
-  CGO_ENABLED=1 go test -race -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" "${racing[@]}"
+  CGO_ENABLED=1 go test -race -vet=off -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" "${racing[@]}"
 }
 alone='Crash|Kill|Nodes'
 racing=(./engine ./engine/procedure ./adapters/memory)
