@@ -325,7 +325,7 @@ func (c *city) checkAudit() {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		if v.OK || v.Entries == 0 {
+		if v.OK {
 			return
 		}
 		if try == 5 {

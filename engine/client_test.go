@@ -642,7 +642,8 @@ func TestAnotherWardLearnsNothing(t *testing.T) {
 }
 
 // An administrator gets the same answers as if the ward had no cases and its list no applicant, but for
-// the length of its log. They load the lists, so they know of those, but see no dossier.
+// the length of its log, and the number of open cases under each version, which they need to replace
+// one. They load the lists, so they know of those, but see no dossier.
 func TestAnAdministratorSeesNoCase(t *testing.T) {
 	t.Parallel()
 	full := newProbed(t, binhOfTheWard, true)
@@ -659,7 +660,8 @@ func TestAnAdministratorSeesNoCase(t *testing.T) {
 		full.probe(full.copies(full.as("ward", "gam")), full.refs, always),
 		empty.probe(full.copies(empty.as("ward", "gam")), full.refs, always),
 		func(line string) bool {
-			return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of")
+			return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of") ||
+				strings.Contains(line, ".OpenCases ") || strings.HasPrefix(line, "Open cases: ")
 		})
 }
 
