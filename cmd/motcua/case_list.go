@@ -119,7 +119,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "Filter by the officer who holds the case")
 	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date, program",
 		"Filter by what the case waits for: applicant, agency, child, date or program")
-	p.Add(&f.Task, "--task NAME", "chỉ hồ sơ đang chờ chương trình làm tác vụ này", "Filter by the task that a program owes the case")
+	p.Add(&f.Task, "--task TASK", "chỉ hồ sơ đang chờ chương trình làm tác vụ này", "Filter by the task that a program owes the case")
 	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "Show only open cases")
 	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "Show only ended cases")
 	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "Show only overdue cases")
