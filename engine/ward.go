@@ -180,3 +180,21 @@ func (c *call) oneDistrict(ctx context.Context) (string, error) {
 		Hint: bilingual("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
 }
+
+// IsEmpty reports whether the store has no district. It uses no cache, and never takes a district
+// that does not answer for absent.
+func (e *Engine) IsEmpty(ctx context.Context) (bool, error) {
+	listed, err := e.store.Directory(ctx)
+	if err != nil || len(listed) == 0 {
+		return err == nil, wrap(err)
+	}
+	names := make([]string, len(listed))
+	for i, l := range listed {
+		names[i] = l.Name
+	}
+	found, err := e.node.Logs(ctx, names...) // a listed district may have no record
+	if len(found) > 0 {
+		return false, nil
+	}
+	return err == nil, wrap(err)
+}

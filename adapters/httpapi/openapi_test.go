@@ -83,7 +83,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 }
 
 // secrets matches the secrets of tokens, invitations and webhooks, which examples leave out.
-var secrets = regexp.MustCompile(`(xa-a\.)[A-Za-z0-9_-]{43}|(whsec_)[A-Za-z0-9+/]{43}=`)
+var secrets = regexp.MustCompile(`(xa-a\.)(?:[A-Za-z0-9_-]{43}|[a-z2-9-]{24})|(whsec_)[A-Za-z0-9+/]{43}=`)
 
 type example struct {
 	Path     string          `json:"path"`

@@ -102,7 +102,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	}
 	page := signInPage{
 		Invitation: secret, Login: cmp.Or(rosters[invitation.District].People[invitation.Officer].Login, invitation.Officer),
-		NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
+		Next: localURL(r.FormValue("next")), NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
 	}
 	page.Name, page.District = displayNames(rosters, invitation.Identity, Language(r))
 	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
@@ -145,7 +145,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.clearCookie(w, r, s.cookieName(r)+seedCookieSuffix)
-	http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
+	http.Redirect(w, r, cmp.Or(localURL(r.PostForm.Get("next")), s.homeURL()), http.StatusSeeOther)
 }
 
 // changePassword changes an officer's password. That ends their sessions, so a caller

@@ -46,6 +46,7 @@ type signInPage struct {
 	Districts      []districtChoice
 	Scenarios      []persona // in a demo
 	CanImpersonate bool      // the visitor can pick any officer
+	NeedsSetup     bool      // there is no district
 
 	HasConsole  bool   // the console's fonts are available
 	Invitation  string // the secret of the invitation
@@ -191,6 +192,9 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 		}
 	}
 	titles, err := s.engine.Wards(r.Context())
+	if err == nil && len(titles) == 0 && s.Pages != nil {
+		page.NeedsSetup, _ = s.engine.IsEmpty(r.Context()) // in doubt, the form is shown
+	}
 	var rosters engine.Officers
 	if page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0; page.CanImpersonate {
 		rosters, err = s.engine.Officers(r.Context(), "")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -42,6 +43,7 @@ type Access struct {
 	config    Config
 	limiter   limiter
 	hashSlots chan struct{} // semaphore for concurrent password hashing
+	settingUp sync.Mutex
 }
 
 // New returns an Access for the districts of e.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"encoding/base32"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -88,6 +89,13 @@ func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant
 // district that was continued goes to the continuing one. issue also deletes the ward's expired
 // grants of that kind. The register records a token or an invitation first.
 func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Duration) (secret string, _ grant, err error) {
+	var random [32]byte
+	rand.Read(random[:]) // never fails
+	return a.issueWith(ctx, kind, g, life, random)
+}
+
+// issueWith is issue with the random part of the secret.
+func (a *Access) issueWith(ctx context.Context, kind string, g grant, life time.Duration, random [32]byte) (secret string, _ grant, err error) {
 	districts, err := a.wardDistricts(ctx, g.district)
 	if err != nil {
 		return "", g, err
@@ -110,9 +118,7 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 			Noun:    engine.NounOfficer,
 		}
 	}
-	var random [32]byte
-	rand.Read(random[:]) // never fails
-	secret = district + "." + base64.RawURLEncoding.EncodeToString(random[:])
+	secret = secretOf(kind, district, random)
 	g.name, g.Epoch = hash(secret), roster.Epoch
 	if kind != sessionKind {
 		err = a.engine.RecordCredential(ctx, engine.Credential{
@@ -167,8 +173,18 @@ func (a *Access) deleteGrants(ctx context.Context, kind, district string, match 
 	return nil
 }
 
-// secretPattern matches a secret: the district, a dot and 256 random bits.
-var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.[A-Za-z0-9_-]{43}$`)
+// secretOf returns the district, a dot and 256 random bits. An invitation is typed from paper and lasts three
+// days, so it has 100 bits, in five groups of letters and digits that do not look alike.
+func secretOf(kind, district string, random [32]byte) string {
+	if kind != invitationKind {
+		return district + "." + base64.RawURLEncoding.EncodeToString(random[:])
+	}
+	typed := base32.NewEncoding("23456789abcdefghijkmnpqrstuvwxyz").EncodeToString(random[:])
+	return district + "." + strings.Join([]string{typed[:4], typed[4:8], typed[8:12], typed[12:16], typed[16:20]}, "-")
+}
+
+// secretPattern matches the results of secretOf.
+var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
 
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
 // missing, expired or of an earlier epoch, or its officer has been without a post since it was issued.

@@ -1,0 +1,128 @@
+package access
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The notes of the set-up: its links, and the claims of those who are finishing it. No district
+// exists yet, so they are kept under a name of their own.
+const (
+	setupKind     = "setup"
+	claimKind     = "setup-claim"
+	setupDistrict = "setup"
+)
+
+// A set-up must finish within setupTimeout. The claim of one that was killed lapses after claimLife.
+const (
+	setupTimeout = time.Minute
+	claimLife    = 2 * setupTimeout
+)
+
+// NewSetupLink returns the secret with which somebody can create the first district, on any node and
+// within three days. It returns "" if the store has a district.
+func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
+	if isEmpty, err := a.engine.IsEmpty(ctx); !isEmpty {
+		return "", err
+	}
+	secret = rand.Text()
+	g, err := a.saveGrant(ctx, setupKind, grant{district: setupDistrict, name: hash(secret)}, invitationLife)
+	if err != nil {
+		return "", err
+	}
+	return secret, a.deleteGrants(ctx, setupKind, setupDistrict, func(old *grant) bool { return !g.Created.Before(old.Expires) })
+}
+
+// AuthenticateSetup returns the operator's client for the holder of a set-up link, to read the catalogue and
+// try district files. It returns ErrUnauthenticated for an unknown or expired link, and once there is a district.
+func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Client, error) {
+	_, err := a.loadGrant(ctx, setupKind, setupDistrict, hash(link))
+	isEmpty := false
+	if err == nil {
+		isEmpty, err = a.engine.IsEmpty(ctx)
+	}
+	switch {
+	case isEmpty:
+		return a.engine.Operator(), nil
+	case err == nil || errors.Is(err, engine.ErrUnauthenticated):
+		return nil, &engine.Error{
+			Kind:    engine.ErrUnauthenticated,
+			Message: text("đường dẫn thiết lập này đã dùng hoặc đã hết hạn", "this set-up link has been used or has expired"),
+		}
+	}
+	return nil, err
+}
+
+// Setup is the creation of the first district.
+type Setup struct {
+	// Link is from [Access.NewSetupLink].
+	Link string
+	// Attempt is a random value of the caller's, at least 16 bytes long. Whoever repeats a set-up with the
+	// same one, as a double click does, gets the same invitation for as long as that is unused.
+	Attempt string
+	// File describes the district of Administrator, who is recorded as its author.
+	File          engine.File
+	Administrator engine.Identity
+}
+
+// SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for
+// the administrator. Of several calls at once, on any nodes, at most one succeeds; the others get
+// ErrConflict or ErrUnauthenticated. A faulty file is ErrInvalid, and leaves the link valid.
+func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err error) {
+	if len(s.Attempt) < 16 {
+		return "", &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu mã của lần thiết lập", "the set-up names no attempt")}
+	}
+	a.settingUp.Lock()
+	defer a.settingUp.Unlock()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout) // a district without an invitation is locked
+	defer cancel()
+	random := sha256.Sum256([]byte(s.Link + " " + s.Attempt))
+	invitation = secretOf(invitationKind, s.Administrator.District, random)
+	if _, err := a.authenticate(ctx, invitationKind, invitation); err == nil {
+		return invitation, nil
+	}
+	if _, err := a.AuthenticateSetup(ctx, s.Link); err != nil { // a stranger claims nothing
+		return "", err
+	}
+	release, err := a.claimSetup(ctx)
+	defer release()
+	if err != nil {
+		return "", err
+	}
+	operator, err := a.AuthenticateSetup(ctx, s.Link) // another node may just have finished
+	if err != nil {
+		return "", err
+	}
+	who := s.Administrator
+	if _, err := operator.Within(who.District).LoadDistrict(ctx, s.File, engine.LoadOptions{By: who.Officer}); err != nil {
+		return "", err
+	}
+	if _, _, err := a.issueWith(ctx, invitationKind, grant{district: who.District, Officer: who.Officer, By: who}, invitationLife, random); err != nil {
+		return "", err
+	}
+	_ = a.deleteGrants(ctx, setupKind, setupDistrict, func(*grant) bool { return true }) // they no longer work in any case
+	return invitation, nil
+}
+
+// claimSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
+// claim before it reads the others', so of two at least one sees the other and gives way.
+func (a *Access) claimSetup(ctx context.Context) (release func(), err error) {
+	own, err := a.saveGrant(ctx, claimKind, grant{district: setupDistrict, name: rand.Text()}, claimLife)
+	release = func() { _ = a.notes.PutNotes(ctx, setupDistrict, []store.Note{{Kind: claimKind, Name: own.name}}) } // or it lapses
+	if err != nil {
+		return release, err
+	}
+	all, err := a.listGrants(ctx, claimKind, setupDistrict)
+	if slices.ContainsFunc(all, func(g grant) bool { return g.name != own.name && own.Created.Before(g.Expires) }) {
+		err = &engine.Error{Kind: engine.ErrConflict, Message: text(
+			"việc thiết lập đang được hoàn tất ở nơi khác; chờ hai phút rồi thử lại", "the set-up is being finished elsewhere; wait two minutes, then try again")}
+	}
+	return release, err
+}
