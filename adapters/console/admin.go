@@ -177,7 +177,9 @@ func (a *administration) othersAdministered() (links []link, err error) {
 }
 
 func (a *administration) staffSection() adminSection {
-	s := adminSection{Title: a.say("Cán bộ", "Staff"), Actions: []link{a.link("Thêm cán bộ", "Add an officer", "/admin/officer")}}
+	s := adminSection{Title: a.say("Cán bộ", "Staff"), Actions: []link{
+		a.link("Thêm cán bộ", "Add an officer", "/admin/officer"), a.link("In phiếu mời", "Print invitations", "/admin/invitation"),
+	}}
 	for _, officer := range a.officers() {
 		id, row := officer.Value, adminRow{Title: officer.Title}
 		var details []string

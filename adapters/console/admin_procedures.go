@@ -3,7 +3,6 @@ package console
 import (
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/motcua/motcua/engine"
@@ -28,28 +27,39 @@ var shipped = sync.OnceValue(func() map[string]*procedure.Definition {
 func (c *change) chooseProcedures() error {
 	c.title = c.say("Thủ tục đang áp dụng", "Procedures in force")
 	c.lead = c.say("Bỏ một thủ tục thì không tiếp nhận hồ sơ mới nữa; hồ sơ đang giải quyết vẫn đi tiếp.", "A procedure without a tick takes no new cases. Its open cases go on.")
-	choices, usual, err := c.offeredProcedures()
+	ticked, added, err := c.tickProcedures()
 	if err != nil {
 		return err
+	}
+	c.fillRoles(added, func(neededRole) string { return "" })
+	c.all = append(c.all[1:], ticked) // the questions come before the long list
+	c.askDate()
+	return nil
+}
+
+// tickProcedures asks which procedures to run. It returns the new ones, with those that they open.
+func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition, err error) {
+	choices, usual, err := c.offeredProcedures()
+	if err != nil {
+		return nil, nil, err
 	}
 	var running []string
 	for _, p := range c.file.Procedures {
 		running = append(running, p.Name)
 	}
-	ticked := c.tick("procedures", c.say("Thủ tục", "Procedures"), running, choices)
+	ticked = c.tick("procedures", c.say("Thủ tục", "Procedures"), running, choices)
 	for _, name := range running {
 		if !ticked.Has(name) {
 			c.switchProcedure(name, false)
 		}
 	}
-	var added []*procedure.Definition
 	for i := 0; i < len(ticked.Values); i++ { // it grows by the procedures that these open
 		if slices.Contains(running, ticked.Values[i]) {
 			continue
 		}
 		d, err := c.definitionOf(ticked.Values[i], usual[ticked.Values[i]])
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
 		added = append(added, d)
 		c.switchProcedure(d.Name, true)
@@ -61,10 +71,7 @@ func (c *change) chooseProcedures() error {
 			}
 		}
 	}
-	c.fillRoles(added)
-	c.all = append(c.all[1:], ticked) // the questions come before the long list
-	c.askDate()
-	return nil
+	return ticked, added, nil
 }
 
 // switchProcedure adds a procedure to the file or drops it. One that was ever adopted is adopted or withdrawn instead.
@@ -123,69 +130,4 @@ func (c *change) definitionOf(name string, version int) (*procedure.Definition, 
 		return d, nil
 	}
 	return p.Definition, err
-}
-
-func (c *change) boundTo(role string) []string {
-	if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == role }); i >= 0 {
-		return c.file.Roles[i].Units
-	}
-	return nil
-}
-
-func isElsewhere(unit string) bool { return strings.Contains(unit, ":") }
-
-// neededRole is a role of some procedures. One that only receives child cases needs a unit, and no officer.
-type neededRole struct {
-	procedure.Named
-	procedures  []string // their titles
-	needsPerson bool
-}
-
-func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) {
-	for _, d := range list {
-		for _, role := range d.Roles {
-			i := slices.IndexFunc(roles, func(r neededRole) bool { return r.Name == role.Name })
-			if i < 0 {
-				i, roles = len(roles), append(roles, neededRole{Named: role})
-			}
-			owns := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool { return s.Owner == role.Name })
-			receives := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
-				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
-			})
-			roles[i].procedures, roles[i].needsPerson = append(roles[i].procedures, d.Title.In(c.lang)), roles[i].needsPerson || owns || !receives
-		}
-	}
-	return roles
-}
-
-// fillRoles asks who has each role of some procedures that nobody has yet.
-func (c *change) fillRoles(list []*procedure.Definition) {
-	var posts []view.Choice
-	for _, u := range c.file.Units {
-		for _, o := range u.Officers {
-			posts = append(posts, view.Choice{Value: u.ID + " " + o.ID, Title: c.district.OfficerName(o.ID) + ", " + u.Title.In(c.lang)})
-		}
-	}
-	for _, role := range c.neededRoles(list) {
-		bound := c.boundTo(role.Name)
-		isStaffed := slices.ContainsFunc(bound, func(id string) bool {
-			return c.file.Unit(id) != nil && len(c.file.Unit(id).OfficersInRole(role.Name)) > 0
-		})
-		if isStaffed || bound != nil && !role.needsPerson {
-			continue
-		}
-		label, choices := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang)), c.units("")
-		if role.needsPerson {
-			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), sortedChoices(posts)
-		}
-		answer := c.choose("role."+role.Name, label, "", "", choices).hint(c.someOf(role.procedures)).required().Value()
-		if unit, officer, isPerson := strings.Cut(answer, " "); isPerson {
-			officers := c.file.Unit(unit).Officers
-			has := officers[slices.IndexFunc(officers, func(o organisation.Officer) bool { return o.ID == officer })].Roles
-			c.file.SetPost(unit, officer, append(slices.DeleteFunc(slices.Clone(has), func(r string) bool { return r == role.Name }), role.Name))
-			c.file.Bind(role.Name, unit)
-		} else if unit != "" {
-			c.file.Bind(role.Name, unit)
-		}
-	}
 }

@@ -119,10 +119,16 @@ func (c *change) someOf(titles []string) string {
 	return c.say("%s và %d thủ tục khác", "%s and %d more", shortest, len(titles)-1)
 }
 
+// reservedIDs cannot be those of officers.
+var reservedIDs = []string{engine.Applicant, engine.Program, casefile.Parent}
+
 // usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
 // newcomer with the id of a leaver would get their history.
 func (c *change) usedIDs() (func(string) bool, error) {
-	used := map[string]bool{engine.Applicant: true, engine.Program: true, casefile.Parent: true}
+	used := map[string]bool{}
+	for _, id := range reservedIDs {
+		used[id] = true
+	}
 	for _, p := range c.file.People() {
 		used[p.Login] = true
 	}

@@ -138,6 +138,11 @@ func (req *request) newLayout(title, tab string) layout {
 	return l
 }
 
+// newPublicLayout returns the layout of a page that needs no sign-in.
+func (req *request) newPublicLayout(title string) layout {
+	return layout{Title: title, OtherLanguageURL: req.otherLanguageURL(req.r.URL.Query())}
+}
+
 // epochNoticeLife is how long every page names the lost hours. The audit page always does.
 const epochNoticeLife = 7 * 24 * time.Hour
 

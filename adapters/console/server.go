@@ -24,6 +24,9 @@ type Config struct {
 	// PublicURL is the server's address, used for the QR code on a receipt. If it is empty,
 	// the address is taken from the request.
 	PublicURL string
+	// Root, if set, is the certificate (DER) that browsers must trust to reach PublicURL. The page
+	// /trust then offers it, and invitation slips name it.
+	Root []byte
 	// Systems maps the names of official systems to their URLs, for links from watched
 	// dossiers.
 	Systems map[string]string
@@ -61,42 +64,46 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	c.Log = web.Logger(c.Log)
 	s, mux := &server{Config: c, engine: eng, held: newHeldForms()}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
-	mux.HandleFunc("GET /lookup", s.serveLookup)                               // lookup.go; needs no sign-in
-	mux.Handle("GET /{$}", s.handle((*request).showDesk))                      // desk.go
-	mux.Handle("POST /many", s.handle((*request).postBulk))                    // desk_bulk.go
-	mux.Handle("GET /reassign", s.handle((*request).reassign))                 // reassign.go
-	mux.Handle("POST /reassign", s.handle((*request).reassign))                // reassign.go
-	mux.Handle("GET /reception", s.handle((*request).showReception))           // reception.go
-	mux.Handle("POST /reception", s.handle((*request).postReception))          // reception.go
-	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))         // resume.go
-	mux.Handle("GET /find", s.handle((*request).search))                       // case_list.go
-	mux.Handle("GET /cases", s.handle((*request).showCaseList))                // case_list.go
-	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))             // case.go, case_replay.go
-	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))         // case_command.go
-	mux.Handle("GET /cases/{case}/correct", s.handle((*request).showCorrect))  // case_correct.go
-	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect)) // case_correct.go
-	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))      // slip.go
-	mux.Handle("GET /register", s.handle((*request).showRegister))             // slip.go
-	mux.Handle("GET /reading", s.handle((*request).showLegend))                // legend.go
-	mux.Handle("GET /city", s.handle((*request).showCity))                     // city.go
-	mux.Handle("GET /audit", s.handle((*request).showAudit))                   // audit.go
-	mux.Handle("GET /audit/cases", s.handle((*request).showInspection))        // audit_cases.go
-	mux.Handle("GET /audit/sample", s.handle((*request).showSample))           // audit_cases.go
-	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))          // audit.go
-	mux.Handle("GET /clock", s.handle((*request).showClock))                   // clock.go
-	mux.Handle("POST /clock", s.handle((*request).confirmClock))               // clock.go
-	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))          // procedure.go
-	mux.Handle("GET /coverage", s.handle((*request).showCoverage))             // coverage.go
-	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption))   // coverage.go
-	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))   // procedure.go
-	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))         // procedure_adopt.go
-	mux.Handle("/editor", s.handle((*request).showEditor))                     // editor.go
-	mux.Handle("POST /editor/check", s.handle((*request).checkFile))           // editor.go
-	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))       // editor.go
-	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))         // editor.go
-	mux.Handle("/editor/annex", s.handle((*request).showAnnex))                // editor_annex.go
-	mux.Handle("/editor/walk", s.handle((*request).runTrial))                  // editor_trial.go
-	if c.Demo {                                                                // demo_scenario.go
+	mux.HandleFunc("GET /lookup", s.serveLookup)                                     // lookup.go; needs no sign-in
+	mux.HandleFunc("/setup", s.handlePublic((*request).setUp))                       // setup.go
+	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
+	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go
+	mux.HandleFunc("GET /trust/motcua.crt", s.handlePublic((*request).downloadRoot)) // trust.go
+	mux.Handle("GET /{$}", s.handle((*request).showDesk))                            // desk.go
+	mux.Handle("POST /many", s.handle((*request).postBulk))                          // desk_bulk.go
+	mux.Handle("GET /reassign", s.handle((*request).reassign))                       // reassign.go
+	mux.Handle("POST /reassign", s.handle((*request).reassign))                      // reassign.go
+	mux.Handle("GET /reception", s.handle((*request).showReception))                 // reception.go
+	mux.Handle("POST /reception", s.handle((*request).postReception))                // reception.go
+	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))               // resume.go
+	mux.Handle("GET /find", s.handle((*request).search))                             // case_list.go
+	mux.Handle("GET /cases", s.handle((*request).showCaseList))                      // case_list.go
+	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))                   // case.go, case_replay.go
+	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))               // case_command.go
+	mux.Handle("GET /cases/{case}/correct", s.handle((*request).showCorrect))        // case_correct.go
+	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect))       // case_correct.go
+	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))            // slip.go
+	mux.Handle("GET /register", s.handle((*request).showRegister))                   // slip.go
+	mux.Handle("GET /reading", s.handle((*request).showLegend))                      // legend.go
+	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
+	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go
+	mux.Handle("GET /audit/cases", s.handle((*request).showInspection))              // audit_cases.go
+	mux.Handle("GET /audit/sample", s.handle((*request).showSample))                 // audit_cases.go
+	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))                // audit.go
+	mux.Handle("GET /clock", s.handle((*request).showClock))                         // clock.go
+	mux.Handle("POST /clock", s.handle((*request).confirmClock))                     // clock.go
+	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))                // procedure.go
+	mux.Handle("GET /coverage", s.handle((*request).showCoverage))                   // coverage.go
+	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption))         // coverage.go
+	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))         // procedure.go
+	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))               // procedure_adopt.go
+	mux.Handle("/editor", s.handle((*request).showEditor))                           // editor.go
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))                 // editor.go
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))             // editor.go
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))               // editor.go
+	mux.Handle("/editor/annex", s.handle((*request).showAnnex))                      // editor_annex.go
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))                        // editor_trial.go
+	if c.Demo {                                                                      // demo_scenario.go
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
 		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
 	}
@@ -129,6 +136,22 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	}
 }
 
+// handlePublic adapts the handler of a page that needs no sign-in.
+func (s *server) handlePublic(handler func(*request) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if switchLanguage(w, r) {
+			return
+		}
+		req := s.newRequest(w, r)
+		if err := handler(req); err != nil {
+			status, message := req.describeError(err)
+			if err := req.render(status, "publicError", errorPage{req.newPublicLayout(req.say("Không xem được", "Cannot show this page")), message}); err != nil {
+				http.Error(w, message, status)
+			}
+		}
+	}
+}
+
 var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: text("không có trang này", "there is no such page")}
 
 // badRequest returns the error for input that cannot be used. The cause may be nil.
@@ -145,10 +168,10 @@ type errorPage struct {
 	Message string
 }
 
-// renderError renders the error page. Details of server errors are logged, not shown.
-func (req *request) renderError(err error) {
-	_, status := web.Classify(err)
-	message := req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
+// describeError returns the status and the text of an error page. Details of server errors are logged, not shown.
+func (req *request) describeError(err error) (status int, message string) {
+	_, status = web.Classify(err)
+	message = req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
 	if status < http.StatusInternalServerError || web.IsHold(err) {
 		message = req.explain(err)
 	} else {
@@ -157,6 +180,12 @@ func (req *request) renderError(err error) {
 			message += req.say(" Mã để báo người quản trị: %s.", " Reference for the administrator: %s.", id)
 		}
 	}
+	return status, message
+}
+
+// renderError renders the error page.
+func (req *request) renderError(err error) {
+	status, message := req.describeError(err)
 	page := errorPage{req.newLayout(req.say("Không xem được", "Cannot show this page"), ""), message}
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, message, status)

@@ -10,11 +10,13 @@
 package browsertest
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -65,9 +67,36 @@ const patience = time.Minute
 // Start starts a browser, which ends with the test. It skips the test if there is no Chromium.
 func Start(t testing.TB) *Browser {
 	t.Helper()
+	return start(t)
+}
+
+// StartTrusting is [Start] on a machine where somebody has installed a root certificate (DER). It skips the
+// test if there is no certutil of NSS.
+func StartTrusting(t testing.TB, root []byte) *Browser {
+	t.Helper()
+	if _, err := exec.LookPath("certutil"); err != nil || runtime.GOOS != "linux" {
+		t.Skip("SKIPPED: no certutil here, so no certificate can be installed in a browser")
+	}
+	home := t.TempDir()
+	database := filepath.Join(home, ".pki", "nssdb")
+	if err := os.MkdirAll(database, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, args := range [][]string{{"-N", "--empty-password"}, {"-A", "-n", "root", "-t", "C,,"}} {
+		c := exec.Command("certutil", append(args, "-d", "sql:"+database)...)
+		c.Stdin = bytes.NewReader(root)
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Fatalf("certutil: %v: %s", err, out)
+		}
+	}
+	return start(t, chromedp.Env("HOME="+home))
+}
+
+func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
+	t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(Chromium(t)), chromedp.NoSandbox, chromedp.DisableGPU,
 		chromedp.Flag("accept-lang", "vi"), chromedp.WSURLReadTimeout(patience))
-	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
+	ctx, stop := chromedp.NewExecAllocator(context.Background(), append(options, more...)...)
 	t.Cleanup(stop)
 	ctx, closeTab := chromedp.NewContext(ctx)
 	t.Cleanup(closeTab)

@@ -122,6 +122,7 @@ var libraryUsers = map[string][]string{
 	"github.com/pressly/goose/v3":  {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
 	"github.com/minio/minio-go/v7": {"adapters/paperbucket"},
 	"github.com/spf13/cobra":       {"cmd"},
+	"github.com/yuin/goldmark":     {"adapters/console/guide.go"},
 	"github.com/chromedp":          {"adapters/console/browsertest"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},

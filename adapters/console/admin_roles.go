@@ -1,0 +1,138 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func (c *change) boundTo(role string) []string {
+	if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == role }); i >= 0 {
+		return c.file.Roles[i].Units
+	}
+	return nil
+}
+
+func isElsewhere(unit string) bool { return strings.Contains(unit, ":") }
+
+// neededRole is a role of some procedures. One that only receives child cases needs a unit, and no officer.
+type neededRole struct {
+	procedure.Named
+	procedures  []string // their titles
+	needsPerson bool
+}
+
+func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) {
+	for _, d := range list {
+		for _, role := range d.Roles {
+			i := slices.IndexFunc(roles, func(r neededRole) bool { return r.Name == role.Name })
+			if i < 0 {
+				i, roles = len(roles), append(roles, neededRole{Named: role})
+			}
+			owns := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool { return s.Owner == role.Name })
+			receives := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
+				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
+			})
+			roles[i].procedures, roles[i].needsPerson = append(roles[i].procedures, d.Title.In(c.lang)), roles[i].needsPerson || owns || !receives
+		}
+	}
+	return roles
+}
+
+// outsideUnit stands for the bodies that do not work in this database, such as other communes or the police. It is
+// part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers.
+const outsideUnit = "outside"
+
+var outsideTitle = text("Cơ quan bên ngoài", "Outside bodies")
+
+// fillRoles asks who has each role of some procedures that nobody has yet. An answer is a unit, for all its
+// officers; a unit and an officer, with a space between; or outsideUnit. suggest returns the one to offer, or "".
+func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
+	outside := view.Choice{Value: outsideUnit, Title: outsideTitle.In(c.lang)}
+	units, posts := c.units(outsideUnit), c.posts()
+	var wholeUnits []view.Choice
+	for _, u := range units {
+		if n := len(c.file.Unit(u.Value).Officers); n > 1 {
+			wholeUnits = append(wholeUnits, view.Choice{Value: u.Value, Title: c.say("%s: cả %d người", "%s: all %d", u.Title, n)})
+		}
+	}
+	var ofOutside []neededRole
+	for _, role := range c.neededRoles(list) {
+		bound := c.boundTo(role.Name)
+		isStaffed := slices.ContainsFunc(bound, func(id string) bool {
+			return c.file.Unit(id) != nil && len(c.file.Unit(id).OfficersInRole(role.Name)) > 0
+		})
+		if isStaffed || bound != nil && !role.needsPerson {
+			continue
+		}
+		label, choices := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang)), units
+		if role.needsPerson {
+			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), slices.Concat(wholeUnits, posts)
+		}
+		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside)).hint(c.someOf(role.procedures))
+		if answer := in.required().Value(); answer == outsideUnit {
+			ofOutside = append(ofOutside, role)
+		} else if answer != "" {
+			c.giveRole(role, answer)
+		}
+	}
+	c.fillOutside(ofOutside, posts, suggest)
+}
+
+// posts returns each officer with their unit. Namesakes are told apart by their logins.
+func (c *change) posts() (posts []view.Choice) {
+	people, alike := c.file.People(), map[string]int{}
+	for _, p := range people {
+		alike[p.Name]++
+	}
+	for _, u := range c.file.Units {
+		for _, o := range u.Officers {
+			p := people[o.ID]
+			name := cmp.Or(p.Name, o.ID)
+			if alike[name] > 1 {
+				name += " (" + cmp.Or(p.Login, o.ID) + ")"
+			}
+			if u.ID != outsideUnit {
+				posts = append(posts, view.Choice{Value: u.ID + " " + o.ID, Title: name + ", " + u.Title.In(c.lang)})
+			}
+		}
+	}
+	return sortedChoices(posts)
+}
+
+// giveRole records an answer of fillRoles.
+func (c *change) giveRole(role neededRole, answer string) {
+	unit, officer, isPerson := strings.Cut(answer, " ")
+	for _, o := range c.file.Unit(unit).Officers {
+		if role.needsPerson && (!isPerson || o.ID == officer) && !slices.Contains(o.Roles, role.Name) {
+			c.file.SetPost(unit, o.ID, append(slices.Clone(o.Roles), role.Name))
+		}
+	}
+	c.file.Bind(role.Name, unit)
+}
+
+// fillOutside gives roles to the outside unit. If that has nobody yet, it asks who enters its answers.
+func (c *change) fillOutside(roles []neededRole, posts []view.Choice, suggest func(neededRole) string) {
+	if roles == nil {
+		return
+	}
+	if c.file.Unit(outsideUnit) == nil {
+		c.file.Units = append(c.file.Units, organisation.Unit{ID: outsideUnit, Title: outsideTitle})
+	}
+	if len(c.file.Unit(outsideUnit).Officers) == 0 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
+		in := c.choose("role."+outsideUnit, c.say("Ai ghi lại trả lời của cơ quan bên ngoài?", "Who enters the answers of outside bodies?"),
+			suggest(neededRole{Named: procedure.Named{Name: outsideUnit}}), "", posts)
+		in.hint(c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.",
+			"They answer by letter. The wait is charged to none of your offices.")).required()
+		if _, officer, ok := strings.Cut(in.Value(), " "); ok {
+			c.file.SetPost(outsideUnit, officer, nil)
+		}
+	}
+	for _, role := range roles {
+		c.giveRole(role, outsideUnit)
+	}
+}

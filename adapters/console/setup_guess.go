@@ -1,0 +1,83 @@
+package console
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// usualHolders says who usually has the roles of the shipped procedures. Each pattern is tried on the folded
+// posts of the staff, then on their units. A role that ends in _head goes to the head of the unit of its stem.
+var usualHolders = map[string][]string{
+	"one_stop":      {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
+	"reception":     {"tiepcongdan", "vanphong|office"},
+	"clerk":         {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
+	"office":        {"vanphong|office"},
+	"civil_status":  {"hotich|tuphap|civil|justice", "vanphong|office"},
+	"economy":       {"kinhte|econom"},
+	"appraiser":     {"xaydung|dothi|construction", "kinhte|econom"},
+	"land":          {"diachinh|datdai|land", "kinhte|econom"},
+	"social":        {"vanhoa|xahoi|vhxh|social"},
+	"council":       {"vanhoa|xahoi|vhxh|social"},
+	"inspector":     {"thanhtra|inspect", "vanphong|office"},
+	"signer":        {leaders},
+	"assigner":      {leaders},
+	"dialogue_host": {leaders},
+	"decider":       {chairPost.String()},
+	"police":        {"congan|police"},
+}
+
+const leaders = "chutich|chair|^lanhdao|^leader"
+
+// outsideRoles are usually those of other bodies.
+var outsideRoles = []string{"elsewhere", "verifier", "consulted", "fire_police", "infrastructure", "police", "insurer", "land_registry"}
+
+// suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
+func (s *setup) suggest(role neededRole) string {
+	if role.Name == outsideUnit {
+		for _, name := range []string{"clerk", "one_stop"} {
+			if found := s.usuallyHolding(name); found != nil {
+				return found[0].post()
+			}
+		}
+		return ""
+	}
+	stem, isHead := strings.CutSuffix(role.Name, "_head")
+	found := s.usuallyHolding(stem)
+	switch {
+	case found == nil && slices.Contains(outsideRoles, stem):
+		return outsideUnit
+	case found == nil:
+		return ""
+	}
+	unit := s.file.Unit(found[0].unit)
+	switch {
+	case isHead && unit.ListsOfficer(unit.Head):
+		return unit.ID + " " + unit.Head
+	case isHead:
+		return ""
+	case !role.needsPerson || len(found) > 1 && found[1].unit == unit.ID:
+		return unit.ID
+	}
+	return found[0].post()
+}
+
+// usuallyHolding returns the staff that match the first of a role's patterns that anybody matches.
+func (s *setup) usuallyHolding(role string) (found []staffMember) {
+	for _, pattern := range usualHolders[role] {
+		matches := regexp.MustCompile(pattern).MatchString
+		for _, field := range []func(staffMember) string{func(m staffMember) string { return m.Post }, func(m staffMember) string { return m.Unit }} {
+			for _, m := range s.staff {
+				if matches(i18n.Fold(field(m))) {
+					found = append(found, m)
+				}
+			}
+			if found != nil {
+				return found
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,133 @@
+package console_test
+
+import (
+	"html"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures"
+)
+
+const wardStaff = `Nguyễn Đức Anh	Lãnh đạo UBND	Chủ tịch
+Vũ Thị Bích	Lãnh đạo UBND	Phó Chủ tịch
+Lê Thu Hà	Trung tâm Phục vụ hành chính công	Giám đốc
+Lê Thu Hà	Trung tâm Phục vụ hành chính công	Chuyên viên
+Trần Văn Khoa	Văn phòng HĐND và UBND	Chánh Văn phòng
+Mai Thị Lan	Văn phòng HĐND và UBND	Văn thư
+Hồ Minh Tâm	Văn phòng HĐND và UBND	Tư pháp - hộ tịch
+Phạm Quốc Huy	Phòng Kinh tế, Hạ tầng và Đô thị	Trưởng phòng
+Đỗ Thị My	Phòng Kinh tế, Hạ tầng và Đô thị	Chuyên viên
+Bùi Văn Sơn	Phòng Văn hóa - Xã hội	Trưởng phòng
+Lý Thị Thu	Phòng Văn hóa - Xã hội	Chuyên viên`
+
+// newSetup returns a console over an empty database, and the address of its set-up.
+func newSetup(t *testing.T) (act *fixture, address string) {
+	act = newFixtureOf(t, procedures.Load)
+	people, err := access.New(act.Engine, access.Config{})
+	act.check(err)
+	link, err := people.NewSetupLink(t.Context())
+	act.check(err)
+	return act, "/setup?link=" + link
+}
+
+var (
+	keptInput      = regexp.MustCompile(`<input (?:type="(?:hidden|checkbox)" )?name="([^"]+)"[^>]*? value="([^"]*)"( checked)?`)
+	selectedOption = regexp.MustCompile(`<select name="([^"]+)"[^>]*>(?:<option value="[^"]*">[^<]*</option>)*<option value="([^"]*)" selected`)
+)
+
+// filledIn returns what a browser would send of a page, with more.
+func filledIn(page response, more url.Values) url.Values {
+	form := url.Values{}
+	for _, in := range slices.Concat(keptInput.FindAllStringSubmatch(page.Body.String(), -1), selectedOption.FindAllStringSubmatch(page.Body.String(), -1)) {
+		if (!strings.Contains(in[0], "checkbox") || in[3] != "") && !more.Has(in[1]) {
+			form.Add(in[1], html.UnescapeString(in[2]))
+		}
+	}
+	for name, values := range more {
+		form[name] = values
+	}
+	return form
+}
+
+// A usual ward runs every shipped procedure, and has to fill in only the roles that could be anybody's.
+func TestAWardIsSetUp(t *testing.T) {
+	act, address := newSetup(t)
+	finish := url.Values{"finish": {"1"}}
+	page := act.post("", address, filledIn(act.get("", address), finish))
+	act.expect(page, http.StatusUnprocessableEntity, "Hãy điền vào đây")
+	page = act.post("", address, filledIn(page, url.Values{"ward": {"Phường An Hòa"}, "pasted": {wardStaff + "\nAi Đó\tNơi khác"}}))
+	act.expect(page, http.StatusOK, "trùng tên", "Lê Thu Hà (halt2)")
+	page = act.post("", address, filledIn(page, url.Values{"pasted": {wardStaff}, "remove": {"11"}}))
+	if n := len(filledIn(page, nil)["staff"]); n != 11 {
+		t.Errorf("%d people after pasting again", n)
+	}
+	page = act.post("", address, filledIn(page, url.Values{
+		"procedures": procedures.Names(), "administrator": {"van-phong-hdnd-va-ubnd khoatv"}, "finish": {"1"},
+		"role.lead": {"phong-van-hoa-xa-hoi"}, "role.supporter": {"van-phong-hdnd-va-ubnd"},
+	}))
+	act.expect(page, http.StatusUnprocessableEntity, "hãy xem lại danh sách và ai làm việc gì")
+	form := filledIn(page, finish)
+	done := act.post("", address, form)
+	act.expect(done, http.StatusSeeOther)
+	if to := done.Header().Get("Location"); !strings.HasPrefix(to, "/password?invitation=phuong-an-hoa.") || act.post("", address, form).Header().Get("Location") != to {
+		t.Errorf("the set-up leads to %q, or a double click elsewhere", to)
+	}
+	form.Set("attempt", "that of another tab")
+	act.expect(act.post("", address, form), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
+	act.expect(act.get("", address), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
+
+	exported, err := act.in("phuong-an-hoa").DistrictFile(t.Context())
+	act.check(err)
+	f := source.District("", []byte(exported.File)).File
+	outside := f.Unit("outside")
+	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(outside.OfficersInRole("verifier"), []string{"lanmt"}) ||
+		f.Unit("committee").Head != "anhnd" || !slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
+		t.Errorf("the ward is\n%s", exported.File)
+	}
+	act.expectOutsideAnswers()
+	const administrator = "phuong-an-hoa:khoatv"
+	act.expect(act.post("phuong-an-hoa:mydt", "/admin/invitation", nil), http.StatusForbidden)
+	if slips := act.post(administrator, "/admin/invitation", nil); strings.Count(slips.Body.String(), "/password?invitation=") != 10 {
+		t.Errorf("not everybody else has a slip:\n%s", slips.text)
+	}
+}
+
+func TestTheSetupNeedsItsLink(t *testing.T) {
+	act, address := newSetup(t)
+	for _, wrong := range []string{"/setup", "/setup?link=", address + "A"} {
+		act.expect(act.get("", wrong), http.StatusUnauthorized)
+		act.expect(act.post("", wrong, url.Values{"ward": {"Xã A"}, "finish": {"1"}}), http.StatusUnauthorized)
+	}
+	act.expect(act.get("", address), http.StatusOK, "Bốn bước")
+}
+
+// expectOutsideAnswers asks another commune, and has the clerk enter its answer.
+func (act *fixture) expectOutsideAnswers() {
+	ctx, as := act.t.Context(), func(officer string) *engine.Client {
+		return act.As(engine.Identity{District: "phuong-an-hoa", Officer: officer})
+	}
+	_, err := as("halt").OpenCase(ctx, engine.Opening{Procedure: "marriage-registration", Key: "wedding", Command: engine.Command{
+		Values: map[string]string{"first_name": "A", "second_name": "B"}, Documents: map[string]string{"declaration": engine.OnPaper},
+	}})
+	act.check(err)
+	_, err = as("halt").Do(ctx, "wedding", engine.Command{Event: "accept"})
+	act.check(err)
+	_, err = as("tamhm").Do(ctx, "wedding", engine.Command{
+		Event: "verify", Values: map[string]string{"reason": "Từng ở nơi khác", "promised": "2026-11-23"}, Documents: map[string]string{"inquiry": engine.OnPaper},
+	})
+	act.check(err)
+	act.check(act.Settle(ctx))
+	asked, err := as("lanmt").Cases(ctx, engine.Query{Procedure: "verification-request"})
+	if act.check(err); len(asked.Cases) != 1 || asked.Cases[0].Holder.Unit != "outside" {
+		act.t.Fatalf("the question is %+v", asked.Cases)
+	}
+	_, err = as("lanmt").Do(ctx, asked.Cases[0].Number, engine.Command{Event: "confirm", Documents: map[string]string{"reply": engine.OnPaper}})
+	act.check(err)
+}
