@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 
 	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
@@ -24,14 +26,16 @@ func init() {
 }
 
 // runWithoutVerb handles a start without a verb. Lists and folders that were dropped on the program's icon open as a
-// page in the browser. A double click prompts for them, and in a terminal the program prints its help.
+// page in the browser. A double click serves the ward, and in a terminal the program prints its help.
 func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
 	// Finder starts a program by its absolute path, which people rarely type.
 	clicked := mousetrap.StartedByExplorer() || runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
 	switch {
 	case len(names) == 0 && !clicked:
 		return c.Help()
-	case len(names) > 0:
+	case len(names) == 0:
+		return a.serveOnClick(c.Context())
+	default:
 		err := a.showInBrowser(names)
 		if err == nil || !clicked {
 			return err
@@ -39,6 +43,22 @@ func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
 		a.PrintError(err) // and prompt, because the window closes when the program exits
 	}
 	return a.promptForFiles()
+}
+
+// serveOnClick is `motcua serve` for somebody who has no shell. The window also takes dragged lists, and stays open after an error.
+func (a *app) serveOnClick(ctx context.Context) error {
+	prompted := make(chan error, 1)
+	prompt := sync.OnceFunc(func() { go func() { prompted <- a.promptForFiles() }() })
+	s := &serve{app: a, onClickedStart: prompt}
+	c := s.command()
+	c.SetContext(ctx)
+	if err := s.run(c, nil); err != nil {
+		a.PrintError(err)
+		fmt.Fprintln(a.Err, a.Say("Nếu motcua đang chạy ở cửa sổ khác, hãy mở", "If motcua is running in another window, open"), "http://"+s.Listen)
+		prompt()
+		return <-prompted
+	}
+	return nil
 }
 
 // promptForFiles asks for lists until the input ends. Every terminal types the name of a file that is dragged into its

@@ -22,7 +22,7 @@ var program = cli.Program{
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}
 		root.Args, root.RunE = existingPaths, a.runWithoutVerb
-		root.Example = "  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
+		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
 		root.AddCommand(
 			auditCmd(a), backupCmd(a), restoreCmd(a), calendarCmd(a), caseCmd(a), catalogueCmd(a), clockCmd(a), epochCmd(a), demoCmd(a), districtCmd(a), logCmd(a),
 			migrateCmd(a), passwordCmd(a), procedureCmd(a), productsCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a), webhookCmd(a),

@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -19,25 +20,36 @@ type serve struct {
 	server.Settings
 	config      string
 	adoptPapers bool
+	// onClickedStart is set if the program was started by a double click, and is called once it serves.
+	onClickedStart func()
 }
 
-func serveCmd(a *app) *cobra.Command {
-	s := &serve{app: a, Settings: server.Settings{Listen: "127.0.0.1:8080"}}
+func serveCmd(a *app) *cobra.Command { return (&serve{app: a}).command() }
+
+func (s *serve) command() *cobra.Command {
+	a := s.app
+	s.Listen = "127.0.0.1:8080"
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: web pages, HTTP API and deadlines"),
 		Long: a.Say(`Chạy máy chủ trên cơ sở dữ liệu của --db: tính thời hạn, nhận lệnh qua API ở /api/v1. Dừng bằng Ctrl-C: việc đang làm được trả lời xong.
 Mỗi cờ cũng đọc được từ biến môi trường (MOTCUA_LISTEN cho --listen) hoặc từ tệp --config với cùng tên (listen: 0.0.0.0:8443).
-Người ở máy khác vào được thì cần HTTPS: --certificate và --key, hoặc một máy chủ đứng trước; khi đó --public-url là địa chỉ người ta gõ.`,
+Cơ sở dữ liệu còn trống thì in ra một đường dẫn thiết lập, dùng một lần.
+Máy khác vào bằng HTTPS. Không có --listen và --public-url thì máy trong mạng cơ quan vào được ở cổng 8443, với chứng thư tự cấp; --https off để tắt.
+Có tên miền thì dùng --acme; có chứng thư sẵn thì --certificate và --key; hoặc đặt một máy chủ đứng trước. Khi đó --public-url là địa chỉ người ta gõ.`,
 			`Serve the database of --db: the web pages, the API at /api/v1, and the timers that fire deadlines.
 Press Ctrl-C to stop; requests in progress are completed first.
 
 Each flag can also be set in the environment (MOTCUA_LISTEN for --listen), or under its own name in
 the --config file (listen: 0.0.0.0:8443).
 
-Access from other machines needs HTTPS. Use --certificate and --key, or a reverse proxy, and set
+On an empty database it prints a link to the set-up, which works once.
+
+Other machines use HTTPS. Without --listen and --public-url, those of a private network are served on
+port 8443, with a certificate that motcua makes; --https off prevents that. If the server has a public
+name, use --acme. You can also use --certificate and --key, or a reverse proxy. In these cases, set
 --public-url to the URL that users open.`),
-		Example: "  motcua serve --demo\n  motcua serve --db ward.db\n  motcua serve --config /etc/motcua.yaml",
+		Example: "  motcua serve\n  motcua serve --demo\n  motcua serve --public-url https://motcua.ward.example --acme letsencrypt\n  motcua serve --config /etc/motcua.yaml",
 		Args:    cobra.NoArgs,
 		RunE:    s.run,
 	}
@@ -47,6 +59,12 @@ Access from other machines needs HTTPS. Use --certificate and --key, or a revers
 		"Serve /healthz, /readyz and /metrics on this address, without sign-in")
 	f.Add(&s.PublicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example hoặc https://tinh.example/motcua",
 		"Set the URL that users open, such as https://motcua.ward.example or https://province.example/motcua")
+	f.Add(&s.HTTPS, "--https HOST:PORT", "phục vụ thêm máy khác ở địa chỉ này, như :8443, với chứng thư tự cấp hoặc của --acme; off để tắt",
+		"Also serve other machines on this address, such as :8443, with a certificate that motcua makes or gets by --acme; or off")
+	f.Add(&s.ACME, "--acme letsencrypt|URL", "xin chứng thư cho --public-url ở nơi cấp này, và đồng ý điều khoản của họ; họ phải gọi được cổng 443",
+		"Get the certificate of --public-url from this ACME authority, and accept its terms; it must reach port 443")
+	f.Add(&s.Certificates, "--certificates FOLDER", "thư mục giữ chứng thư của --https; mặc định là motcua-certificates cạnh cơ sở dữ liệu",
+		"Keep the certificates of --https in this folder (default: motcua-certificates next to the database)")
 	f.Add(&s.Certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "Serve HTTPS with this PEM certificate")
 	f.Add(&s.Key, "--key FILE", "tệp khóa PEM của chứng thư", "Read the certificate's private key from this PEM file")
 	f.Add(&s.TrustedProxies, "--trusted-proxy ADDRESS,...", "địa chỉ hoặc dải (10.0.0.0/24) của máy chủ đứng trước, được tin X-Forwarded-For; mặc định là máy này",
@@ -104,8 +122,20 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 		defer manage.Close()
 		started["manage_listen"] = manage.Addr().String()
 	}
-	s.PrintSettings(s.Err, settings)
-	log := slog.New(slog.NewJSONHandler(s.Err, nil))
+	level := slog.LevelError // a clerk reads the window
+	if s.onClickedStart == nil {
+		level = slog.LevelInfo
+		s.PrintSettings(s.Err, settings)
+	}
+	log := slog.New(slog.NewJSONHandler(s.Err, &slog.HandlerOptions{Level: level}))
+	https, err := s.listenHTTPS(ctx, c.Flags().Changed("listen"), log)
+	if err != nil {
+		return err
+	}
+	if https != nil {
+		defer https.Close()
+		started["https_url"] = strings.TrimSuffix(s.PublicURL, "/")
+	}
 	backend, closeBackend, err := s.openBackend(ctx, c.Flags().Changed("db"), log)
 	if err != nil {
 		return err
@@ -118,8 +148,7 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 	}
 	srv.Manage = manage
 	go server.PaceCollector(ctx)
-	// A script can wait for this line. The server runs even if nobody reads it.
-	_ = s.PrintEither(started, s.Say("Đang chạy ở ", "Running at ")+started["url"]+"\n")
+	s.announce(started, srv.SetupLink)
 	if err := srv.Run(ctx, l); err != nil {
 		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped with an error")
 	}

@@ -8,6 +8,12 @@ import (
 	"runtime"
 )
 
+// HasDesktop reports whether somebody probably sits at a screen of this machine.
+func (a *App) HasDesktop() bool {
+	hasScreen := runtime.GOOS == "windows" || runtime.GOOS == "darwin" || a.Getenv("DISPLAY")+a.Getenv("WAYLAND_DISPLAY") != ""
+	return hasScreen && a.Getenv("SSH_CONNECTION") == ""
+}
+
 // OpenBrowser shows a page in the browser. The page replaces the previous file of that name, which only the user can read.
 func (a *App) OpenBrowser(file string, page []byte) error {
 	dir, err := os.UserCacheDir()

@@ -31,6 +31,10 @@ type Server struct {
 	Handler http.Handler
 	// Manage, if set, is where health and metrics are served, over HTTP. The caller closes it if Run is not called.
 	Manage net.Listener
+	// HTTPS, if set, is where other machines are served. The caller closes it if Run is not called.
+	HTTPS *HTTPSListener
+	// SetupLink is the secret of the page /setup, or "" if the database has a district.
+	SetupLink string
 	// Log receives failures, without personal data.
 	Log *slog.Logger
 
@@ -53,14 +57,22 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		return nil, err
 	}
 	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, engine.BackupOptions{}) }}
+	var root []byte
+	if settings.https != nil {
+		root = settings.https.root
+	}
 	pages, err := console.New(b.Engine, console.Config{
-		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Systems: settings.Systems,
+		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, Systems: settings.Systems,
 		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, Log: log,
 	})
 	if err != nil {
 		return nil, err
 	}
 	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, backups: backups, durations: metrics.NewSet()}
+	if s.SetupLink, err = auth.NewSetupLink(ctx); err != nil { // a part of the database is down, and the rest can be served
+		log.Warn("cannot tell whether the database needs a set-up link", "error", err)
+	}
+	s.HTTPS = settings.https
 	api := httpapi.Config{
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
 		Hosts: words(settings.Hosts), Origins: words(settings.Origins), Language: settings.Language,
@@ -96,6 +108,10 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	}
 	web, manage := s.newHTTPServer(s.public()), s.newHTTPServer(s.management())
 	defer manage.Close()
+	if s.HTTPS != nil {
+		s.HTTPS.guard(web)
+		defer s.HTTPS.Close()
+	}
 
 	// Background work outlives the last request, whose command may need it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
@@ -111,6 +127,13 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		go func() {
 			if err := serve(manage, s.Manage, "", ""); err != nil {
 				s.Log.Error("health and metrics are no longer served", "error", err)
+			}
+		}()
+	}
+	if s.HTTPS != nil {
+		go func() {
+			if err := serve(web, s.HTTPS, "", ""); err != nil {
+				s.Log.Error("other machines are no longer served", "error", err)
 			}
 		}()
 	}

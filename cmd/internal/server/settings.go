@@ -19,6 +19,9 @@ type Settings struct {
 	Listen, PublicURL string
 	ManageListen      string   // the address of health and metrics; "" means Listen, for this machine only
 	Certificate, Key  string   // PEM files; without them the server uses HTTP
+	HTTPS             string   // a second address, served with a certificate that the server gets or makes; see [Settings.ListenHTTPS]
+	ACME              string   // the directory of the authority that issues it, or LetsEncrypt; "" means one of the server's own
+	Certificates      string   // the folder that keeps it
 	TrustedProxies    []string // each a list of IP addresses or ranges, with commas between
 	WebhookRanges     []string // likewise; the internal addresses that webhooks may reach
 	Hosts, Origins    []string // each a list, likewise; see [httpapi.Config]
@@ -28,6 +31,8 @@ type Settings struct {
 	Systems           map[string]string // addresses of official systems, by name
 	Language          i18n.Lang         // of answers to requests that ask for none
 	Demo              bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
+
+	https *HTTPSListener
 }
 
 // Check returns the faults in the settings.
@@ -40,6 +45,7 @@ func (s *Settings) Check() (faults []i18n.Text) {
 			fault("không dùng được --certificate và --key: "+err.Error(), "cannot load --certificate and --key: "+err.Error())
 		}
 	}
+	faults = append(faults, s.checkHTTPS()...)
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
 		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is required with the other --openid flags")
 	}

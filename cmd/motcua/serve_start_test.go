@@ -1,0 +1,51 @@
+package main
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+)
+
+func TestADoubleClickOpensTheSetup(t *testing.T) {
+	folder := t.TempDir()
+	browser, opened := filepath.Join(folder, "browser"), filepath.Join(folder, "opened")
+	must(t, exec.Command("mkfifo", opened).Run())
+	must(t, os.WriteFile(browser, []byte("#!/bin/sh\ncat \"$1\" > "+opened+"\n"), 0o700))
+	t.Setenv("HOME", folder) // the page is written below it
+	t.Setenv("XDG_CACHE_HOME", "")
+	t.Setenv("BROWSER", browser)
+	env := map[string]string{"MOTCUA_LISTEN": "127.0.0.1:0"}
+	a := &app{&cli.App{
+		Name: "motcua", DB: filepath.Join(folder, "motcua.db"), In: strings.NewReader(""), Out: io.Discard, Err: t.Output(),
+		Getenv: func(name string) string { return env[name] },
+	}}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- a.serveOnClick(ctx) }()
+	shown := make(chan []byte, 1)
+	go func() {
+		page, _ := os.ReadFile(opened) // an empty one fails below
+		shown <- page
+	}()
+	var page []byte
+	select {
+	case page = <-shown:
+	case err := <-ended:
+		t.Fatalf("the server has stopped: %v", err)
+	}
+	answer, _, err := download(regexp.MustCompile(`http://[^"]+/setup[^"]+`).FindString(string(page)), nil, "")
+	if must(t, err); answer.StatusCode != http.StatusOK {
+		t.Errorf("%s leads to %s", page, answer.Status)
+	}
+	stop()
+	must(t, <-ended)
+}
