@@ -393,6 +393,11 @@ func (p *probed) questions() []question {
 		{"Watch, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"Watch, a list of the same day that names Hoa", changing, list(listDay, "0.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"Watch, the last list of that day", changing, list(listDay, "z.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"CheckLists", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return c.CheckLists(ctx, "", listOf(listDay, "a.csv", watch.Dossier{Unit: "Một cửa"}))
+		}},
+		{"Morning", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Morning(ctx) }},
+		{"Slip, the apology", ofCase | refused, slip(view.SlipApology)},
 		{"Watch, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"LoadDistrict", changing, load(p.file, engine.LoadOptions{})},
 		{"LoadDistrict, a dry run", changing, load(replaced(p.file, "calendar: vietnam", "calendar: weekdays"), engine.LoadOptions{DryRun: true})},

@@ -39,8 +39,9 @@
 //   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.ReceiptCode], [Client.Paper], [Client.Journal].
 //   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
 //   - Districts: [Client.District], [Client.Districts], [Client.DistrictHistory], [Client.Calendar],
-//     [Client.ForgetOfficer], [Client.Watch]. To change one, edit its [Client.DistrictFile] and call
+//     [Client.ForgetOfficer]. To change one, edit its [Client.DistrictFile] and call
 //     [Client.LoadDistrict], or [Client.SetStaff]; [Client.CancelPlan] drops what waits for a date.
+//   - Lists of official systems: [Client.Watch], [Client.CheckLists], [Client.Morning], [Client.List].
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Adopt], [Client.Coverage].
 //   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe;

@@ -178,12 +178,14 @@ func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.U
 	return nil
 }
 
-// collectListed adds the watched dossiers whose lists name the officer.
+// collectListed adds the watched dossiers whose lists name the officer, or only a unit of theirs.
 func (l *lister) collectListed(ctx context.Context, district string) error {
 	before := len(l.loaded)
-	err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return isListed(d, l.q.Mine) })
+	err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return d.IsListedFor(l.q.Mine) || d.IsUnclaimedFor(l.q.Mine) })
 	for _, item := range l.loaded[before:] {
-		item.view.Why = new(view.WhyListed)
+		if item.view.Why = new(view.WhyListed); item.dossier.Last().Officer == "" {
+			item.view.Why = new(view.WhyUnclaimed)
+		}
 	}
 	return err
 }

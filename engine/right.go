@@ -319,7 +319,7 @@ func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, e
 		return reach >= ReachDistrict, err
 	}
 	p, err := c.post(ctx, district)
-	return err == nil && (isListed(d, officer) || slices.ContainsFunc(p.org.Units(), func(u organisation.Unit) bool {
+	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.org.Units(), func(u organisation.Unit) bool {
 		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s watch.Snapshot) bool {
 			return describe.HasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})

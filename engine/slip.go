@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -38,6 +37,9 @@ type SlipQuery struct {
 // A slip that names the applicant needs the right to read personal values; the control sheet
 // names none. The register names only the applicants whom the caller may read, and leaves out
 // child cases and watched dossiers.
+//
+// A watched dossier has one slip: an apology, while its due runs. The reason and the new date are blank,
+// and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
 func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error) {
 	if sq.Kind == view.SlipRegister {
 		return c.registerSlip(ctx, &sq)
@@ -48,10 +50,20 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	}
 	noSlip := newError(ErrNotFound, "hồ sơ này không có giấy tờ ấy", "this case has no such slip")
 	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
-	if err != nil || found.dossier != nil { // an official system prints its own slips
-		return s, cmp.Or[error](err, noSlip)
+	if err == nil {
+		err = q.useLanguageOfForms(ctx, found.District)
 	}
-	if err := q.useLanguageOfForms(ctx, found.District); err != nil {
+	if err != nil {
+		return s, err
+	}
+	if found.dossier != nil {
+		if sq.Kind != view.SlipApology {
+			return s, noSlip
+		}
+		s, ok, err := q.listedSlip(ctx, found.dossier)
+		if err == nil && !ok {
+			return s, noSlip
+		}
 		return s, err
 	}
 	d, err := q.readCase(ctx, found.Key)

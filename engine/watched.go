@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -21,7 +21,8 @@ import (
 // cases. If system is empty, it is the office that issued the codes in a list. Lists may arrive
 // late or repeatedly: a list replaces the stored one with the same system, day and file name. The
 // register records who loaded each list, and its digest; [Client.List] still finds a replaced one.
-// It returns the counts of all watched dossiers of the district.
+// It returns what each list did, with the warnings of [Client.CheckLists], and the counts of all watched
+// dossiers of the district.
 //
 // Only the operator may store a list of a future date, which makes dossiers look late until then.
 func (c *Client) Watch(ctx context.Context, system string, lists []watch.List) (doc view.WatchedDistrict, err error) {
@@ -29,7 +30,68 @@ func (c *Client) Watch(ctx context.Context, system string, lists []watch.List) (
 	if err != nil {
 		return doc, err
 	}
-	name, err := q.districtFor(ctx, OpCaseWatch)
+	return q.watch(ctx, system, lists, true)
+}
+
+// CheckLists is [Client.Watch] without storing anything, so the counts are those of the stored lists.
+// It warns of a list that seems to be another ward's, is incomplete or repeats an earlier day. lists may be empty.
+func (c *Client) CheckLists(ctx context.Context, system string, lists []watch.List) (doc view.WatchedDistrict, err error) {
+	ctx, q, err := c.beginUnheld(ctx)
+	if err != nil {
+		return doc, err
+	}
+	return q.watch(ctx, system, lists, false)
+}
+
+func (c *call) watch(ctx context.Context, system string, lists []watch.List, stores bool) (doc view.WatchedDistrict, err error) {
+	name, err := c.districtFor(ctx, OpCaseWatch)
+	if err != nil {
+		return doc, err
+	}
+	d, err := c.district(ctx, name)
+	if err != nil {
+		return doc, err
+	}
+	if c.now, err = c.Now(ctx); err != nil {
+		return doc, err
+	}
+	for _, l := range lists {
+		if !c.client.isOperator && l.Day > d.Calendar().DateOf(c.now) {
+			return doc, newError(ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
+		}
+	}
+	incoming, err := mergeLists(norm.NFC.String(system), lists)
+	if err != nil {
+		return doc, err
+	}
+	checked, err := c.checkLists(ctx, d, incoming)
+	if err != nil {
+		return doc, err
+	}
+	if stores {
+		by, err := c.authorIn(ctx, name)
+		if err == nil {
+			err = c.storeLists(ctx, name, by, incoming)
+		}
+		if err != nil {
+			return doc, err
+		}
+	}
+	all, err := c.dossiers(ctx, name)
+	return view.WatchedDistrict{
+		District: name, Title: d.Title(), Systems: describe.CountSystems(all, ""), Lists: checked, Unmatched: describe.UnmatchedNames(all),
+	}, err
+}
+
+// Morning returns the digest of the stored lists of the client's district, as of 08:00 on the day of the
+// latest: a list cannot tell what is late after that. It names no applicant. A system that has no list of
+// that day is left out, with a note. The error is ErrNotFound if there is no list.
+func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
+	ctx, q, err := c.beginRegisterQuery(ctx)
+	if err != nil {
+		return doc, err
+	}
+	name, err := q.districtFor(ctx, OpReport)
 	if err != nil {
 		return doc, err
 	}
@@ -37,23 +99,49 @@ func (c *Client) Watch(ctx context.Context, system string, lists []watch.List) (
 	if err != nil {
 		return doc, err
 	}
-	if q.now, err = q.Now(ctx); err != nil {
-		return doc, err
-	}
-	for _, l := range lists {
-		if !c.isOperator && l.Day > d.Calendar().DateOf(q.now) {
-			return doc, newError(ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
-		}
-	}
-	by, err := q.authorIn(ctx, name)
+	stored, err := q.loadLists(ctx, name)
 	if err != nil {
 		return doc, err
 	}
-	if err := q.storeLists(ctx, name, norm.NFC.String(system), by, lists); err != nil {
+	framework, err := Framework("lists")
+	if err != nil {
 		return doc, err
 	}
-	all, err := q.dossiers(ctx, name)
-	return view.WatchedDistrict{District: name, Title: d.Title(), Systems: describe.CountSystems(all, "")}, err
+	if c.isRewound() {
+		stored = slices.DeleteFunc(slices.Clone(stored), func(n listNote) bool { return n.Day > d.Calendar().DateOf(q.now) })
+	}
+	lists, notes := currentLists(stored)
+	m, err := watch.Read(lists, d.Calendar(), framework, time.Time{})
+	if err != nil {
+		return doc, newError(ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
+	}
+	m.Place, m.Notes = d.Title(), notes
+	return view.NewMorning(m), nil
+}
+
+// currentLists returns the lists of the systems that have one of the latest day, without applicants, and
+// a note for each other system. Read with the rest, its dossiers would seem to have ended.
+func currentLists(stored []listNote) (lists []watch.List, notes []i18n.Text) {
+	latest, day := map[string]calendar.Date{}, calendar.Date(0)
+	for _, n := range stored {
+		latest[n.System], day = max(latest[n.System], n.Day), max(day, n.Day)
+	}
+	for _, system := range sortedKeys(latest) {
+		if latest[system] == day {
+			lists = append(lists, listsOf(stored, system)...)
+			continue
+		}
+		notes = append(notes, i18n.Textf("Không tính hồ sơ của %s, vì danh sách mới nhất của hệ thống ấy là ngày %s.",
+			"The dossiers of %s are left out, because its latest list is of %s.", system, view.FormatDate(latest[system])))
+	}
+	for i := range lists {
+		rows := slices.Clone(lists[i].Dossiers)
+		for j := range rows {
+			rows[j].Applicant, rows[j].Phone = "", ""
+		}
+		lists[i].Dossiers = rows
+	}
+	return lists, notes
 }
 
 // dossiers returns the dossiers in one district's lists as of the call's instant, sorted by code.
@@ -92,6 +180,7 @@ func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([
 		return nil, err
 	}
 	var all []describe.Dossier
+	staff := describe.NewStaff(d)
 	for _, system := range sortedKeys(lists) {
 		m, err := watch.Read(lists[system], cal, framework, at)
 		if err != nil { // the system has no list up to that instant
@@ -99,7 +188,7 @@ func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([
 		}
 		signs := m.Signs
 		for seen := range m.All() {
-			dossier := describe.Dossier{District: d, System: system, Morning: m, Seen: seen}
+			dossier := describe.Dossier{District: d, System: system, Morning: m, Seen: seen, Staff: staff}
 			for len(signs) > 0 && signs[0].Code == seen[0].Code {
 				dossier.Signs, signs = append(dossier.Signs, signs[0]), signs[1:]
 			}
@@ -124,12 +213,16 @@ func (c *call) addListedApplicant(ctx context.Context, doc *view.Case, d *descri
 	return may, err
 }
 
-// isListed reports whether the latest list names an officer as the holder of an open dossier.
-func isListed(d *describe.Dossier, officer string) bool {
-	last, days := d.Last(), d.Morning.Days
-	if last.Officer == "" || last.Condition == watch.Settled || last.Day != days[len(days)-1] {
-		return false
+// listedSlip returns the apology for a watched dossier. Its official system prints all other slips.
+func (c *call) listedSlip(ctx context.Context, d *describe.Dossier) (s view.Slip, ok bool, err error) {
+	if d.District, err = c.district(ctx, d.Register.District); err != nil { // in the language of the forms
+		return s, false, err
 	}
-	ownNames := []string{i18n.Fold(officer), i18n.Fold(d.Names.Officer(officer))}
-	return slices.ContainsFunc(strings.Split(last.Officer, ";"), func(name string) bool { return slices.Contains(ownNames, i18n.Fold(name)) })
+	if s, ok = d.Apology(c.now); !ok {
+		return s, false, nil
+	}
+	doc := d.Summary()
+	_, err = c.addListedApplicant(ctx, &doc, d)
+	s.Applicant = doc.Watched.Applicant
+	return s, true, err
 }

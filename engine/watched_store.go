@@ -70,32 +70,40 @@ func decodeList(note *store.Note, erased map[string]bool) (n listNote, stored re
 	return n, stored, nil
 }
 
-// storeLists stores lists, and records those that are new or changed. A list that is replaced stays,
-// without its applicants.
-func (e *Engine) storeLists(ctx context.Context, district, system, by string, lists []watch.List) error {
+func (n *listNote) id() register.List {
+	return register.List{System: n.System, Day: n.Day, File: n.File}
+}
+
+// mergeLists names the system of each list, joins the files of one name and day, and sorts them by their keys.
+func mergeLists(system string, lists []watch.List) ([]listNote, error) {
 	merged := map[register.List]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
-			return newError(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
+			return nil, newError(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
 		}
 		n := listNote{cmp.Or(system, l.Source()), l}
-		id := register.List{System: n.System, Day: l.Day, File: l.File}
-		n.Dossiers = slices.Concat(merged[id].Dossiers, l.Dossiers) // files with the same name are merged
-		n.Doubts = slices.Concat(merged[id].Doubts, l.Doubts)
-		merged[id] = n
+		n.Dossiers = slices.Concat(merged[n.id()].Dossiers, l.Dossiers)
+		n.Doubts = slices.Concat(merged[n.id()].Doubts, l.Doubts)
+		merged[n.id()] = n
 	}
-	ids := slices.SortedFunc(maps.Keys(merged), func(a, b register.List) int { return strings.Compare(a.Key(), b.Key()) })
+	return slices.SortedFunc(maps.Values(merged), func(a, b listNote) int { return strings.Compare(a.id().Key(), b.id().Key()) }), nil
+}
+
+// storeLists stores what mergeLists returns, and records the lists that are new or changed. A list that
+// is replaced stays, without its applicants.
+func (e *Engine) storeLists(ctx context.Context, district, by string, lists []listNote) error {
 	var replaced []string
 	err := e.appendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
 		current, erased := s.Lists()
 		var notes []store.Note
 		replaced = nil
-		for _, id := range ids {
-			stored, err := merged[id].encode(erased)
+		for _, n := range lists {
+			stored, err := n.encode(erased)
 			if err != nil {
 				return nil, invalid(err)
 			}
-			id.Dossiers, id.Digest = len(merged[id].Dossiers), stored.Digest()
+			id := n.id()
+			id.Dossiers, id.Digest = len(n.Dossiers), stored.Digest()
 			notes = append(notes, store.Note{Kind: register.ListKind, Name: id.Digest, Value: stored.Pack()})
 			if old := current[id.Key()]; old != id.Digest {
 				records, replaced = append(records, register.Evidence(register.ListKind, id.Key(), id)), append(replaced, old)
@@ -128,7 +136,7 @@ func (e *Engine) pruneApplicants(ctx context.Context, district string) error {
 			return err
 		}
 		var kept register.StoredList
-		if len(stored.Personal) > 0 && current[register.List{System: n.System, Day: n.Day, File: n.File}.Key()] == note.Name {
+		if len(stored.Personal) > 0 && current[n.id().Key()] == note.Name {
 			if kept, err = n.encode(erased); err != nil {
 				return err
 			}

@@ -25,6 +25,7 @@ var changes = map[string]func(*change) error{
 	"officer":    (*change).editOfficer,      // admin_staff.go
 	"departure":  (*change).removeOfficer,    // admin_staff.go
 	"absence":    (*change).editAbsence,      // admin_staff.go
+	"names":      (*change).matchNames,       // admin_names.go
 	"unit":       (*change).editUnit,         // admin_staff.go
 	"merger":     (*change).mergeUnit,        // admin_staff.go
 	"closure":    (*change).closeDays,        // admin_calendar.go
@@ -44,8 +45,8 @@ type change struct {
 	position int64
 	// upload, if not nil, is loaded in place of the edited file.
 	upload []byte
-	// newcomer is the officer whose invitation is printed afterwards, or "".
-	newcomer string
+	// newcomers are the officers whose invitations are printed afterwards.
+	newcomers []string
 	// adoptions follow the file, for what no file can change.
 	adoptions []engine.Adoption
 }
@@ -160,8 +161,8 @@ func (c *change) finish() error {
 	switch {
 	case c.on != 0:
 		return c.redirect(c.url("/admin", "planned", c.on.String()))
-	case c.newcomer != "":
-		return c.printInvitations(c.newcomer)
+	case len(c.newcomers) > 0:
+		return c.printInvitations(c.newcomers...)
 	}
 	return c.redirect(c.url("/admin", "recorded", ""))
 }
@@ -185,7 +186,7 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 	if c.on != 0 {
 		p.Caveat = c.say("Đây là các hồ sơ đang giải quyết hôm nay. Thay đổi được ghi vào ngày %s, và không xóa thay đổi nào trước ngày đó.",
 			"These are today's open cases. The change is recorded on %s, and undoes nothing that is done before.", view.FormatDate(c.on))
-	} else if c.newcomer != "" {
+	} else if len(c.newcomers) > 0 {
 		p.Confirm = c.say("Thêm và in phiếu mời", "Add, and print the invitation")
 	}
 	for _, line := range d.Changes {

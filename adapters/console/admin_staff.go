@@ -41,6 +41,10 @@ func (c *change) editOfficer() error {
 		c.title = cmp.Or(c.district.OfficerName(id), c.say("Thêm cán bộ", "Add an officer"))
 		person.Name = c.ask("name", "text", c.say("Họ tên", "Full name"), person.Name).required().Value()
 		person.Email = c.ask("email", "email", c.say("Thư điện tử", "E-mail"), person.Email).hint(c.say("Để nhận thông báo, nếu có.", "For notices, if any.")).Value()
+		if person.ListedAs != "" {
+			person.ListedAs = c.ask("listed_as", "text", c.say("Tên trong danh sách chính thức", "Name in official lists"), person.ListedAs).
+				hint(c.say("Nhiều tên thì ngăn bằng dấu chấm phẩy.", "Separate several with semicolons.")).Value()
+		}
 		login := c.ask("login", "text", c.say("Tên đăng nhập", "Login"), person.Login)
 		if person.Login = login.Value(); id == "" {
 			login.hint(c.say("Để trống thì máy tự đặt.", "Leave it empty to have one made."))
@@ -56,7 +60,7 @@ func (c *change) editOfficer() error {
 			return err
 		}
 		id = organisation.NewID(person.Name, isTaken)
-		c.newcomer, person.Login = id, cmp.Or(person.Login, id)
+		c.newcomers, person.Login = []string{id}, cmp.Or(person.Login, id)
 	}
 	if u := c.file.Unit(from); u != nil && u.Head == id {
 		u.Head = ""
@@ -97,6 +101,7 @@ func (c *change) askRoles(current []string) *input {
 	var choices []view.Choice
 	notes := map[string]string{
 		organisation.Administrator: c.say("Dùng các trang này; không xem được hồ sơ", "Uses these pages; sees no cases"),
+		organisation.ListReader:    c.say("Chỉ cần cho người không có vai trò nào khác", "Only for those who have no other role"),
 		organisation.Auditor:       c.say("Xem được mọi hồ sơ của địa phương", "Reads every case of the district"),
 	}
 	for role, title := range titles {

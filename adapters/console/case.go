@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"html/template"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -51,6 +52,7 @@ type casePage struct {
 	Reminders                []reminderRow
 	AwaitsAnswer             bool   // a note has a form for the user's explanation
 	explained                string // what the user last told a leader, unless it was returned
+	ApologyURL               string // set for a watched dossier whose due runs
 	System, SystemURL        string // set for a watched dossier
 	Snapshots                []snapshotRow
 }
@@ -314,6 +316,9 @@ type snapshotRow struct{ Day, Unit, Officer, Status string }
 func (req *request) addWatched(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
 	p.Duty, p.Applicant, p.Phone = view.Uncapitalise(c.StateTitle), c.Watched.Applicant, c.Watched.Phone
+	if c.Due != nil {
+		p.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
+	}
 	if len(c.Watched.Doubts) > 0 {
 		p.Notice = &banner{Text: req.say("Danh sách có chỗ đáng ngờ:", "The list is in doubt:"), Lines: c.Watched.Doubts, IsError: true}
 	} else if c.Watched.Origin != "" {

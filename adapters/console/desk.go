@@ -194,7 +194,7 @@ func (req *request) sortWork(work []view.ListedCase) (w deskWork) {
 			list = &w.asked
 		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant):
 			list = &w.calls
-		case why == view.WhyWaiting:
+		case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
 			list = &w.waiting
 		}
 		*list = append(*list, c)
@@ -335,7 +335,10 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	if c.For != nil {
 		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
 	}
-	if c.Watched != nil {
+	if w := c.Watched; w != nil {
+		if w.Listed < b.cal.DateOf(b.now) {
+			r.Remark = b.say("Theo danh sách ngày %s", "From the list of %s", view.ShortDate(w.Listed).In(b.lang))
+		}
 		return r
 	}
 	r.IsNew = c.Latest.At.After(b.lastVisit) && c.Latest.Actor != b.user.Officer
@@ -393,6 +396,7 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	}
 	if w := c.Watched; w != nil {
 		r.System, r.SystemURL, r.Applicant, r.Duty = w.System, req.Systems[w.System], w.Applicant, c.StateTitle
+		r.Inherited = view.Capitalise(w.Origin)
 	}
 	if r.Applicant != "" {
 		r.Title = view.Uncapitalise(r.Title)

@@ -50,6 +50,9 @@ var tabs = []struct {
 	{"/reception", text("Tiếp nhận", "Reception"), text(
 		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
 		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
+	{"/lists", text("Danh sách", "Lists"), text(
+		"Mỗi sáng nạp danh sách xuất từ hệ thống chính thức. Hồ sơ vẫn xử lý ở đó; ở đây cho biết ai cần làm gì trước.",
+		"Each morning, load the list from the official system. Dossiers are still processed there; this page says who must do what first.")},
 	{"/city", text("Điều hành", "Overview"), text(
 		"Bên trái là hồ sơ cần đôn đốc hôm nay, bên phải là việc làm tốt; bấm vào một dòng để xem hồ sơ.",
 		"The left side shows what to follow up today, the right side what went well; click a row to open its case.")},

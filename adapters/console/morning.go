@@ -27,16 +27,22 @@ const (
 // RenderMorning writes the morning digest as one self-contained HTML file. Any language
 // other than English means Vietnamese.
 func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
-	b := &morningBuilder{m: view.NewMorning(m), lang: l, axis: view.ListAxis(m.Calendar, m.Days, m.AsOf)}
-	return execute(w, "morning.html", l, b.build())
+	return execute(w, "morning.html", l, newMorningPage(view.NewMorning(m), l, false))
+}
+
+// newMorningPage builds the digest. If a server shows it, dossiers link to their pages.
+func newMorningPage(m view.Morning, l i18n.Lang, isServed bool) morningPage {
+	b := &morningBuilder{m: m, lang: l, axis: view.ListAxis(m.Calendar, m.Days, m.AsOf), isServed: isServed}
+	return b.build()
 }
 
 // morningBuilder builds a morningPage.
 type morningBuilder struct {
-	m       view.Morning
-	lang    i18n.Lang
-	axis    *view.TimelineAxis
-	hasGaps bool // some thread covers days without a list
+	m        view.Morning
+	lang     i18n.Lang
+	axis     *view.TimelineAxis
+	isServed bool
+	hasGaps  bool // some thread covers days without a list
 }
 
 // morningPage is the model of morning.html.
@@ -45,7 +51,7 @@ type morningPage struct {
 	Lists                 int    // the number of days that have lists
 	First, Previous       string // the first of these days, and the last but one
 	Stale                 string // the day of the latest list, unless that is today
-	Late                  bool
+	Late, IsServed        bool
 	Doubts                []string
 	IsListDoubted         bool // only the worklists and the message are shown
 	Headline              []string
@@ -95,6 +101,7 @@ type worklistGroup struct {
 // it shows.
 type dossierRow struct {
 	Code, Number, Title string
+	URL                 string // "" in a file
 	Class               string // late, now, next
 	When                string // "trễ 8 ngày", "từ 23/12"
 	Due                 string
@@ -137,7 +144,7 @@ func (b *morningBuilder) build() morningPage {
 		Late: len(m.Overdue) > 0, AxisHeader: template.HTML(b.axis.Header(b.lang)),
 		Overdue: len(m.Overdue), DueSoon: len(m.FinishToday) + len(m.FinishNext),
 		Message: m.Message(b.lang), Index: b.index(),
-		Doubts: m.DoubtTexts(b.lang, sheetRows), IsListDoubted: m.DoubtsList(),
+		Doubts: m.DoubtTexts(b.lang, sheetRows), IsListDoubted: m.DoubtsList(), IsServed: b.isServed,
 	}
 	if latest := m.Days[len(m.Days)-1]; latest != today {
 		page.Stale = b.date(latest)
@@ -175,6 +182,9 @@ func (b *morningBuilder) date(d calendar.Date) string { return view.ShortDate(d)
 // dossier returns the row for a dossier, from the latest list.
 func (b *morningBuilder) dossier(code string) dossierRow {
 	row := dossierRow{Code: code, Number: watch.Number(code)}
+	if b.isServed {
+		row.URL = caseURL(code)
+	}
 	if d := b.m.Latest(code); d != nil {
 		row.Title, row.To = cmp.Or(d.Procedure, d.Field), watch.Holder{Unit: d.Unit, Officer: d.Officer}
 		row.AwaitsPayment = d.Condition == watch.AwaitingPayment

@@ -84,6 +84,9 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect))       // case_correct.go
 	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))            // slip.go
 	mux.Handle("GET /register", s.handle((*request).showRegister))                   // slip.go
+	mux.Handle("GET /lists", s.handle((*request).showLists))                         // list.go
+	mux.Handle("POST /lists", s.handle((*request).postLists))                        // list.go
+	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
 	mux.Handle("GET /reading", s.handle((*request).showLegend))                      // legend.go
 	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
 	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go

@@ -50,6 +50,17 @@ func (e *NoListError) Text() i18n.Text {
 		"not a list of dossiers: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
 }
 
+// misplacedCodes means that the codes stand under another heading than that for codes.
+type misplacedCodes struct{ found, expected string }
+
+func (e *misplacedCodes) Error() string { return e.Text().EN }
+
+// Text names both headings, and the correction.
+func (e *misplacedCodes) Text() i18n.Text {
+	return i18n.Textf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`,
+		`the codes are in column %q, not %q; add --column "%s=code"`, e.found, e.expected, e.found)
+}
+
 // parser finds the dossiers in the rows of a file.
 type parser struct {
 	corrections Corrections
@@ -78,9 +89,7 @@ func parse(b *office.Book, corrections Corrections) (*List, error) {
 	r.list.Doubts = r.seen.doubts(r.list.Dossiers)
 	empty := len(r.list.Dossiers) == 0
 	if empty && r.codeHeading != "" {
-		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codeHeading
-		return nil, i18n.NewError(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`,
-			`the codes are in column %q, not %q; add --column "%s=code"`, other, own, other)
+		return nil, &misplacedCodes{found: r.codeHeading, expected: r.layout.columns[r.layout.at[Code]].Heading}
 	}
 	if r.layout == nil || empty && r.notCodes {
 		return nil, &NoListError{likelyHeadings(b)}

@@ -90,11 +90,15 @@ func (c *call) eraseOfficer(in *struct {
 
 func (c *call) watchLists(in *struct {
 	DistrictParam
-	Body struct {
+	DryRun bool `query:"dry_run" doc:"Only tell what each list would do, and why it may be a mistake"`
+	Body   struct {
 		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the dossier codes" example:"Đất đai"`
 		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
 	}
 }) (doc view.WatchedDistrict, err error) {
+	if in.DryRun {
+		return c.within(in.District).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
+	}
 	return c.within(in.District).Watch(c.ctx(), in.Body.System, in.Body.Lists)
 }
 

@@ -61,6 +61,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause"),
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
 		ofType("DeadlineClass", "What an expiry or a warning means.", "casefile.DeadlineClass", "view.DeadlineEvent.Class"),
+		ofType("ListEffect", "What storing a list does.", "view.ListEffect"),
 		ofType("DoubtKind", "What a doubt about a list concerns.", "watch.DoubtKind"),
 		ofType("EntryKind", "What an entry of a journal records.", "casefile.Kind"),
 		ofType("FieldKind", "What a field of a form asks for.", "casefile.FieldKind"),

@@ -11,6 +11,7 @@ import (
 func caseWatchCmd(a *app) *cobra.Command {
 	lists := &listReader{app: a}
 	var district, system, as string
+	var dryRun bool
 	c := &cobra.Command{
 		Use:   "watch FILE|FOLDER...",
 		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Track dossiers of official systems from the lists they export"),
@@ -42,6 +43,9 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
 			if err != nil {
 				return err
 			}
+			if dryRun {
+				return a.PrintResult(s.Within(district).CheckLists(ctx, system, folder.ListsToStore()))
+			}
 			return a.PrintResult(s.Within(district).Watch(ctx, system, folder.ListsToStore()))
 		}),
 	}
@@ -51,6 +55,7 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
 		"Name the system that exported the lists, the same each time (default: from the dossier codes)")
 	p.Add(&as, "--as OFFICER", "người nạp: quản trị viên hoặc người có vai trò list_keeper (mặc định: dòng lệnh)",
 		"Record this administrator or list_keeper as the author (default: the command line)")
+	p.Add(&dryRun, "--dry-run", "chỉ kiểm tra danh sách, không ghi gì", "Only check the lists; store nothing")
 	lists.addFlags(p)
 	return c
 }

@@ -42,7 +42,7 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	u.Officers[i].Roles = roles
 	for _, role := range slices.Concat(old, roles) {
 		switch had, has := slices.Contains(old, role), slices.Contains(roles, role); {
-		case role == Auditor || role == Administrator || role == ListKeeper: // they count wherever their holder is
+		case role == Auditor || role == Administrator || role == ListKeeper || role == ListReader: // they count wherever their holder is
 		case has && !had:
 			f.Bind(role, unit)
 		case had && !has:

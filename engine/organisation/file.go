@@ -160,9 +160,13 @@ const (
 // procedure declares it either, but it counts only in the officer's own district.
 const ListKeeper = "list_keeper"
 
+// ListReader is the role of those who work only in official systems. It gives the rights of any
+// officer, and so a desk with the dossiers that lists name them for. No procedure needs to declare it.
+const ListReader = "list_reader"
+
 // IsBuiltInRole reports whether a role is one that no procedure declares.
 func IsBuiltInRole(role string) bool {
-	return role == Auditor || role == Administrator || role == ListKeeper
+	return role == Auditor || role == Administrator || role == ListKeeper || role == ListReader
 }
 
 // Officer is a person in a unit, with the roles they have there. A person may be in
@@ -192,6 +196,9 @@ type Person struct {
 	Name  string `json:"name,omitempty"`
 	Login string `json:"login,omitempty"`
 	Email string `json:"email,omitempty"`
+	// ListedAs is what the lists of official systems call the officer, if not Name: "mydt; Đỗ My". A
+	// name that several officers share may be followed by the list's unit: "Lê Hà (Một cửa)".
+	ListedAs string `json:"listed_as,omitempty"`
 }
 
 // Leave is an officer's absence from one local date to another, both included.

@@ -36,7 +36,9 @@ func Merge(base, edited, current *File) (*File, error) {
 		if !wasListed && isPlanned && isListed && i18n.Fold(p.Name) != i18n.Fold(q.Name) {
 			return nil, i18n.NewError("mã «%s» đã được cấp cho người khác; chọn mã khác", "the id «%s» has been given to somebody else; choose another", id)
 		}
-		f.SetPerson(id, Person{pick(old.Name, p.Name, q.Name), pick(old.Login, p.Login, q.Login), pick(old.Email, p.Email, q.Email)})
+		f.SetPerson(id, Person{
+			pick(old.Name, p.Name, q.Name), pick(old.Login, p.Login, q.Login), pick(old.Email, p.Email, q.Email), pick(old.ListedAs, p.ListedAs, q.ListedAs),
+		})
 	}
 	for _, id := range slices.Sorted(maps.Keys(before)) {
 		_, isPlanned := planned[id]

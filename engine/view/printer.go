@@ -152,6 +152,7 @@ var keywords = map[string]i18n.Text{
 	OutcomeEnded:         {VI: "đã kết thúc", EN: "ended"},
 	OutcomeUnlisted:      {VI: "không còn trong danh sách", EN: "no longer listed"},
 	"auditor":            {VI: "Người kiểm tra", EN: "Auditor"},
+	"list_reader":        {VI: "Người xem danh sách", EN: "List reader"},
 	"list_keeper":        {VI: "Người nạp danh sách", EN: "List keeper"},
 	"administrator":      {VI: "Quản trị viên", EN: "Administrator"},
 }

@@ -97,13 +97,70 @@ type WatchedDistrict struct {
 	District string        `json:"district"` // the id of the district
 	Title    string        `json:"title"`    // its name, in the reader's language
 	Systems  []SystemCount `json:"systems"`  // the counts of each official system, sorted by name
+
+	// Lists are the lists that were given, sorted by system, day and file.
+	Lists []CheckedList `json:"lists,omitempty"`
+	// Unmatched are the holders of open dossiers who get no desk, sorted by name.
+	Unmatched []UnmatchedName `json:"unmatched,omitempty"`
+}
+
+// ListEffect is what storing a list does.
+type ListEffect string
+
+// The effects of a list.
+const (
+	ListAdded     ListEffect = "added"     // it is of the latest day
+	ListEarlier   ListEffect = "earlier"   // a later list is stored, so it only adds to the history
+	ListReplaces  ListEffect = "replaces"  // it takes the place of the list with its day and file name
+	ListUnchanged ListEffect = "unchanged" // a list of its day has the same rows
+)
+
+// CheckedList is a list that was compared with the stored ones.
+type CheckedList struct {
+	File     string        `json:"file"`     // the name of its file
+	Day      calendar.Date `json:"day"`      // the date on which it was exported
+	System   string        `json:"system"`   // the system that exported it
+	Dossiers int           `json:"dossiers"` // the number of its rows
+	Effect   ListEffect    `json:"effect"`   // what storing it does
+
+	// Warnings say why storing it may be a mistake, and what to do.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Text says in one sentence what the list is and does.
+func (l CheckedList) Text(lang i18n.Lang) string {
+	effect := map[ListEffect]i18n.Text{
+		ListEarlier:   {VI: "; đã có danh sách mới hơn, nên chỉ thêm vào lịch sử", EN: "; there is a later list, so it only adds to the history"},
+		ListReplaces:  {VI: "; thay cho tệp cùng tên của ngày ấy", EN: "; it replaces that day's file of the same name"},
+		ListUnchanged: {VI: "; đã nạp từ trước, không có gì mới", EN: "; it was loaded before, and has nothing new"},
+	}[l.Effect]
+	return i18n.Textf("%s: danh sách ngày %s, %s%s.", "%s: the list of %s, %s%s.",
+		l.File, FormatDate(l.Day), counted(l.Dossiers, "hồ sơ", "dossier"), effect).In(lang)
+}
+
+// UnmatchedName is a name in the latest list that fits no officer, or several.
+type UnmatchedName struct {
+	Name     string   `json:"name"`               // in the list's words
+	Unit     string   `json:"unit"`               // a unit that the list gives with it; may be empty
+	Open     int      `json:"open"`               // the number of open dossiers that it holds
+	ListedAs string   `json:"listed_as"`          // the value of an officer's listed_as that gives them these dossiers
+	Officers []string `json:"officers,omitempty"` // the ids of those whom it fits, if there are several
 }
 
 // Text returns one row per system.
 func (w WatchedDistrict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers tracked from official systems"))
+	for _, l := range w.Lists {
+		if l.Effect != ListAdded || len(l.Warnings) > 0 {
+			p.Line("  %s", strings.Join(append([]string{l.Text(lang)}, l.Warnings...), " "))
+		}
+	}
 	p.writeSystems(w.Systems)
+	if len(w.Unmatched) > 0 {
+		p.Line(p.Say("Tên chưa khớp với đúng một cán bộ: %s", "Names that do not fit exactly one officer: %s"),
+			joinMapped(w.Unmatched, "; ", func(n UnmatchedName) string { return n.ListedAs }))
+	}
 	return p.String()
 }
 

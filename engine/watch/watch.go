@@ -40,10 +40,19 @@ type List struct {
 // Source returns the office that issued most of the codes, "H99" for
 // "H99.31-261217-0012", or "" for an empty list. Each province and ministry runs its own
 // system, so the result identifies the system of record when nobody names it.
-func (l *List) Source() string {
+func (l *List) Source() string { return l.commonest(issuingOffice) }
+
+// Office returns what most of the codes begin with, "H99.31" for "H99.31-261217-0012", or "" for an
+// empty list. It tells one ward from another.
+func (l *List) Office() string {
+	return l.commonest(func(code string) string { return strings.TrimSuffix(code, "-"+Number(code)) })
+}
+
+// commonest returns the part that most codes have.
+func (l *List) commonest(part func(code string) string) string {
 	count, best := map[string]int{}, ""
 	for i := range l.Dossiers {
-		o := issuingOffice(l.Dossiers[i].Code)
+		o := part(l.Dossiers[i].Code)
 		count[o]++
 		if count[o] > count[best] || count[o] == count[best] && o < best {
 			best = o

@@ -124,6 +124,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 // roleTitles returns the titles of all roles in a district that runs these procedures.
 func (d *District) roleTitles(runs []*procedure.Machine) map[string]string {
 	titles := map[string]string{
+		organisation.ListReader: view.Keyword(organisation.ListReader).In(d.Lang),
 		organisation.ListKeeper: view.Keyword(organisation.ListKeeper).In(d.Lang),
 		organisation.Auditor:    view.Keyword(organisation.Auditor).In(d.Lang), organisation.Administrator: view.Keyword(organisation.Administrator).In(d.Lang),
 	}

@@ -23,6 +23,8 @@ type Dossier struct {
 	Seen []watch.Snapshot
 	// Signs are the warning signs to check while the dossier is open.
 	Signs []watch.Sign
+	// Staff finds the officers whom the lists name.
+	Staff *Staff
 }
 
 // Last returns the dossier's line in the latest list that has it.
@@ -110,6 +112,23 @@ func (d *Dossier) Detail(now time.Time) view.CaseDetail {
 	doc.Timeline, _ = view.ListTimeline(d.Calendar(), d.Seen, deref(doc.Due), now)
 	doc.Timeline.Now, doc.Calendar = now, d.Calendar()
 	return doc
+}
+
+// Apology fills in what the lists know of an apology, but for the applicant. ok is false unless the
+// dossier has a due that runs and is believed. The ward issues it, because the holder may not have caused the delay.
+func (d *Dossier) Apology(now time.Time) (s view.Slip, ok bool) {
+	doc, cal := d.Summary(), d.Calendar()
+	if doc.Due == nil {
+		return s, false
+	}
+	form, _ := d.formOf(view.SlipApology, cal.DateOf(doc.Opened))
+	s = view.Slip{
+		SlipForm: form, Case: doc.Number, Ward: d.Title(), Procedure: doc.Title, Day: d.slipDay(cal.DateOf(now)), Before: d.slipTime(cal, *doc.Due),
+	}
+	if t := cmp.Or(d.Last().Received, d.Last().Filed); !t.IsZero() {
+		s.Received = d.slipTime(cal, t.Deadline(cal))
+	}
+	return s, true
 }
 
 // maxDoubtedCodes is the number of dossiers that a count names for each doubt.

@@ -488,6 +488,9 @@ func Renamed(before, after *Names, officers []string) (changes []i18n.Text) {
 		if old.Login != now.Login {
 			changes = append(changes, i18n.Textf("đổi tên đăng nhập của %s", "login changed for %s", after.Officer(id)))
 		}
+		if old.ListedAs != now.ListedAs {
+			changes = append(changes, i18n.Textf("tên của %s trong danh sách: «%s»", "name of %s in lists: «%s»", after.Officer(id), now.ListedAs))
+		}
 		if old.Email != now.Email {
 			changes = append(changes, i18n.Textf("đổi thư điện tử của %s", "e-mail changed for %s", after.Officer(id)))
 		}

@@ -279,21 +279,21 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 }
 
 // slipDay formats a date as official forms do.
-func (c *Case) slipDay(d calendar.Date) string {
-	year, month, day := d.Civil()
-	return c.say(fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year), fmt.Sprintf("%d %s %d", day, month, year))
+func (d *District) slipDay(date calendar.Date) string {
+	year, month, day := date.Civil()
+	return d.say(fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year), fmt.Sprintf("%d %s %d", day, month, year))
 }
 
 // slipTime formats an instant as official forms do, or returns "" for zero. Midnight is
 // written as the date that it ends.
-func (c *Case) slipTime(cal *calendar.Calendar, t time.Time) string {
+func (d *District) slipTime(cal *calendar.Calendar, t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	d := cal.DueDate(t)
-	day := i18n.Weekday(d.Weekday()).In(c.Lang) + c.say(" ngày "+view.FormatDate(d), " "+c.slipDay(d))
-	if t.Equal(cal.Midnight(d + 1)) {
+	date := cal.DueDate(t)
+	day := i18n.Weekday(date.Weekday()).In(d.Lang) + d.say(" ngày "+view.FormatDate(date), " "+d.slipDay(date))
+	if t.Equal(cal.Midnight(date + 1)) {
 		return day
 	}
-	return cal.Local(t).Format(c.say("15 giờ 04, ", "15:04, ")) + day
+	return cal.Local(t).Format(d.say("15 giờ 04, ", "15:04, ")) + day
 }

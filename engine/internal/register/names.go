@@ -36,6 +36,9 @@ func (n Name) Commitment() string {
 	if n.Email != "" {
 		value += "\x00" + n.Email // no name has that character
 	}
+	if n.ListedAs != "" {
+		value += "\x00\x00" + n.ListedAs
+	}
 	sum := journal.Commit(salt, n.Login, []byte(value))
 	return hex.EncodeToString(sum[:])
 }

@@ -111,7 +111,10 @@ func officer(o *organisation.Officer, name string) decoder {
 }
 
 func officerKeys(o *organisation.Officer) mapping {
-	return mapping{key("name", str(&o.Name)), key("login", str(&o.Login)), key("email", with(&o.Email, (*reader).email)), key("roles", words(&o.Roles))}
+	return mapping{
+		key("name", str(&o.Name)), key("login", str(&o.Login)), key("email", with(&o.Email, (*reader).email)),
+		key("listed_as", str(&o.ListedAs)), key("roles", words(&o.Roles)),
+	}
 }
 
 // validEmail matches one bare address, which is safe in the header of a message.

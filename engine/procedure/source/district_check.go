@@ -37,7 +37,9 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	if inForce == nil {
 		inForce = func(string) (*organisation.View, map[string]organisation.Person) { return nil, nil }
 	}
-	c := &districtCheck{reader: r, file: f, others: others, roles: map[string]bool{organisation.Auditor: true, organisation.Administrator: true, organisation.ListKeeper: true}}
+	c := &districtCheck{reader: r, file: f, others: others, roles: map[string]bool{
+		organisation.Auditor: true, organisation.Administrator: true, organisation.ListKeeper: true, organisation.ListReader: true,
+	}}
 	c.allowsVacancies = d.AllowsVacancies
 	if c.current, _ = inForce(f.District); c.current == nil {
 		c.current = new(organisation.View)

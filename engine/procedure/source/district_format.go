@@ -103,6 +103,7 @@ func formatUnit(u *organisation.Unit) (f form) {
 		x.set("name", scalar(o.Name))
 		x.set("login", scalar(o.Login))
 		x.set("email", scalar(o.Email))
+		x.set("listed_as", scalar(o.ListedAs))
 		x.set("roles", set(o.Roles))
 		officers.set(o.ID, cmp.Or(x.flow(), "{}"))
 	}

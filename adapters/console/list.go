@@ -1,0 +1,110 @@
+package console
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// listsPage takes the lists of official systems, and shows their morning digest.
+type listsPage struct {
+	layout
+	Notice  *banner
+	MayLoad bool
+	// IsDoubted offers to load lists in spite of the warnings in Notice.
+	IsDoubted       bool
+	KeepsApplicants bool
+	// Latest is the date of the latest list, or "". IsStale is set if a working day has begun since.
+	Latest  string
+	IsStale bool
+	Morning *morningPage // nil without a list, or without the right to see it
+	// Unmatched is set for those who load lists, and MayMatch for administrators.
+	Unmatched []view.UnmatchedName
+	MayMatch  bool
+}
+
+// applicantsCookie remembers that the names of applicants are kept.
+const applicantsCookie = "applicants"
+
+func (req *request) showLists() error {
+	_, err := req.r.Cookie(applicantsCookie)
+	return req.renderLists(http.StatusOK, listsPage{KeepsApplicants: err == nil})
+}
+
+// postLists stores all the uploaded lists, or none. Lists with warnings must be sent again, and confirmed.
+func (req *request) postLists() error {
+	if err := req.client.Can(req.ctx(), engine.OpCaseWatch, ""); err != nil {
+		return err
+	}
+	var p listsPage
+	status, err := http.StatusOK, req.loadLists(&p)
+	switch {
+	case errors.Is(err, engine.ErrInvalid):
+		_, status = web.Classify(err)
+		p.Notice = &banner{IsError: true, Text: req.say("Chưa nạp gì. ", "Nothing is loaded. ") + req.explain(err)}
+	case err != nil:
+		return err
+	}
+	return req.renderLists(status, p)
+}
+
+func (req *request) loadLists(p *listsPage) error {
+	up, err := req.readUpload(req.cal.DateOf(req.now))
+	if p.KeepsApplicants = req.r.PostFormValue("applicants") != ""; err != nil {
+		return err
+	}
+	doc, err := req.client.CheckLists(req.ctx(), "", up.Lists)
+	if err != nil {
+		return err
+	}
+	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l view.CheckedList) bool { return len(l.Warnings) > 0 })
+	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Chưa nạp gì. Hãy xem lại tệp:", "Nothing is loaded. Check the files:")}
+	if !p.IsDoubted {
+		if doc, err = req.client.Watch(req.ctx(), "", up.Lists); err != nil {
+			return err
+		}
+		p.Notice.Text = req.say("Đã đọc %d danh sách.", "%d list(s) read.", len(doc.Lists))
+		setCookie(req.w, applicantsCookie, "keep", "/", []int{-1, aboutAYear}[btoi(p.KeepsApplicants)])
+	}
+	for i, l := range doc.Lists {
+		if isNews := l.Effect != view.ListAdded || i == len(doc.Lists)-1; len(l.Warnings) > 0 || isNews && !p.IsDoubted {
+			p.Notice.Lines = append(append(p.Notice.Lines, l.Text(req.lang)), l.Warnings...)
+		}
+	}
+	for _, note := range up.Notes {
+		p.Notice.Lines = append(p.Notice.Lines, note.In(req.lang)+".")
+	}
+	return nil
+}
+
+func (req *request) renderLists(status int, p listsPage) error {
+	p.layout = req.newLayout(req.say("Danh sách chính thức", "Official lists"), "/lists")
+	req.dropSelfLinks(&p.layout)
+	p.MayLoad, p.MayMatch = req.can(engine.OpCaseWatch, req.user.District), req.can(engine.OpDistrictLoad, req.user.District)
+	var latest calendar.Date
+	if p.MayLoad {
+		doc, err := req.client.CheckLists(req.ctx(), "", nil)
+		if err != nil {
+			return err
+		}
+		for _, s := range doc.Systems {
+			latest = max(latest, s.Listed)
+		}
+		p.Unmatched = doc.Unmatched
+	}
+	switch m, err := req.client.Morning(req.ctx()); {
+	case err == nil:
+		latest, p.Morning = m.Today(), new(newMorningPage(m, req.lang, true))
+	case !errors.Is(err, engine.ErrNotFound) && !(p.MayLoad && errors.Is(err, engine.ErrDenied)): // an administrator sees no dossiers
+		return err
+	}
+	if latest != 0 {
+		p.Latest, p.IsStale = view.FormatDate(latest), req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
+	}
+	return req.render(status, "list.html", p)
+}

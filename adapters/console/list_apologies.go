@@ -1,0 +1,77 @@
+package console
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// maxApologies is the number of apologies that are printed at once.
+const maxApologies = 50
+
+// apologiesPage prints apologies for watched dossiers, one to a sheet.
+type apologiesPage struct {
+	layout
+	Latest string // the date of the list
+	Inputs []*input
+	Slips  []slipPage
+}
+
+// showApologies prints the apologies for the dossiers of the URL (?case) or, at first, for all that are
+// late. Lists do not show which were sent, so the user unticks those. Nothing is recorded.
+func (req *request) showApologies() error {
+	m, err := req.client.Morning(req.ctx())
+	if err != nil {
+		return err
+	}
+	q := req.r.URL.Query()
+	form := inputs{language: req.lang, posted: q}
+	reason := form.ask("reason", "text", req.say("Lý do", "Reason"), "").hint(req.say("Để trống nếu viết tay.", "Leave it empty to write it by hand."))
+	date := form.ask("due", "date", req.say("Hẹn lại ngày", "New date"), "").hint(reason.Hint)
+	due := date.date()
+	if due != 0 && due < req.cal.DateOf(req.now) || due != 0 && req.cal.Covers(due) && len(req.cal.Hours(due)) == 0 {
+		date.refuse("Hãy chọn một ngày làm việc chưa qua.", "Choose a working day that has not passed.")
+		due = 0
+	}
+	dossiers := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Hồ sơ", "Dossiers"), Values: q["case"], Notes: map[string]string{}})
+	for _, w := range m.Worklists() {
+		for _, row := range w.Rows {
+			if row.Doubted {
+				continue
+			}
+			dossiers.Choices = append(dossiers.Choices, view.Choice{Value: row.Code, Title: watch.Number(row.Code) + ", " + row.When(m).In(req.lang)})
+			dossiers.Notes[row.Code] = shortTitle(m.Latest(row.Code).Procedure)
+			if row.Urgency == view.Overdue && !q.Has("case") && !q.Has("reason") {
+				dossiers.Values = append(dossiers.Values, row.Code)
+			}
+		}
+	}
+	if len(dossiers.Values) > maxApologies {
+		dossiers.Values = dossiers.Values[:maxApologies]
+		dossiers.refuse("Mỗi lần in được %d phiếu; hãy in số còn lại sau.", "%d are printed at a time; print the others afterwards.", maxApologies)
+	}
+	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/lists"), Latest: view.FormatDate(m.Today()), Inputs: form.all}
+	p.Help, p.HelpURL = "", ""
+	for _, code := range slices.Compact(slices.Sorted(slices.Values(dossiers.Values))) {
+		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
+		if errors.Is(err, engine.ErrNotFound) || err == nil && slip.Due != "" { // the latter is an own case, whose slip is on record
+			dossiers.refuse("Hồ sơ %s không cần phiếu.", "Dossier %s needs no apology.", code)
+			continue
+		} else if err != nil {
+			return err
+		}
+		if !dossiers.offers(code) {
+			dossiers.Choices = append(dossiers.Choices, view.Choice{Value: code, Title: watch.Number(code)})
+		}
+		if slip.Reason = reason.Value(); due != 0 {
+			slip.Due = i18n.Textf("%s ngày %s", "%s %s", i18n.Weekday(due.Weekday()), view.FormatDate(due)).In(slip.Language)
+		}
+		p.Slips = append(p.Slips, slipPage{Slip: slip})
+	}
+	return req.render(http.StatusOK, "list_apologies.html", p)
+}

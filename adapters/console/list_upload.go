@@ -1,0 +1,72 @@
+package console
+
+import (
+	"errors"
+	"io"
+	"mime/multipart"
+	"net/http"
+
+	"github.com/motcua/motcua/adapters/dossierlist"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// Limits on the lists of one form. It stays in memory, because the files name citizens.
+const (
+	maxUploadBytes = dossierlist.MaxFile + maxTextBytes
+	maxUploadFiles = 100
+	maxUploadRows  = 200_000
+)
+
+// upload is what the files of a form contain.
+type upload struct {
+	Lists []watch.List // never empty; sorted by day
+	Notes []i18n.Text  // the rows that could not be read
+}
+
+// readUpload parses a posted form and reads the files of its input "lists". A list without a date is
+// one of today. The error is ErrInvalid if any file is no list. It needs no user and stores nothing.
+func (req *request) readUpload(today calendar.Date) (up upload, err error) {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxUploadBytes)
+	if err := req.r.ParseMultipartForm(maxUploadBytes); err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return up, badRequest(err, "các tệp lớn hơn 32 MB, hoặc gửi lên không trọn vẹn; hãy gửi ít tệp hơn",
+			"the files are larger than 32 MB, or did not arrive whole; send fewer at a time")
+	}
+	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
+		return up, badRequest(nil, "hãy chọn tệp danh sách, dạng Excel hoặc CSV", "choose the file of a list, in Excel or CSV format")
+	}
+	var corrections dossierlist.Corrections
+	if req.r.PostFormValue("applicants") != "" {
+		corrections = dossierlist.KeepApplicants()
+	}
+	folder := &dossierlist.Folder{}
+	for i, file := range req.r.MultipartForm.File["lists"] {
+		content, err := readUploaded(file)
+		if err != nil {
+			return up, err
+		}
+		folder.Add(file.Filename, content, today, corrections)
+		if len(folder.Skipped) > 0 {
+			return up, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.Textf("không đọc được tệp %s", "cannot read the file %s", folder.Skipped[0].Text())}
+		}
+		rows := 0
+		for _, l := range folder.Lists {
+			rows += len(l.Dossiers)
+		}
+		if i >= maxUploadFiles || rows > maxUploadRows {
+			return up, badRequest(nil, "mỗi lần nạp được 100 tệp và 200.000 dòng; hãy gửi ít tệp hơn", "the limit is 100 files and 200,000 rows; send fewer at a time")
+		}
+	}
+	return upload{folder.WatchLists(), folder.Notes(nil)}, nil
+}
+
+func readUploaded(file *multipart.FileHeader) ([]byte, error) {
+	f, err := file.Open()
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(f)
+}
