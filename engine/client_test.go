@@ -410,6 +410,11 @@ func (p *probed) questions() []question {
 		{"LoadDistrict, for a date", changing, load(p.file, engine.LoadOptions{On: april})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.ConfirmClock(ctx, probeTime, nil) }},
+		{"NoticeSettings", 0, func(ctx ctx, c client, _ string) (any, error) { return c.NoticeSettings(ctx, "") }},
+		{"NoticeSettings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return c.NoticeSettings(ctx, "chi") }},
+		{"SetNoticeSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return c.SetNoticeSettings(ctx, view.NoticeSettings{Topics: view.OfficerTopics})
+		}},
 		{"Webhooks", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Webhooks(ctx) }},
 		{"AddWebhook", changing, func(ctx ctx, c client, _ string) (any, error) {
 			_, err := c.AddWebhook(ctx, engine.Webhook{URL: "https://portal.example"}) // its id and secret are random

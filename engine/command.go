@@ -147,8 +147,8 @@ type Command struct {
 	// answer already.
 	Finding string
 	// Field is what Erase erases: the name or title of a field or document; Reason for all
-	// reasons, notes and answers; or Applicant for the applicant's name and the handle by which
-	// their cases are found. For Extend it is the clock, "visit" for the limit of the step.
+	// reasons, notes and answers; or Applicant for the applicant's name, their telephone and e-mail,
+	// and the handle by which their cases are found. For Extend it is the clock, "visit" for the limit of the step.
 	Field string
 	// Amounts says how much an extension adds, such as "5 working days", by clock ("visit"
 	// for the visit). The default is the most that the procedure allows. A date, such as

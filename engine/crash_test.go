@@ -48,6 +48,8 @@ func TestMain(m *testing.M) {
 			work = openMany
 		case os.Getenv(crashReceipts) != "":
 			work = subscriberNode
+		case os.Getenv(crashSMTP) != "":
+			work = noticeNode
 		case os.Getenv(crashMigrate) != "":
 			work = migrateAll
 		}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -34,6 +35,7 @@ type Engine struct {
 	*caches
 	plans      planSchedule
 	subscribed subscriptionWatch
+	noticeSchedule
 	// projector is set in the engine that serves one query.
 	projector *node.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
@@ -48,7 +50,7 @@ type caches struct {
 	recent    sync.Map // *cachedActivity by ward
 	districts sync.Map // *cachedDistrict by districtKey
 	outlines  sync.Map // outline by district
-	uploads   sync.Map // *uploads by Identity
+	uploads   sync.Map // *uploads by sender
 	lists     listCache
 
 	wardTitles atomic.Pointer[cachedTitles]
@@ -57,7 +59,7 @@ type caches struct {
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
 // only while [Engine.Run] runs or when [Engine.Settle] is called. It writes nothing but what
-// Config.Files and Config.Definitions add, unless the store has gone back in time; see [Engine.BeginEpoch].
+// Config.Files, Config.Definitions and Config.Notices add, unless the store has gone back in time; see [Engine.BeginEpoch].
 // A faulty file gives an ErrInvalid that carries its faults, as a *source.Error.
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	own, err := readOwnFiles(&config)
@@ -73,6 +75,9 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		return nil, wrap(err)
 	}
 	if err := e.loadOwnFiles(ctx, own); err != nil {
+		return nil, err
+	}
+	if err := e.subscribeNotices(ctx); err != nil {
 		return nil, err
 	}
 	return e, nil
@@ -124,7 +129,7 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 
 // Run does the background work of all districts until ctx ends. It fires timers, opens and
 // joins child cases, records planned district files, applies register changes to open
-// cases, writes summaries and calls the handlers of [Engine.On] and [Engine.Work]. It returns nil once all its
+// cases, writes summaries, sends [Notices] and calls the handlers of [Engine.On] and [Engine.Work]. It returns nil once all its
 // work has stopped.
 //
 // Engines that share a store divide the districts by leases, and take over from a dead engine
@@ -136,6 +141,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	defer background.Wait()
 	background.Go(func() { e.watchPlans(ctx) })
 	background.Go(func() { e.watchSubscriptions(ctx) })
+	background.Go(func() { e.watchNotices(ctx) })
 	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
 	e.node.Run(ctx, e.config.Poll)
 	return nil
@@ -163,7 +169,7 @@ func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
 			again, err = again && handlerErr == nil, errors.Join(err, handlerErr)
 		}
 		if !again || err != nil && ctx.Err() != nil {
-			return wrap(err)
+			return cmp.Or(wrap(err), e.settleNotices(ctx))
 		}
 	}
 }
@@ -193,6 +199,8 @@ type Health struct {
 	OldestTimer time.Time
 	// Failures counts the failures of the background work of Run.
 	Failures int64
+	// FailedNotices counts this engine's attempts to send a notice that have failed.
+	FailedNotices int64
 	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is what they
 	// have taken in all.
 	Commits    int64
@@ -220,6 +228,7 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.virtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
+	h.FailedNotices = e.failedNotices.Load()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
@@ -336,6 +345,8 @@ type Config struct {
 	// Webhooks posts to the webhooks of all districts while the engine runs; see [Client.AddWebhook]. If it
 	// is nil, that is left to other engines.
 	Webhooks WebhookSender
+	// Notices tells officers and applicants what they need to know. If it has no sender, that is left to other engines.
+	Notices Notices
 	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
 	// DefaultHandlerTimeout. Its context then ends. If it still does not return, it is left behind.
 	HandlerTimeout time.Duration
@@ -391,10 +402,14 @@ func (c Config) validate() error {
 		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").withHint("đặt Config.Store", "set Config.Store")
 	}
 	if c.Language != i18n.VI && c.Language != i18n.EN {
-		return newError(ErrInvalid, "không có ngôn ngữ «"+string(c.Language)+"»", "no language «"+string(c.Language)+"»").withHint("chọn vi hoặc en", "choose vi or en")
+		return errNoLanguage(c.Language)
 	}
 	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
 		return newError(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
 	}
 	return nil
+}
+
+func errNoLanguage(l i18n.Lang) error {
+	return newError(ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").withHint("chọn vi hoặc en", "choose vi or en")
 }

@@ -113,7 +113,7 @@ func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (
 	_, isItem := casefile.ItemTitle(field)
 	r.erase = []casefile.Document{}
 	for _, p := range private {
-		isSelected := p.Name == field || isItem && p.Name == record.ItemWords(field) || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField)
+		isSelected := p.Name == field || isItem && p.Name == record.ItemWords(field) || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone)
 		if isSelected && len(p.Value) > 0 {
 			r.erase = append(r.erase, erasedValue(d.Machine, p))
 		}
@@ -142,7 +142,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 		if len(p.Value) == 0 {
 			continue
 		}
-		if p.Name == record.ApplicantName || p.Name == nameField {
+		if p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone {
 			add(Applicant, bilingual("Người nộp", "Applicant"))
 		}
 		if f := m.Field(p.Name); f != nil {

@@ -102,6 +102,9 @@ func (c *call) forgetOfficer(ctx context.Context, district, officer string) erro
 			return wrap(err)
 		}
 		erased = erased || err == nil
+		if err := c.store.PutNotes(ctx, log, []store.Note{{Kind: choiceKind, Name: officer}}); err != nil { // it has their telephone number
+			return wrap(err)
+		}
 		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
 		if _, err := c.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
 			return err

@@ -115,7 +115,7 @@ func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 		papers = nil
 	}
 	if papers != nil && !c.isOperator {
-		return q.receiveWithinQuota(ctx, c.who, r)
+		return q.receiveWithinQuota(ctx, c.who.District+"/"+c.who.key(), q.config.UploadQuota, r)
 	}
 	return receive(ctx, r, papers, c.engine.config.Random)
 }

@@ -91,7 +91,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 			Code: casefile.CodeNotYours, Event: cmd.Event,
 			Reason: i18n.Text{VI: "không ai được làm thay hồ sơ mẹ", EN: "nobody can act as the parent case"},
 		})
-	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel):
+	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
 		return nil, newError(ErrInvalid, "không có lối vào ấy", "unknown channel").withHint("để trống Channel", "leave Channel empty")
 	}
 	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.actor()), normalise(cmd.Values)

@@ -52,6 +52,7 @@ const (
 	OpPasswordReset    Operation = "password.reset"
 	OpWebhookList      Operation = "webhook.list"
 	OpWebhookChange    Operation = "webhook.change"
+	OpNoticeChoose     Operation = "notice.choose"
 )
 
 // Reach is the extent of a right. Reaches are ordered from the narrowest to the widest.
@@ -120,6 +121,7 @@ var Rights = []Right{
 	{OpTokenApprove, bilingual("Duyệt lại khóa truy cập sau khi khôi phục dữ liệu", "Approve a token again after a restore"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpPasswordChange, bilingual("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpPasswordReset, bilingual("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpNoticeChoose, bilingual("Xem, chọn các thông báo muốn nhận", "See and choose which notices to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpWebhookList, bilingual("Xem các webhook", "List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
 	{OpWebhookChange, bilingual("Thêm, xóa webhook, và gửi lại", "Add, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -77,7 +78,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	if !ok {
 		return s, noSlip
 	}
-	if sq.Kind == view.SlipReceipt {
+	if sq.Kind == view.SlipReceipt || sq.Kind == view.SlipSupplement { // a request may come before any receipt
 		s.Code, err = q.receiptCode(ctx, found.Key)
 	}
 	return s, err
@@ -150,19 +151,28 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 // any spaces and dashes, and without the office's code if only one office has such a number. The
 // case's key will do as well, if only one office has it.
 func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
-	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	d, err := e.readReceipt(ctx, number, code, lang)
 	if err != nil {
 		return view.Progress{}, err
 	}
+	return d.Progress(), nil
+}
+
+// readReceipt reads the case of [Engine.Receipt].
+func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n.Lang) (*describe.Case, error) {
+	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	if err != nil {
+		return nil, err
+	}
 	found, err := q.casesOnReceipt(ctx, number)
 	if err != nil && !errors.Is(err, ErrNotFound) {
-		return view.Progress{}, err
+		return nil, err
 	}
 	code = strings.ToUpper(i18n.Fold(code))
 	for _, f := range found {
 		want, err := q.receiptCode(ctx, f.Key)
 		if err != nil {
-			return view.Progress{}, err
+			return nil, err
 		}
 		if !hmac.Equal([]byte(want), []byte(code)) {
 			continue
@@ -171,12 +181,9 @@ func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lan
 		if err == nil && len(d.File.Lacks) > 0 && !d.Machine.Confidential { // the request's words are meant for the applicant
 			err = q.addPrivate(ctx, d)
 		}
-		if err != nil {
-			return view.Progress{}, err
-		}
-		return d.Progress(), nil
+		return d, err
 	}
-	return view.Progress{}, newError(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
+	return nil, newError(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
 		withHint("xem lại trên giấy hẹn, và nhập cả phần đầu của mã", "check the receipt, and type the whole number")
 }
 

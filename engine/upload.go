@@ -33,11 +33,14 @@ type upload struct {
 	charged int64 // bytes
 }
 
-// receiveWithinQuota is receive for an officer or a service.
-func (e *Engine) receiveWithinQuota(ctx context.Context, who Identity, r io.Reader) (Paper, error) {
-	stored, _ := e.uploads.LoadOrStore(who.District+"/"+who.key(), new(uploads))
-	own, quota := stored.(*uploads), e.config.UploadQuota
-	if err := e.releaseUploads(ctx, own); err != nil {
+// receiveWithinQuota is receive for a sender who may have quota bytes waiting.
+func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader) (Paper, error) {
+	if e.config.Papers == nil {
+		return receive(ctx, r, nil, e.config.Random)
+	}
+	stored, _ := e.uploads.LoadOrStore(sender, new(uploads))
+	own := stored.(*uploads)
+	if err := e.releaseUploads(ctx, own, quota); err != nil {
 		return Paper{}, err
 	}
 	u := &upload{began: e.config.Now()}
@@ -58,11 +61,11 @@ func (e *Engine) receiveWithinQuota(ctx context.Context, who Identity, r io.Read
 
 // releaseUploads forgets the uploads that have expired. Once a quarter of the quota is used, it also
 // asks the store which have been handed in, through any engine.
-func (e *Engine) releaseUploads(ctx context.Context, own *uploads) error {
+func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) error {
 	now := e.config.Now()
 	var waiting []string
 	own.release(func(u *upload) bool {
-		if u.name != "" && own.used > e.config.UploadQuota/4 {
+		if u.name != "" && own.used > quota/4 {
 			waiting = append(waiting, u.name)
 		}
 		return u.name != "" && now.Sub(u.began) >= node.PaperLife

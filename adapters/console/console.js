@@ -11,9 +11,9 @@ for (const button of document.querySelectorAll("[data-copy]")) {
 }
 
 // Keyboard shortcuts for the desk. Without them, Tab and Enter do the same.
-const rows = [...document.querySelectorAll(".work li")];
 document.addEventListener("keydown", (e) => {
   if (e.target.matches("input, textarea, select") || e.ctrlKey || e.metaKey || e.altKey) return;
+  const rows = [...document.querySelectorAll(".work li")];
   const row = document.activeElement.closest(".work li") ?? document.querySelector(".work li:target"), at = rows.indexOf(row);
   const keys = {
     ArrowDown: () => rows[Math.min(at + 1, rows.length - 1)]?.focus(),
@@ -33,6 +33,34 @@ for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
   button.focus();
+}
+
+// The desk updates itself, and the count in its tab. Without this, the user reloads it. The rows stay
+// as they are while a form is open, and while the user may be about to press a button in one.
+const desk = document.querySelector("[data-since]");
+if (desk) {
+  let activeAt = 0;
+  for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, () => (activeAt = Date.now()));
+  const update = async () => {
+    const hasForm = () => desk.querySelector("form.do, form.many"), home = document.querySelector(".top nav a");
+    const address = hasForm() || location.pathname !== home.pathname ? home.href : location.href;
+    const response = await fetch(address, { headers: { "Motcua-Unattended": desk.dataset.since } }).catch(() => {});
+    if (response?.redirected && !hasForm()) return location.assign(address); // the session has ended
+    const page = new DOMParser().parseFromString(response?.ok ? await response.text().catch(() => "") : "", "text/html");
+    const now = page.querySelector("[data-since]");
+    if (!now) return;
+    document.title = page.title;
+    home.textContent = page.querySelector(".top nav a").textContent;
+    if (hasForm() || Date.now() - activeAt < 3000 || !getSelection().isCollapsed) return;
+    now.querySelector("details")?.toggleAttribute("open", !!desk.querySelector("details[open]"));
+    const parts = (main) => [...main.querySelectorAll(":scope > :not(.notice)")], old = parts(desk), fresh = parts(now);
+    const focused = document.activeElement, row = focused.closest(".work li")?.id;
+    fresh.forEach((part, i) => old[i]?.isEqualNode(part) || (old[i] ? old[i].replaceWith(part) : desk.append(part)));
+    old.slice(fresh.length).forEach((part) => part.remove());
+    if (!focused.isConnected) document.getElementById(row)?.focus({ preventScroll: true });
+  };
+  setInterval(update, 20000);
+  document.addEventListener("visibilitychange", () => document.hidden || update());
 }
 
 // Edits to a procedure file exist only in the page until its form is submitted, so warn

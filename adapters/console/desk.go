@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -37,6 +38,7 @@ type deskPage struct {
 	PoolUnits                     string // where the unclaimed cases are
 	Calls                         int    // applicants to call
 
+	Since      string // what happened after this instant is new
 	Lists      []deskList
 	Waiting    int
 	WaitGroups []waitGroup
@@ -134,6 +136,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	}
 	page.count(req, &w)
 	b := &deskBuilder{request: req, open: open, lastVisit: req.noteVisit(), pageSize: listRows, hasPrimary: page.CanReceive || open != nil || q.Has("do")}
+	page.Since = b.lastVisit.UTC().Format(time.RFC3339Nano)
 	isBulk := page.CanSelect && q.Has("many") || req.r.URL.Path == "/many"
 	if isBulk {
 		b.pageSize = bulkRows
@@ -229,8 +232,11 @@ func (p *deskPage) count(req *request, w *deskWork) {
 const visitCookie = "visited"
 
 // noteVisit records this visit to the desk. It returns the time of the user's previous one, or
-// now if that is unknown.
+// now if that is unknown. A desk that updates itself is no visit, and says when the previous one was.
 func (req *request) noteVisit() time.Time {
+	if since, err := time.Parse(time.RFC3339Nano, req.r.Header.Get(web.UnattendedHeader)); err == nil {
+		return since
+	}
 	user := url.QueryEscape(req.user.Officer) + "@"
 	setCookie(req.w, visitCookie, user+req.now.UTC().Format(time.RFC3339Nano), "/", aboutAYear)
 	if c, err := req.r.Cookie(visitCookie); err == nil {

@@ -49,6 +49,7 @@ type moveForm struct {
 // fills.
 type formField struct {
 	Name, Title string
+	Hint        string
 	Input       string // text, long, number, date, instant, file, one, many
 	Unit        string // of a number, or ""
 	Optional    bool

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -18,6 +19,7 @@ type lookupPage struct {
 	OtherLanguageURL string
 	Number, Letters  string
 	Error            string
+	IsSent           bool // the applicant has just sent papers
 
 	Case                     *view.Progress // nil until one is found
 	Title                    string
@@ -26,6 +28,8 @@ type lookupPage struct {
 	Hours                    string // when the desk is next open
 	Dial                     string // the digits of its telephone number
 	Stages                   []stage
+	SupplyURL                string // where the papers are sent
+	MaxFileMB, MaxFiles      int
 }
 
 // stage is a past, current or future part of the way, as an applicant sees it.
@@ -54,19 +58,26 @@ func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 	if switchLanguage(w, r) {
 		return
 	}
-	req, q := s.newRequest(w, r), r.URL.Query()
-	p := lookupPage{Number: q.Get("number"), Letters: q.Get("letters")}
-	status := http.StatusOK
-	if p.Number != "" {
-		if doc, err := s.Access.Receipt(req.ctx(), p.Number, p.Letters, r.RemoteAddr, req.lang); err == nil {
+	q := r.URL.Query()
+	s.newRequest(w, r).lookUp(http.StatusOK, lookupPage{Number: q.Get("number"), Letters: q.Get("letters"), IsSent: q.Has("sent")})
+}
+
+// lookUp shows the case that a page names. A link in a notice has only its number, and gets the form.
+func (req *request) lookUp(status int, p lookupPage) {
+	if p.Number != "" && p.Letters != "" {
+		if doc, err := req.Access.Receipt(req.ctx(), p.Number, p.Letters, req.r.RemoteAddr, req.lang); err == nil {
 			p.fill(req, &doc)
 		} else {
 			status, p.Error = req.lookupFailure(err)
 		}
 	}
-	p.OtherLanguageURL = req.otherLanguageURL(q)
+	req.renderLookup(status, p)
+}
+
+func (req *request) renderLookup(status int, p lookupPage) {
+	p.OtherLanguageURL = req.otherLanguageURL(req.r.URL.Query())
 	if err := req.render(status, "lookup.html", p); err != nil {
-		http.Error(w, p.Error, http.StatusInternalServerError)
+		http.Error(req.w, p.Error, http.StatusInternalServerError)
 	}
 }
 
@@ -107,6 +118,7 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 			i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), strings.Join(hours, ", "))
 	}
 	p.Stages = req.way(c)
+	p.SupplyURL, p.MaxFileMB, p.MaxFiles = lookupURL("", c.Number, p.Letters), engine.MaxSupplyFileSize>>20, engine.MaxSupplyFiles
 }
 
 // way returns the stages of a case in the applicant's words. The duties of officers are not among them.

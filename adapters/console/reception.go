@@ -71,9 +71,22 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 			return err
 		}
 	}
+	req.explainContact(p.Form)
 	p.Received, p.Reason = req.r.PostFormValue("received"), req.r.PostFormValue(valuePrefix+engine.Reason)
 	p.HasReason = slices.ContainsFunc(p.Form.Fields, func(f formField) bool { return f.Name == valuePrefix+engine.Reason })
 	return req.render(status, "reception.html", p)
+}
+
+// explainContact says in the form of an opening what the applicant's address is for, if they will be told.
+func (req *request) explainContact(form *moveForm) {
+	i := slices.IndexFunc(form.Fields, func(f formField) bool { return f.Name == valuePrefix+procedure.Phone })
+	switch s, _ := req.client.NoticeSettings(req.ctx(), ""); { // the form does without
+	case i < 0:
+	case s.HasGateway:
+		form.Fields[i].Hint = req.say("để báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "to be told of missing papers, a new date and the result")
+	case s.HasMail:
+		form.Fields[i].Hint = req.say("có e-mail thì được báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "with an e-mail address they are told of missing papers, a new date and the result")
+	}
 }
 
 // procedureInForce returns the version of a procedure that the user's district runs, or else

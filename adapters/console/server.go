@@ -65,6 +65,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	s, mux := &server{Config: c, engine: eng, held: newHeldForms()}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
 	mux.HandleFunc("GET /lookup", s.serveLookup)                                     // lookup.go; needs no sign-in
+	mux.HandleFunc("POST /lookup", s.serveSupply)                                    // lookup_supply.go; likewise
 	mux.HandleFunc("/setup", s.handlePublic((*request).setUp))                       // setup.go
 	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
 	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go
@@ -87,6 +88,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /lists", s.handle((*request).showLists))                         // list.go
 	mux.Handle("POST /lists", s.handle((*request).postLists))                        // list.go
 	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
+	mux.Handle("GET /notices", s.handle((*request).chooseNotices))                   // notices.go
+	mux.Handle("POST /notices", s.handle((*request).chooseNotices))                  // notices.go
 	mux.Handle("GET /reading", s.handle((*request).showLegend))                      // legend.go
 	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
 	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go

@@ -57,6 +57,8 @@ var operationDescriptions = map[string]string{
 	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
 		"so a client that comes back with the id of the last event it has handled misses nothing.",
 
+	"notices-show": "The e-mail address is that of the district file. Notices are sent only if the server's operator has set a mail server or a gateway.",
+	"notices-set":  "It replaces the caller's whole choice. With no topics they get no notices.",
 	"webhook-add": "From now on each entry of the ward's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
 		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out.",
 	"webhook-list":   "A case is parked while one of its events is not answered with 2xx. It is posted again after 5 seconds, then up to an hour apart.",

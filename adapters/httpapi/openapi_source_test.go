@@ -60,6 +60,8 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("AuditCheck", "One of the checks of an audit, and what it holds to be so.", "view.Check"),
 		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause"),
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
+		ofType("Language", "The language of a text.", "i18n.Lang"),
+		ofType("NoticeTopic", "A reason for a notice. An officer chooses among the first five.", "view.Topic"),
 		ofType("DeadlineClass", "What an expiry or a warning means.", "casefile.DeadlineClass", "view.DeadlineEvent.Class"),
 		ofType("ListEffect", "What storing a list does.", "view.ListEffect"),
 		ofType("DoubtKind", "What a doubt about a list concerns.", "watch.DoubtKind"),

@@ -66,6 +66,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", ward("xa-a", "Nguyễn An")},
 	{"district-export", "chi", http.MethodGet, "/districts/xa-a/file", ""},
 	{"district-cancel", "chi", http.MethodDelete, "/districts/xa-a/plans/{plan}", ""},
+	{"notices-set", "an", http.MethodPut, "/notices", `{"topics": ["reminder", "digest"], "language": "en"}`},
+	{"notices-show", "an", http.MethodGet, "/notices", ""},
 	{"webhook-add", "chi", http.MethodPost, "/webhooks", `{"url": "https://portal.example/motcua", "procedures": ["extract"]}`},
 	{"webhook-list", "chi", http.MethodGet, "/webhooks", ""},
 	{"webhook-retry", "chi", http.MethodPost, "/webhooks/{webhook}/retry", ""},

@@ -113,6 +113,12 @@ var operations = []operation{
 	{"feed", http.MethodGet, "/feed", engine.OpFeed, mountFeed,
 		text("Theo dõi nhật ký của địa phương, từng mục khi được ghi", "Follow a district's log as entries are written")},
 
+	// notice.go
+	{"notices-show", http.MethodGet, "/notices", engine.OpNoticeChoose, handle((*call).showNoticeSettings),
+		text("Các thông báo mà người gọi nhận", "Show which notices the caller gets")},
+	{"notices-set", http.MethodPut, "/notices", engine.OpNoticeChoose, handle((*call).setNoticeSettings),
+		text("Chọn các thông báo muốn nhận", "Choose which notices the caller gets")},
+
 	// webhook.go
 	{"webhook-list", http.MethodGet, "/webhooks", engine.OpWebhookList, handle((*call).listWebhooks),
 		text("Các webhook, và hồ sơ chưa gửi được", "List webhooks and their failures")},

@@ -72,6 +72,8 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"seal-list":           {http.MethodGet, "/seals", ""},
 	"district-seal":       {http.MethodGet, "/districts/xa-c/seal", ""},
 	"coverage":            {http.MethodGet, "/coverage", ""},
+	"notices-show":        {http.MethodGet, "/notices", ""},
+	"notices-set":         {http.MethodPut, "/notices", `{"topics": [], "phone": "none"}`},
 	"webhook-list":        {http.MethodGet, "/webhooks?district={district}", ""},
 	"webhook-add":         {http.MethodPost, "/webhooks", `{"url": "none", "district": "{district}"}`},
 	"webhook-remove":      {http.MethodDelete, "/webhooks/{webhook}?district={district}", ""},

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -16,7 +17,7 @@ func (s *server) identify(r *http.Request) (who engine.Identity, err error) {
 	}
 	if cookie, noCookie := r.Cookie(s.cookieName(r)); noCookie == nil {
 		authenticate := s.Access.AuthenticateSession
-		if r.URL.Path == apiPrefix+"/feed" { // browsers reconnect unattended, which must not keep the session alive
+		if r.URL.Path == apiPrefix+"/feed" || r.Header.Get(web.UnattendedHeader) != "" { // what a browser does by itself must not keep the session alive
 			authenticate = s.Access.PeekSession
 		}
 		if who, err = authenticate(r.Context(), cookie.Value); errors.Is(err, engine.ErrUnauthenticated) {

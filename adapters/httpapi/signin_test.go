@@ -213,3 +213,13 @@ func replaced(text, old, new string) string {
 	}
 	return strings.Replace(text, old, new, 1)
 }
+
+func TestADeskThatUpdatesItselfKeepsNoSessionAlive(t *testing.T) {
+	w := newFixture(t, nil)
+	attended, unattended := w.sessionHeader(t, "xa-a", "an"), w.sessionHeader(t, "xa-a", "an")
+	for i, status := range []int{http.StatusOK, http.StatusUnauthorized} {
+		check(t, w.Advance(t.Context(), monday.Add(time.Duration(i+1)*40*time.Minute)))
+		w.send(t, "", http.MethodGet, "/api/v1/mine", "", attended).expect(http.StatusOK)
+		w.send(t, "", http.MethodGet, "/api/v1/mine", "", unattended, "Motcua-Unattended: 1").expect(status)
+	}
+}

@@ -94,9 +94,9 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	if err != nil || s.transports[req.URL.Scheme] == nil {
 		return errAddress
 	}
-	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
-	if err != nil || len(key) == 0 {
-		return errSecret
+	key, err := parseSecret(secret)
+	if err != nil {
+		return err
 	}
 	now, mac := strconv.FormatInt(time.Now().Unix(), 10), hmac.New(sha256.New, key)
 	fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
@@ -115,6 +115,14 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 		return fmt.Errorf("the receiver answered %d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
 	}
 	return nil
+}
+
+func parseSecret(secret string) ([]byte, error) {
+	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
+	if err != nil || len(key) == 0 {
+		return nil, errSecret
+	}
+	return key, nil
 }
 
 // explain returns the error of a request without the addresses that a name stands for, or those of this

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"log/slog"
 	"net"
 	"os"
@@ -75,6 +76,13 @@ name, use --acme. You can also use --certificate and --key, or a reverse proxy. 
 		"Let pages of these origins call the API with a token (CORS), such as https://portal.example")
 	f.Add(&s.WebhookRanges, "--allow-webhook ADDRESS,...", "địa chỉ hoặc dải nội bộ (10.0.5.0/24) mà webhook được gửi đến, kể cả bằng http://",
 		"Let webhooks reach these internal addresses or ranges, such as 10.0.5.0/24, also over http://")
+	cli.MarkSecret(f.Add(&s.SMTP, "--smtp URL", "gửi thông báo bằng e-mail qua máy chủ này, như smtp://tên:mật-khẩu@mail.phuong.example:587; nên đặt trong MOTCUA_SMTP",
+		"Send notices by e-mail through this server, such as smtp://user:password@mail.ward.example:587; prefer setting MOTCUA_SMTP"))
+	f.Add(&s.From, "--mail-from ADDRESS", "địa chỉ người gửi của các e-mail ấy", "Send those e-mails from this address")
+	cli.MarkSecret(f.Add(&s.Gateway, "--notice-gateway URL", "chuyển thông báo cho chương trình gửi Zalo, SMS ở địa chỉ này",
+		"Post notices to this program, which sends them by chat or SMS"))
+	cli.MarkSecret(f.Add(&s.Secret, "--notice-secret SECRET", "khóa ký các thông báo ấy, whsec_…; nên đặt trong MOTCUA_NOTICE_SECRET",
+		"Sign those posts with this key, whsec_…; prefer setting MOTCUA_NOTICE_SECRET"))
 	f.Add(&s.adoptPapers, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
 		"Make --papers the place of the database's papers, although they were elsewhere before")
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
@@ -136,7 +144,7 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 		defer https.Close()
 		started["https_url"] = strings.TrimSuffix(s.PublicURL, "/")
 	}
-	backend, closeBackend, err := s.openBackend(ctx, c.Flags().Changed("db"), log)
+	backend, closeBackend, err := s.openBackend(ctx, c.Flags().Changed("db"), cmp.Or(s.PublicURL, started["url"]), log)
 	if err != nil {
 		return err
 	}

@@ -17,8 +17,8 @@ import (
 )
 
 // openBackend opens the engine to serve, and returns a function that closes it. The sample city of --demo is in memory
-// unless --db was given.
-func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (b server.Backend, stop func(), err error) {
+// unless --db was given. Notices link to site.
+func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *slog.Logger) (b server.Backend, stop func(), err error) {
 	var st store.Store
 	papers, err := s.Papers(s.DB)
 	if err != nil {
@@ -41,11 +41,12 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, log *slog.Logger) (
 	warnOfStandbys(ctx, st, log)
 	var eng *engine.Engine
 	stopCity := func() {}
+	notices, _ := s.Notices(site) // the settings have been checked
 	if s.Demo {
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 		eng, stopCity, err = server.StartDemo(ctx, st, papers, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Webhooks: s.WebhookSender()}); err == nil {
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Webhooks: s.WebhookSender(), Notices: notices}); err == nil {
 		err = s.checkPapers(ctx, eng, log)
 	}
 	if err != nil {

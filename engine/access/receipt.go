@@ -3,6 +3,7 @@ package access
 import (
 	"context"
 	"errors"
+	"iter"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -11,7 +12,17 @@ import (
 
 // Receipt is [engine.Engine.Receipt] for the public: it limits the failed attempts for each
 // number, and for each address from which they come.
-func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i18n.Lang) (doc view.Progress, err error) {
+func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i18n.Lang) (view.Progress, error) {
+	return a.withReceipt(ctx, number, from, func() (view.Progress, error) { return a.engine.Receipt(ctx, number, code, lang) })
+}
+
+// Supply is [engine.Engine.Supply] for the public. Its failed attempts count with those of [Access.Receipt].
+func (a *Access) Supply(ctx context.Context, number, code, from string, files iter.Seq2[engine.Upload, error], lang i18n.Lang) (view.Progress, error) {
+	return a.withReceipt(ctx, number, from, func() (view.Progress, error) { return a.engine.Supply(ctx, number, code, files, lang) })
+}
+
+// withReceipt makes an attempt with a receipt, unless too many have failed.
+func (a *Access) withReceipt(ctx context.Context, number, from string, attempt func() (view.Progress, error)) (doc view.Progress, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return doc, err
@@ -22,7 +33,7 @@ func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i1
 	if !a.limiter.take(now, sources) {
 		return doc, errTooManyAttempts()
 	}
-	if doc, err = a.engine.Receipt(ctx, number, code, lang); !errors.Is(err, engine.ErrUnauthenticated) {
+	if doc, err = attempt(); !errors.Is(err, engine.ErrUnauthenticated) {
 		a.limiter.refund(now, sources)
 	}
 	return doc, err

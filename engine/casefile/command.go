@@ -112,6 +112,7 @@ const (
 	ChannelSignIn      Channel = "sign-in"      // a person, at a page of the server
 	ChannelToken       Channel = "token"        // a program, on behalf of a person
 	ChannelService     Channel = "service"      // a program that says for whom it acts
+	ChannelReceipt     Channel = "receipt"      // whoever has the code on the applicant's slip
 	ChannelCommandLine Channel = "command line" // anybody who can open the database
 )
 

@@ -92,3 +92,29 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	}
 	return isOwn
 }
+
+// SupplyMove returns the move with which the applicant can hand in all that a case lacks, with nothing else,
+// or nil. It prefers one that stays, after which an officer still checks the papers.
+func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
+	if len(c.Lacks) == 0 || c.Ended() || c.Suspended() {
+		return nil
+	}
+	d := decider{m: m, c: c}
+	for _, mv := range m.State(c.State).Moves {
+		if !slices.Contains(mv.By, procedure.ByApplicant) || mv.Automatic() || len(mv.Branches) == 0 || isUsedUp(c, mv) {
+			continue
+		}
+		refuses := func(name string) bool { return !acceptsInput(mv, name) && !(c.hasItem(name) && takesItems(m, c, mv)) }
+		needsMore := func(n procedure.Need) bool {
+			return !n.Optional && !slices.Contains(c.Lacks, n.Name) && !d.isSpared(n.Name)
+		}
+		switch {
+		case slices.ContainsFunc(c.Lacks, refuses) || slices.ContainsFunc(mv.Needs, needsMore):
+		case mv.Branches[0].To == "":
+			return mv
+		case found == nil && m.NextOpenState(mv) != nil:
+			found = mv
+		}
+	}
+	return found
+}

@@ -254,6 +254,8 @@ type Progress struct {
 	// officers are then left out, because they may name whom it concerns.
 	IsConfidential bool `json:"confidential"`
 
+	// Uploads are the names and titles of Lacks if the applicant can send them with the code on their slip.
+	Uploads []Choice `json:"-"`
 	// IsLate reports that the promised date has passed or, if there is none, that an office is
 	// overdue. A delay within the promised time is no concern of the applicant's.
 	IsLate bool `json:"-"`

@@ -60,7 +60,7 @@ type Slip struct {
 	// Corrected is the day of the last correction since the slip was issued, or "". The slip has
 	// the corrected values.
 	Corrected string `json:"corrected"`
-	// Code is printed on a receipt: eight letters with which anyone may look the case up.
+	// Code is printed on a receipt and a supplement request: eight letters with which anyone may look the case up.
 	Code string `json:"code"`
 
 	// Cases are the rows of the register. Next is the cursor of its next page, or "" on the last.

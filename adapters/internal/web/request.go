@@ -70,3 +70,6 @@ func (h requestHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 func (h requestHandler) WithGroup(name string) slog.Handler {
 	return requestHandler{h.Handler.WithGroup(name)}
 }
+
+// UnattendedHeader marks a request that a page sends by itself, which does not keep a session alive.
+const UnattendedHeader = "Motcua-Unattended"

@@ -65,6 +65,7 @@ func writeWork(e exposition, h engine.Health) {
 	e.gauge("motcua_districts_unreachable", "The districts that background work cannot read.", float64(len(h.Missing)))
 	e.counter("motcua_background_failures_total", "The failures of background work.", float64(h.Failures))
 	e.gauge("motcua_webhook_parked_cases", "The cases with an event that a webhook has not accepted.", float64(len(h.Parked)))
+	e.counter("motcua_notice_failures_total", "The attempts to send a notice that have failed.", float64(h.FailedNotices))
 	e.family("motcua_commit_duration_seconds", "summary", "The time to commit a batch of commands.")
 	metrics.WriteCounterFloat64(e, "motcua_commit_duration_seconds_sum", h.CommitTime.Seconds())
 	metrics.WriteCounterFloat64(e, "motcua_commit_duration_seconds_count", float64(h.Commits))

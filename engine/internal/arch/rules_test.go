@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine"},
 	{"engine/access"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/webhook"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/webhook", "adapters/mail"}, // never each other
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
@@ -121,6 +121,8 @@ var libraryUsers = map[string][]string{
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
 	"github.com/pressly/goose/v3":  {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
 	"github.com/minio/minio-go/v7": {"adapters/paperbucket"},
+	"github.com/wneessen/go-mail":  {"adapters/mail"},
+	"github.com/emersion":          {"adapters/mail/mailtest"},
 	"github.com/spf13/cobra":       {"cmd"},
 	"github.com/yuin/goldmark":     {"adapters/console/guide.go"},
 	"github.com/chromedp":          {"adapters/console/browsertest"},

@@ -22,6 +22,8 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, c.say("qua một chương trình", "via a program"))
 	case casefile.ChannelService:
 		parts = append(parts, c.say("qua dịch vụ ", "via the service ")+e.Service)
+	case casefile.ChannelReceipt:
+		parts = append(parts, c.say("từ trang tra cứu", "from the look-up page"))
 	case casefile.ChannelCommandLine:
 		parts = append(parts, c.say("từ dòng lệnh", "from the command line"))
 	}

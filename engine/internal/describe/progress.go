@@ -42,6 +42,11 @@ func (c *Case) Progress() view.Progress {
 	for _, name := range c.File.Lacks {
 		doc.Lacks = append(doc.Lacks, c.withoutNames(c.PaperTitle(name)))
 	}
+	if casefile.SupplyMove(c.Machine, c.File) != nil {
+		for i, name := range c.File.Lacks {
+			doc.Uploads = append(doc.Uploads, view.Choice{Value: name, Title: doc.Lacks[i]})
+		}
+	}
 	for _, e := range slices.Backward(c.History.Entries) {
 		if len(doc.Lacks) > 0 && len(e.Lacks) > 0 {
 			doc.Why = c.withoutNames(c.reasons()[e.Seq])
@@ -83,6 +88,21 @@ func (c *Case) printedDue() (due time.Time) {
 		after = e.Before
 	}
 	return due
+}
+
+// HasNewDateSince reports whether the applicant had a slip before an entry, and the result is now promised
+// for another time than it last was until then.
+func (c *Case) HasNewDateSince(seq int64) bool {
+	var before time.Time
+	hadSlip := false
+	for _, e := range c.History.Entries[:seq] {
+		if due, _ := promisedDue(e.Before.Clocks); !due.IsZero() { // a paused clock has none
+			before = due
+		}
+		hadSlip = hadSlip || e.Seq < seq && (slices.Contains(e.Issued, procedure.Receipt) || e.RequestsSupplement())
+	}
+	now, _ := promisedDue(c.File.Clocks)
+	return hadSlip && !before.Equal(now)
 }
 
 // receivingUnit returns the unit that took the case in, or else its first holder.

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/store"
@@ -57,3 +58,52 @@ func (c *claim) hold(ctx context.Context) error {
 
 // release frees a claim that is held.
 func (c *claim) release(ctx context.Context) error { return c.moveTo(ctx, c.value+1) }
+
+// Exclusively does some work under a claim of that name in a district, and reports whether it did. It does
+// not if a living node has the claim. The context of the work ends if the claim is lost.
+func (n *Node) Exclusively(outer context.Context, district, name string, work func(context.Context) error) (isDone bool, err error) {
+	c := claim{cursor{store: n.Store, district: district, name: claimPrefix + ":" + name}}
+	if err := c.load(outer); err != nil {
+		return false, err
+	}
+	if ok, err := c.await(outer, n.Lease); !ok {
+		return false, err
+	}
+	ctx, stop := context.WithCancelCause(outer)
+	defer stop(nil)
+	lapse := time.AfterFunc(n.Lease, func() { stop(errClaimLapsed) })
+	defer lapse.Stop()
+	if err := c.hold(ctx); errors.Is(err, store.ErrFenced) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	var keeper sync.WaitGroup
+	ended := make(chan struct{})
+	keeper.Go(func() { stop(keepClaim(ctx, n.Lease, ended, lapse, c.hold)) })
+	err = work(ctx)
+	close(ended)
+	keeper.Wait()
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	_ = c.release(last) // on failure the claim runs out
+	return true, err
+}
+
+// keepClaim calls renew and puts off lapse, until ended is closed or that fails.
+func keepClaim(ctx context.Context, period time.Duration, ended <-chan struct{}, lapse *time.Timer, renew func(context.Context) error) error {
+	ticker := time.NewTicker(period / claimRenewals)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ended:
+			return nil
+		case <-ticker.C:
+		}
+		began := time.Now()
+		if err := renew(ctx); err != nil {
+			return err
+		}
+		lapse.Reset(period - time.Since(began))
+	}
+}

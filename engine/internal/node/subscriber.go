@@ -182,7 +182,11 @@ func (p *session) run(outer context.Context, started func(), lingers bool) error
 	if err == nil {
 		var keeper sync.WaitGroup
 		ended := make(chan struct{})
-		keeper.Go(func() { p.keepClaim(ctx, ended, lapse) })
+		keeper.Go(func() {
+			if err := keepClaim(ctx, p.node.Lease, ended, lapse, p.renew); err != nil {
+				stop(err)
+			}
+		})
 		if err := p.dispatch(ctx, started, lingers); err != nil {
 			stop(err)
 		}
@@ -229,25 +233,6 @@ func (p *session) load(ctx context.Context) error {
 	}
 	p.queued = p.read
 	return p.loadParked(ctx)
-}
-
-// keepClaim renews the claim and saves the cursor until ended is closed or either fails.
-func (p *session) keepClaim(ctx context.Context, ended <-chan struct{}, lapse *time.Timer) {
-	ticker := time.NewTicker(p.node.Lease / claimRenewals)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ended:
-			return
-		case <-ticker.C:
-		}
-		began := time.Now()
-		if err := p.renew(ctx); err != nil {
-			p.stop(err)
-			return
-		}
-		lapse.Reset(p.node.Lease - time.Since(began))
-	}
 }
 
 // renew renews the claim, and moves the stored cursor up to the first record that was not done before.

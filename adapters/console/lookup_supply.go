@@ -1,0 +1,82 @@
+package console
+
+import (
+	"errors"
+	"io"
+	"iter"
+	"mime/multipart"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+)
+
+// supplyTimeout limits an applicant's upload, allowing for a telephone's connection.
+const supplyTimeout = 15 * time.Minute
+
+// serveSupply takes the papers that an applicant sends from the look-up page. The number and the letters are
+// in the address, so nothing of the body is read before they are checked.
+func (s *server) serveSupply(w http.ResponseWriter, r *http.Request) {
+	req, q := s.newRequest(w, r), r.URL.Query()
+	_, err := s.Access.Supply(req.ctx(), q.Get("number"), q.Get("letters"), r.RemoteAddr, req.uploads(), req.lang)
+	if err == nil {
+		_ = req.redirect(lookupURL("", q.Get("number"), q.Get("letters")) + "&sent=1")
+		return
+	}
+	p := lookupPage{Number: q.Get("number"), Letters: q.Get("letters")}
+	code, status := web.Classify(err)
+	switch {
+	case code == web.CodeSignedOut || code == web.CodeTooManyAttempts:
+		status, p.Error = req.lookupFailure(err)
+		req.renderLookup(status, p)
+		return
+	case errors.Is(err, engine.ErrInvalid):
+		p.Error = req.explain(err)
+	case errors.Is(err, engine.ErrQuota):
+		p.Error = req.say("Hôm nay hồ sơ này không nhận thêm tệp được nữa; xin mang giấy tờ đến.", "This dossier can take no more files today; please bring the papers.")
+	case isRefusal(err):
+		p.Error = req.say("Hãy gửi lại, hoặc mang giấy tờ đến.", "Please send them again, or bring the papers.")
+	default:
+		req.Log.ErrorContext(req.ctx(), "a page failed", "route", r.Pattern, "error", err)
+		p.Error = req.say("Máy chủ gặp lỗi. Hãy thử lại sau.", "The server failed. Please try again later.")
+	}
+	p.Error = req.say("Chưa nhận được gì. ", "Nothing was received. ") + p.Error
+	_, _ = io.Copy(io.Discard, req.r.Body) // a browser shows no answer before it has sent everything
+	req.lookUp(status, p)
+}
+
+// uploads yields the files of a posted form.
+func (req *request) uploads() iter.Seq2[engine.Upload, error] {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, engine.MaxSupplySize)
+	return func(yield func(engine.Upload, error) bool) {
+		control := http.NewResponseController(req.w)
+		_ = control.SetReadDeadline(time.Now().Add(supplyTimeout)) // not every connection supports deadlines
+		_ = control.SetWriteDeadline(time.Now().Add(supplyTimeout))
+		parts, err := req.r.MultipartReader()
+		for err == nil {
+			var part *multipart.Part
+			if part, err = parts.NextPart(); err != nil || part.FileName() == "" { // an input in which nothing was chosen
+				continue
+			}
+			if !yield(engine.Upload{Document: strings.TrimPrefix(part.FormName(), documentPrefix), Name: part.FileName(), Content: formFile{part}}, nil) {
+				return
+			}
+		}
+		if err != io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
+			yield(engine.Upload{}, unreadableForm(err))
+		}
+	}
+}
+
+// formFile is a file of a form. If it cannot be read, that is the sender's failure.
+type formFile struct{ part io.Reader }
+
+func (f formFile) Read(b []byte) (int, error) {
+	n, err := f.part.Read(b)
+	if err != nil && err != io.EOF { //nolint:errorlint // as above
+		err = unreadableForm(err)
+	}
+	return n, err
+}

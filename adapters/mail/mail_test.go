@@ -1,0 +1,57 @@
+package mail_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/mail"
+	"github.com/motcua/motcua/adapters/mail/mailtest"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestANoticeArrivesAsItWasWritten(t *testing.T) {
+	server := mailtest.Start(t)
+	send := func(address, to string) error {
+		sender, err := mail.NewSender(address, "motcua@ward.example")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sender.SendNotice(t.Context(), view.Notice{
+			ID: "xa-a_1", Sender: "Xã A", To: view.Recipient{Email: to}, Language: "vi", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
+		})
+	}
+	if err := send(server.URL, "lan@home.example"); err != nil {
+		t.Fatal(err)
+	}
+	want := mailtest.Message{
+		ID: "<xa-a_1@ward.example>", From: "Xã A <motcua@ward.example>", To: "lan@home.example", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
+	}
+	if got := server.Messages(); len(got) != 1 || got[0] != want {
+		t.Errorf("%+v", got)
+	}
+	for what, err := range map[string]error{
+		"550":        send(server.URL, "nobody@home.example"),
+		"faulty":     send(server.URL, "lan@home.example\r\nBcc: x@home.example"),
+		"cannot use": send(strings.Replace(server.URL, "@", "x@", 1), "lan@home.example"),
+		"tls":        send(strings.Replace(server.URL, "smtp:", "smtps:", 1), "lan@home.example"),
+	} {
+		if err == nil || !strings.Contains(err.Error(), what) || strings.Contains(err.Error(), "home.example") || strings.Contains(err.Error(), mailtest.Password) {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	if n := len(server.Messages()); n != 1 {
+		t.Errorf("%d messages", n)
+	}
+}
+
+func TestNoPasswordLeavesTheMachineInTheClear(t *testing.T) {
+	for server, want := range map[string]error{
+		"smtp://u:p@mail.example": nil, "smtps://u:p@mail.example": nil, "smtp+plain://10.0.0.5": nil, "smtp+plain://u:p@10.0.0.5": mail.ErrServer,
+		"mail.example:587": mail.ErrServer, "http://mail.example:25": mail.ErrServer, "smtp://u:a/b@mail.example": mail.ErrServer,
+	} {
+		if _, err := mail.NewSender(server, "a@ward.example"); !errors.Is(err, want) {
+			t.Errorf("%s: %v", server, err)
+		}
+	}
+}

@@ -1,0 +1,123 @@
+// Package mailtest runs an SMTP server on this machine, for tests.
+//
+//	server := mailtest.Start(t)
+//	sender, err := mail.NewSender(server.URL, "motcua@ward.example")
+//	…
+//	messages := server.Messages()
+package mailtest
+
+import (
+	"errors"
+	"io"
+	"log"
+	"mime"
+	"mime/quotedprintable"
+	"net"
+	"net/mail"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/emersion/go-sasl"
+	"github.com/emersion/go-smtp"
+)
+
+// Password is the one that a [Server] wants. It refuses every recipient whose address begins with "nobody".
+const Password = "smtp-s3cret"
+
+// Server is an SMTP server that keeps what it is sent.
+type Server struct {
+	// URL is its address, with a user and the password.
+	URL string
+
+	t        testing.TB
+	address  string
+	stop     func()
+	mu       sync.Mutex
+	messages []Message
+}
+
+// Message is a decoded e-mail.
+type Message struct{ ID, From, To, Subject, Text string }
+
+// Start starts a server, which stops with the test.
+func Start(t testing.TB) *Server {
+	s := &Server{t: t, address: "127.0.0.1:0"}
+	s.Resume()
+	s.URL = "smtp://motcua:" + Password + "@" + s.address
+	t.Cleanup(s.Stop)
+	return s
+}
+
+// Stop closes the server's port.
+func (s *Server) Stop() { s.stop() }
+
+// Resume opens the port again after [Server.Stop].
+func (s *Server) Resume() {
+	s.t.Helper()
+	l, err := (&net.ListenConfig{}).Listen(s.t.Context(), "tcp", s.address)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{server: s}, nil }))
+	server.AllowInsecureAuth, server.ErrorLog = true, log.New(io.Discard, "", 0)
+	s.address, s.stop = l.Addr().String(), func() { _, _ = server.Close(), l.Close() }
+	go func() { _ = server.Serve(l) }() // it fails when it is stopped
+}
+
+// Messages returns all that the server has accepted, in order.
+func (s *Server) Messages() []Message {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.messages)
+}
+
+type session struct {
+	server     *Server
+	isSignedIn bool
+	to         string
+}
+
+func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
+
+func (s *session) Auth(string) (sasl.Server, error) {
+	return sasl.NewPlainServer(func(_, _, password string) error {
+		if s.isSignedIn = password == Password; !s.isSignedIn {
+			return errors.New("wrong password")
+		}
+		return nil
+	}), nil
+}
+
+func (s *session) Mail(string, *smtp.MailOptions) error {
+	if !s.isSignedIn {
+		return smtp.ErrAuthRequired
+	}
+	return nil
+}
+
+func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
+	if s.to = to; strings.HasPrefix(to, "nobody") {
+		return &smtp.SMTPError{Code: 550, Message: to + " is not known here"}
+	}
+	return nil
+}
+
+func (s *session) Data(r io.Reader) error {
+	m, err := mail.ReadMessage(r)
+	if err != nil {
+		return err
+	}
+	text, textErr := io.ReadAll(quotedprintable.NewReader(m.Body))
+	from, fromErr := new(mime.WordDecoder).DecodeHeader(m.Header.Get("From"))
+	subject, err := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))
+	s.server.mu.Lock()
+	defer s.server.mu.Unlock()
+	s.server.messages = append(s.server.messages, Message{m.Header.Get("Message-ID"), from, s.to, subject, strings.ReplaceAll(string(text), "\r\n", "\n")})
+	return errors.Join(textErr, fromErr, err)
+}
+
+func (*session) Reset() {}
+
+func (*session) Logout() error { return nil }

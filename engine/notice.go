@@ -1,0 +1,361 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// No notice is queued. A subscription notes the entries that may be news. A round then looks at one ward as
+// it is, writes what is still true and not told yet, and sends it. So nothing that was waiting for office
+// hours or for a mail server can be out of date, and no address is copied.
+
+// Notices has an engine tell people, while it runs and only in their ward's working hours:
+//
+//   - An officer gets a digest each morning, and at once a leader's reminder, work that came back, and a
+//     limit that is about to pass. A head's digest has what stays late. Nobody gets more than five
+//     notices a day, and each chooses with [Client.SetNoticeSettings].
+//   - An applicant whose value [procedure.Phone] has an e-mail address or a telephone number hears of a
+//     supplement request, a new date and the result, once the move can no longer be taken back.
+//
+// A notice is true when it is sent. One that fails is tried again for as long as it stays true, an
+// applicant's for up to 30 days. After a crash one may come twice, with the same ID. Confidential cases
+// are in none.
+type Notices struct {
+	// Mail, if set, gets the notices of those who have an e-mail address. Gateway, if set, gets all others,
+	// and those of officers who gave a telephone number.
+	Mail, Gateway NoticeSender
+	// URL is the address at which people open the pages. Without it a notice has no links.
+	URL string
+}
+
+// NoticeSender sends notices. Packages adapters/mail and adapters/webhook have one each.
+type NoticeSender interface {
+	// SendNotice makes one attempt. Its error is logged, so it must not name the recipient.
+	SendNotice(context.Context, view.Notice) error
+}
+
+func (n *Notices) isOn() bool { return n.Mail != nil || n.Gateway != nil }
+
+// senderTo returns the sender that reaches a recipient, or nil.
+func (n *Notices) senderTo(to view.Recipient) NoticeSender {
+	prefersGateway := to.Officer != "" && to.Phone != "" && n.Gateway != nil
+	if n.Mail != nil && to.Email != "" && !prefersGateway {
+		return n.Mail
+	}
+	return n.Gateway
+}
+
+const (
+	// noticeSubscription is a name that [Engine.On] does not accept.
+	noticeSubscription = "engine:notices"
+	// newsKind is the kind of the notes that hold news.
+	newsKind = "news"
+	// roundInterval is the longest time between two rounds of a ward in working hours.
+	roundInterval = 5 * time.Minute
+	// A notice that has failed waits firstResend, and twice as long each time up to lastResend.
+	firstResend = 15 * time.Second
+	lastResend  = 15 * time.Minute
+	// maxRounds is how many wards have their round at a time.
+	maxRounds = 8
+)
+
+// news is an entry that somebody may have to hear of. Its note is in the log of its case.
+type news struct {
+	Case  string
+	Seq   int64
+	At    time.Time
+	Topic view.Topic
+
+	log string
+}
+
+func (n *news) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
+
+// subscribeNotices begins to note news, if the engine sends notices.
+func (e *Engine) subscribeNotices(ctx context.Context) error {
+	if !e.config.Notices.isOn() {
+		return nil
+	}
+	if err := e.node.BeginSubscription(ctx, noticeSubscription); err != nil {
+		return wrap(err)
+	}
+	return e.subscribe(&node.Subscription{Name: noticeSubscription, Wants: mayBeNews, Handle: func(ctx context.Context, d node.Delivery) error {
+		return e.callHandler(ctx, noticeSubscription, d, func(ctx context.Context) error { return e.noteNews(ctx, d) })
+	}})
+}
+
+func mayBeNews(e *casefile.Entry) bool {
+	return e.Kind == casefile.Moved || isPrompt(e) || len(topicsOf(e, nil)) > 0
+}
+
+func isPrompt(e *casefile.Entry) bool {
+	return e.Kind == casefile.Reminded || e.Kind == casefile.Asked || e.Kind == casefile.AnswerReturned
+}
+
+// topicsOf returns what an entry may be news of. Without the machine it misses a return within a unit.
+func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
+	add := func(topic view.Topic, applies bool) {
+		if applies {
+			topics = append(topics, topic)
+		}
+	}
+	add(view.TopicReturned, e.Handover.ReturnNumber > 0 && e.Kind != casefile.RefusedByPolicy || m != nil && e.Kind == casefile.Moved && maySendBack(m, e.Event))
+	add(view.TopicDue, e.Kind == casefile.Warned && e.Deadline.Class == casefile.AdvanceWarning)
+	add(view.TopicSupplement, len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest))
+	add(view.TopicNewDate, e.Kind != casefile.Opened && slices.ContainsFunc(e.TimerChanges, func(t casefile.TimerChange) bool {
+		return t.Timer != procedure.VisitClock && t.Kind != casefile.TimerStop && t.Kind != casefile.TimerPause
+	}))
+	add(view.TopicResult, e.Kind == casefile.Moved && (e.Outcome != "" || e.Wait == procedure.WaitsForApplicant))
+	return topics
+}
+
+func maySendBack(m *procedure.Machine, event string) bool {
+	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
+		mv := s.Move(event)
+		return mv != nil && slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+	})
+}
+
+// noteNews stores the news of an entry, and asks for a round. A leader's prompt needs no note, because
+// the work list has it.
+func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
+	entry, err := record.DecodeEntry(d.Record)
+	if err != nil {
+		return err
+	}
+	l, err := e.loadCase(ctx, store.Key{District: d.District, Case: d.Case})
+	if err != nil || l.machine.Confidential {
+		return err
+	}
+	hasAddress := l.Parent.Case == "" && slices.ContainsFunc(l.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
+	var notes []store.Note
+	for _, topic := range topicsOf(&entry, l.machine) {
+		if hasAddress || slices.Contains(view.OfficerTopics, topic) {
+			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
+			value, _ := json.Marshal(n) // strings and an instant cannot fail
+			notes = append(notes, store.Note{Kind: newsKind, Name: n.name(), Value: value})
+		}
+	}
+	if len(notes) > 0 {
+		err = e.store.PutNotes(ctx, d.District, notes)
+	}
+	if len(notes) > 0 || isPrompt(&entry) {
+		ward, _, _ := e.wardOf(ctx, d.District) // else its next round comes by itself
+		e.rounds.Delete(ward)
+	}
+	return wrap(err)
+}
+
+// noticeSchedule is when this engine does what for notices. Losing it only makes that earlier.
+type noticeSchedule struct {
+	rounds  sync.Map // *time.Time of the next round, by district; without one it is due
+	resends sync.Map // resend by district and recipient
+
+	failedNotices atomic.Int64
+}
+
+// resend is when a notice that has failed is tried again, and how long it has waited for that.
+type resend struct {
+	at   time.Time
+	wait time.Duration
+}
+
+// watchNotices holds the rounds that are due, until ctx ends.
+func (e *Engine) watchNotices(ctx context.Context) {
+	ticker := time.NewTicker(e.config.Poll)
+	defer ticker.Stop()
+	var rounds errgroup.Group
+	rounds.SetLimit(maxRounds)
+	defer rounds.Wait() //nolint:errcheck // a round logs its error
+	for e.config.Notices.isOn() && ctx.Err() == nil {
+		_ = e.startRounds(ctx, func(round func() error) { // the node's loop logs a store that does not answer
+			rounds.Go(func() error {
+				if err := round(); err != nil && ctx.Err() == nil {
+					e.config.Log.ErrorContext(ctx, "cannot work out the notices of a district", "error", err)
+				}
+				return nil
+			})
+		})
+		select {
+		case <-ctx.Done():
+		case <-ticker.C:
+		}
+	}
+}
+
+// settleNotices holds the rounds that are due, one after the other.
+func (e *Engine) settleNotices(ctx context.Context) (err error) {
+	if !e.config.Notices.isOn() {
+		return nil
+	}
+	startErr := e.startRounds(ctx, func(round func() error) { err = errors.Join(err, round()) })
+	return errors.Join(startErr, err)
+}
+
+// startRounds hands the rounds that are due to start. There are none while the clock is in doubt.
+func (e *Engine) startRounds(ctx context.Context, start func(round func() error)) error {
+	now, err := e.node.Now(ctx)
+	if err != nil {
+		return wrap(err)
+	}
+	names, err := e.node.Directory.Names(ctx)
+	for _, district := range names {
+		if next, ok := e.rounds.Load(district); ok && next.(*time.Time).After(now) {
+			continue
+		}
+		running := new(now.Add(roundInterval))
+		e.rounds.Store(district, running)
+		start(func() error {
+			r := &round{Engine: e, ward: district, next: *running}
+			err := r.hold(ctx)
+			if err != nil {
+				r.next, err = now.Add(time.Minute), fmt.Errorf("%s: %w", district, err)
+			}
+			e.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
+			return err
+		})
+	}
+	return wrap(err)
+}
+
+// round sends the notices of one ward.
+type round struct {
+	*Engine
+	ward     string
+	district *describe.District
+	site     string
+	news     []news
+	next     time.Time // when the ward needs another
+}
+
+// hold does the round, if the district is a ward, is open, and has no round on any engine.
+func (r *round) hold(ctx context.Context) error {
+	ctx, q, err := r.Operator().begin(ctx)
+	if err == nil {
+		r.district, err = q.district(ctx, r.ward)
+	}
+	if errors.Is(err, ErrNotFound) || err == nil && (r.district.Organisation().ContinuedBy() != "" || r.district.Register.HasLeft()) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	now, isOpen, err := r.clock(ctx)
+	if !isOpen {
+		return err
+	}
+	r.site = strings.TrimSuffix(r.config.Notices.URL, "/")
+	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
+		if err := r.readNews(ctx); err != nil {
+			return err
+		}
+		return errors.Join(r.tellOfficers(ctx), r.tellApplicants(ctx))
+	})
+	if !isDone {
+		r.comeBack(now.Add(r.config.Lease))
+	}
+	return wrap(err)
+}
+
+// clock returns the time, and whether the ward is open. If it is not, the next round is when it opens.
+func (r *round) clock(ctx context.Context) (now time.Time, isOpen bool, err error) {
+	if now, err = r.node.Now(ctx); err != nil {
+		return now, false, wrap(err)
+	}
+	cal := r.district.Calendar()
+	if opens := cal.NextOpen(now); opens.After(now) {
+		r.comeBack(opens)
+	}
+	return now, cal.Between(now, now.Add(calendar.Tick)) > 0, nil
+}
+
+// comeBack asks for another round by an instant.
+func (r *round) comeBack(at time.Time) {
+	if at.Before(r.next) {
+		r.next = at
+	}
+}
+
+// readNews reads the news of the ward, in the order of cases and entries.
+func (r *round) readNews(ctx context.Context) error {
+	logs, err := r.logs(ctx, r.ward)
+	for _, log := range logs {
+		notes, err := r.store.Notes(ctx, newsKind, log)
+		if err != nil {
+			return wrap(err)
+		}
+		for _, note := range notes {
+			n := news{log: log}
+			if err := json.Unmarshal(note.Value, &n); err != nil {
+				return wrap(note.Unreadable(err))
+			}
+			r.news = append(r.news, n)
+		}
+	}
+	slices.SortFunc(r.news, func(a, b news) int { return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq)) })
+	return err
+}
+
+// dropNews removes news that is told or no longer true.
+func (r *round) dropNews(ctx context.Context, all []news) error {
+	byLog := map[string][]store.Note{}
+	for _, n := range all {
+		byLog[n.log] = append(byLog[n.log], store.Note{Kind: newsKind, Name: n.name()})
+	}
+	for log, notes := range byLog {
+		if err := r.store.PutNotes(ctx, log, notes); err != nil {
+			return wrap(err)
+		}
+	}
+	return nil
+}
+
+// send sends a notice unless the ward has closed or the last one to its recipient has just failed, and
+// reports whether it was accepted. recipient is an officer's id or a case's.
+func (r *round) send(ctx context.Context, recipient string, n view.Notice) bool {
+	now, isOpen, _ := r.clock(ctx) // a clock that fails is not open
+	key := r.ward + " " + recipient
+	stored, _ := r.resends.Load(key)
+	last, _ := stored.(resend)
+	if !isOpen {
+		return false
+	}
+	if last.at.After(now) {
+		r.comeBack(last.at)
+		return false
+	}
+	n.District, n.Sender = r.ward, r.district.Names.District.In(n.Language)
+	limited, cancel := context.WithTimeout(ctx, r.config.HandlerTimeout)
+	defer cancel()
+	err := r.config.Notices.senderTo(n.To).SendNotice(limited, n)
+	if err == nil {
+		r.resends.Delete(key)
+		return true
+	}
+	last.wait = min(max(2*last.wait, firstResend), lastResend)
+	last.at = now.Add(last.wait)
+	r.resends.Store(key, last)
+	r.comeBack(last.at)
+	r.failedNotices.Add(1)
+	r.config.Log.WarnContext(ctx, "a notice was not sent, and will be tried again", "district", r.ward, "for", recipient, "error", err)
+	return false
+}

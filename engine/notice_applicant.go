@@ -1,0 +1,122 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// maxNewsAge is the age at which an applicant's news is given up.
+const maxNewsAge = 30 * 24 * time.Hour
+
+// tellApplicants sends at most one notice for each case that has news.
+func (r *round) tellApplicants(ctx context.Context) (err error) {
+	rest := slices.DeleteFunc(slices.Clone(r.news), func(n news) bool { return slices.Contains(view.OfficerTopics, n.Topic) })
+	for len(rest) > 0 && ctx.Err() == nil {
+		end := 1
+		for end < len(rest) && rest[end].Case == rest[0].Case {
+			end++
+		}
+		err, rest = errors.Join(err, r.tellApplicant(ctx, rest[:end])), rest[end:]
+	}
+	return err
+}
+
+// tellApplicant sends the latest of a case's news that is true, and then drops them all.
+func (r *round) tellApplicant(ctx context.Context, all []news) error {
+	now, err := r.Now(ctx)
+	if err != nil {
+		return err
+	}
+	if certain := all[len(all)-1].At.Add(casefile.TakeBackWithin); certain.After(now) {
+		r.comeBack(certain)
+		return nil
+	}
+	k, lang := keyOf(all[0].log, all[0].Case), r.config.Language
+	if r.district.Calendar().Zone().IsVietnam() { // as the slips are
+		lang = i18n.VI
+	}
+	d, err := r.readNow(ctx, k, lang)
+	if errors.Is(err, ErrNotFound) { // a restore has taken it
+		return r.dropNews(ctx, all)
+	}
+	if err != nil {
+		return err
+	}
+	progress, withValues := d.Progress(), *d
+	if withValues.Private, err = r.store.Private(ctx, k.District, k.Case); err != nil {
+		return wrap(err)
+	}
+	to := parseContact(withValues.Values()[procedure.Phone])
+	for _, n := range slices.Backward(all) {
+		if to == (view.Recipient{}) || r.config.Notices.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
+			continue
+		}
+		notice := progress.Notice(n.Topic, r.site, lang)
+		if notice.ID, notice.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notice) {
+			return nil
+		}
+		break
+	}
+	r.resends.Delete(r.ward + " " + all[0].Case)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease) // also if the engine is stopping
+	defer cancel()
+	return r.dropNews(last, all)
+}
+
+// isTrueOf reports whether news for an applicant holds for their case as it is now.
+func (n *news) isTrueOf(d *describe.Case, p *view.Progress) bool {
+	entries := d.History.Entries
+	if n.Seq > int64(len(entries)) || entries[n.Seq-1].Kind == casefile.TakenBack || p.IsVoided {
+		return false
+	}
+	e := &entries[n.Seq-1]
+	hasMovedOn := slices.ContainsFunc(entries[n.Seq:], func(later history.Entry) bool { return later.Kind.ChangesState() })
+	switch n.Topic {
+	case view.TopicSupplement:
+		return !hasMovedOn && d.File.Wait == procedure.WaitsForApplicant && !d.File.Supplied
+	case view.TopicNewDate:
+		return p.Promised != nil && !p.IsReady && !p.IsLate && p.Awaits == "" && d.HasNewDateSince(n.Seq)
+	}
+	if p.Outcome != nil { // they know if they withdrew it, or were handed a result that was ready before
+		return e.Settles && e.Outcome != "" && e.Outcome != procedure.Withdrawn
+	}
+	return e.Settles && p.IsReady
+}
+
+var (
+	emailAddress = regexp.MustCompile(`[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63}){1,6}`)
+	phoneNumber  = regexp.MustCompile(`\+?[0-9][0-9 .()-]{6,}[0-9]`)
+	phoneMarks   = strings.NewReplacer(" ", "", ".", "", "-", "", "(", "", ")", "")
+)
+
+// parseContact returns the first e-mail address and the first telephone number in what a clerk has typed.
+// It takes no part of a word, which would be somebody else's address.
+func parseContact(typed string) (to view.Recipient) {
+	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
+	for _, word := range words {
+		if !strings.Contains(word, "@") {
+			continue
+		}
+		if address := strings.Trim(word, ".()"); to.Email == "" && emailAddress.FindString(address) == address {
+			to.Email = address
+		}
+		typed = strings.Replace(typed, word, ",", 1)
+	}
+	for _, number := range phoneNumber.FindAllString(typed, -1) {
+		if number = phoneMarks.Replace(number); to.Phone == "" && len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15 {
+			to.Phone = number
+		}
+	}
+	return to
+}

@@ -1,0 +1,314 @@
+package engine
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const (
+	// maxDailyNotices is how many notices an officer gets in a day. The last is kept for a leader. What does
+	// not fit is in the next morning's.
+	maxDailyNotices = 5
+	// A limit is about to pass when dueLead of working time is left, and the case has lain for as long as is
+	// left. Notices about nothing else are dueSpacing of working time apart, so that the afternoon gets one.
+	dueLead    = 2 * time.Hour
+	dueSpacing = 3 * time.Hour
+	// The head of a unit hears of a case on the morning after it became late, and the heads above after
+	// escalationDays working days.
+	escalationDays = 3
+	// toldKind is the kind of the note of what an officer has been told, under their id. It remembers an
+	// item for toldDays after that was last true.
+	toldKind = "told"
+	toldDays = 7
+)
+
+// told is what an officer has been told. Only a round writes it.
+type told struct {
+	// Day is the last day whose morning notice was sent or not needed, and Sent counts its notices.
+	Day  calendar.Date
+	Sent int
+	// WarnedAt is when they last got a notice that was only about limits.
+	WarnedAt time.Time                `json:",omitzero"`
+	Items    map[string]calendar.Date `json:",omitempty"`
+}
+
+// noticeItem is an item with the key under which it is told only once. Those of the morning have none.
+type noticeItem struct {
+	view.NoticeItem
+	key string
+}
+
+// tellOfficers sends each officer of the ward at most one notice. It drops the news that nobody waits for.
+func (r *round) tellOfficers(ctx context.Context) error {
+	var errs []error
+	owed := map[string]bool{}
+	for _, officer := range r.district.Organisation().People() {
+		untold, err := r.tellOfficer(ctx, officer)
+		for _, item := range untold {
+			owed[item.key] = true
+		}
+		errs = append(errs, err)
+	}
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	return r.dropNews(ctx, slices.DeleteFunc(slices.Clone(r.news), func(n news) bool {
+		return owed[n.name()] || !slices.Contains(view.OfficerTopics, n.Topic)
+	}))
+}
+
+// tellOfficer sends an officer what they are owed, unless they are away. It returns what has to wait.
+func (r *round) tellOfficer(ctx context.Context, officer string) (untold []noticeItem, err error) {
+	settings, err := r.noticeSettings(ctx, r.ward, officer)
+	if err != nil {
+		return nil, err
+	}
+	now, err := r.Now(ctx)
+	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
+	if err != nil || len(settings.Topics) == 0 || r.config.Notices.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
+		return nil, err
+	}
+	t, cal := told{Items: map[string]calendar.Date{}}, r.district.Calendar()
+	if err := r.readNote(ctx, toldKind, r.ward, officer, &t); err != nil {
+		return nil, err
+	}
+	today := cal.DateOf(now)
+	isMorning := t.Day != today
+	items, err := r.itemsOf(ctx, r.As(Identity{District: r.ward, Officer: officer}).In(settings.Language), now, isMorning)
+	if err != nil {
+		return nil, err
+	}
+	untold = slices.DeleteFunc(items, func(item noticeItem) bool {
+		_, isTold := t.Items[item.key]
+		if isTold {
+			t.Items[item.key] = today
+		}
+		return isTold || !slices.Contains(settings.Topics, item.Topic)
+	})
+	switch {
+	case isMorning:
+		t.Day, t.Sent = today, 0
+	case len(untold) == 0 || !t.allows(untold, cal, now):
+		return untold, nil
+	}
+	if len(untold) > 0 {
+		if !r.send(ctx, officer, r.workNotice(to, settings.Language, now, &t, untold)) {
+			return untold, nil
+		}
+		t.add(untold, now)
+	}
+	maps.DeleteFunc(t.Items, func(_ string, last calendar.Date) bool { return today-last > toldDays })
+	value, err := json.Marshal(t)
+	if err == nil { // also if the engine is stopping, or the notice would come again
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease)
+		defer cancel()
+		err = r.store.PutNotes(last, r.ward, []store.Note{{Kind: toldKind, Name: officer, Value: value}})
+	}
+	return nil, wrap(err)
+}
+
+func hasTopic(items []noticeItem, topics ...view.Topic) bool {
+	return slices.ContainsFunc(items, func(item noticeItem) bool { return slices.Contains(topics, item.Topic) })
+}
+
+// allows reports whether the day has room for a notice with these items.
+func (t *told) allows(items []noticeItem, cal *calendar.Calendar, now time.Time) bool {
+	switch {
+	case hasTopic(items, view.TopicReminder):
+		return t.Sent < maxDailyNotices
+	case !hasTopic(items, view.TopicReturned) && cal.DateOf(t.WarnedAt) == t.Day && cal.Between(t.WarnedAt, now) < dueSpacing:
+		return false
+	}
+	return t.Sent < maxDailyNotices-1
+}
+
+// add records a notice.
+func (t *told) add(items []noticeItem, now time.Time) {
+	if t.Sent++; !hasTopic(items, view.TopicReminder, view.TopicReturned, view.TopicDigest, view.TopicLate) {
+		t.WarnedAt = now
+	}
+	for _, item := range items {
+		if item.key != "" {
+			t.Items[item.key] = t.Day
+		}
+	}
+}
+
+// workNotice writes a notice. Another attempt has the same id, unless it has other cases.
+func (r *round) workNotice(to view.Recipient, lang i18n.Lang, now time.Time, t *told, items []noticeItem) view.Notice {
+	w := view.WorkNotice{Name: r.district.Names.Officer(to.Officer), Site: r.site, Now: now, Calendar: r.district.Calendar()}
+	sum := sha256.New()
+	fmt.Fprintln(sum, to.Officer, t.Day, t.Sent)
+	for _, item := range items {
+		w.Items = append(w.Items, item.NoticeItem)
+		fmt.Fprintln(sum, item.Topic, item.Case.ID, item.key)
+	}
+	n := w.Notice(lang)
+	n.ID, n.To = fmt.Sprintf("%s_%x", r.ward, sum.Sum(nil)[:12]), to
+	return n
+}
+
+// itemsOf returns all that is true for an officer now, whether or not they have been told. It asks as
+// they would, so it has only what they may see.
+func (r *round) itemsOf(ctx context.Context, officer *Client, now time.Time, isMorning bool) (items []noticeItem, err error) {
+	work, err := r.casesToTell(ctx, officer, Query{Mine: officer.who.Officer})
+	if err != nil {
+		return nil, err
+	}
+	for i := range work {
+		c := &work[i]
+		prompts, err := r.promptsIn(ctx, c, officer.who.Officer)
+		if err != nil {
+			return nil, err
+		}
+		if items = append(items, prompts...); c.Outcome != nil || *c.Why == view.WhyWaiting || *c.Why == view.WhyAsked {
+			continue
+		}
+		news, err := r.newsIn(ctx, c, officer)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, news...)
+		due, cal := c.DueAt(now), r.district.Calendar()
+		if left := cal.Between(now, due); due.After(now) && left <= dueLead && left <= cal.Between(c.At, now) {
+			items = append(items, noticeItem{view.NoticeItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
+		}
+		if isMorning {
+			items = append(items, noticeItem{NoticeItem: view.NoticeItem{Topic: view.TopicDigest, Case: &c.Case}})
+		}
+	}
+	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.who.Officer) && len(r.district.Organisation().StandsInFor(officer.who.Officer, now)) == 0 {
+		return items, nil
+	}
+	late, err := r.casesToTell(ctx, officer, Query{Open: true, Overdue: true, Order: ByDue})
+	for i := range late {
+		if c := &late[i].Case; r.staysLateUnder(officer.who.Officer, c, now) {
+			items = append(items, noticeItem{NoticeItem: view.NoticeItem{Topic: view.TopicLate, Case: c}})
+		}
+	}
+	return items, err
+}
+
+// casesToTell returns the cases of a query without the confidential ones, and without dossiers that only seem
+// late because no list has come since their due. A post that has none gets none.
+func (r *round) casesToTell(ctx context.Context, officer *Client, q Query) (cases []view.ListedCase, err error) {
+	found, err := officer.Cases(ctx, q)
+	if errors.Is(err, ErrDenied) {
+		return nil, nil
+	}
+	for _, c := range found.Cases {
+		if c.Watched != nil && c.IsLateAt(found.AsOf.At) && (!c.Overdue || c.Watched.Listed <= r.district.Calendar().DueDate(c.DueAt(found.AsOf.At))) {
+			continue
+		}
+		if c.Watched == nil {
+			p, err := r.node.Machines.Find(ctx, c.Procedure, c.Version)
+			if err != nil {
+				return nil, wrap(err)
+			}
+			if p.Machine.Confidential {
+				continue
+			}
+		}
+		cases = append(cases, c)
+	}
+	return cases, err
+}
+
+// promptsIn returns what other leaders want of an officer in a case of their work list.
+func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []noticeItem, err error) {
+	if len(c.Prompts) == 0 {
+		return nil, nil
+	}
+	var l loadedCase
+	if l.Case = new(casefile.Case); c.Watched == nil {
+		if l, err = r.loadCase(ctx, keyOf(c.District, c.ID)); err != nil {
+			return nil, err
+		}
+	}
+	for _, p := range c.Prompts {
+		isOwn := slices.ContainsFunc(l.Prompts, func(q casefile.Prompt) bool { return q.Seq == p.Seq && q.By == officer })
+		if !isOwn && (p.Officer == officer || p.Kind == casefile.Reminded && *c.Why != view.WhyAsked) {
+			items = append(items, noticeItem{view.NoticeItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
+		}
+	}
+	return items, nil
+}
+
+// newsIn returns the news of a case in an officer's hands that nothing has overtaken.
+func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer *Client) (items []noticeItem, err error) {
+	for _, n := range r.news {
+		if n.Case != c.ID || !slices.Contains(view.OfficerTopics, n.Topic) {
+			continue
+		}
+		d, err := r.readNow(ctx, keyOf(n.log, n.Case), officer.lang)
+		if err != nil {
+			return nil, err
+		}
+		if n.Seq > int64(len(d.History.Entries)) { // a restore has taken it
+			continue
+		}
+		e, item := &d.History.Entries[n.Seq-1], noticeItem{view.NoticeItem{Topic: n.Topic, Case: &c.Case}, n.name()}
+		isTrue := !slices.ContainsFunc(d.History.Entries[n.Seq:], func(later history.Entry) bool {
+			isTheirs := later.Actor == officer.who.Officer && later.Kind != casefile.TakenBack
+			return isTheirs || later.Kind.ChangesState() || later.Kind == casefile.Forwarded
+		})
+		if n.Topic == view.TopicReturned {
+			isTrue = isTrue && e.Route.IsDetour() && e.Actor != officer.who.Officer
+			if e.ByOfficer() {
+				item.Remark = i18n.Textf("%s trả lại", "sent back by %s", d.Names.Officer(e.Actor)).In(officer.lang)
+			}
+		} else {
+			isTrue = isTrue && e.Kind == casefile.Warned && !e.Refuted && !c.IsLateAt(d.Now) && isDueInForce(d.File, e.Deadline.Due)
+		}
+		if isTrue {
+			items = append(items, item)
+		}
+	}
+	return items, nil
+}
+
+func isDueInForce(c *casefile.Case, due time.Time) bool {
+	isIt := func(t casefile.Timer) bool { return t.Active && t.Due.Equal(due) }
+	return isIt(c.Visit) || slices.ContainsFunc(c.Clocks, isIt)
+}
+
+// readNow reads a case with its journal and all that has fallen due, but without personal values.
+func (e *Engine) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
+	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return q.readCase(ctx, k)
+}
+
+// staysLateUnder reports whether an overdue case has been late for long enough that an officer must hear of
+// it as a head, or as a head's substitute.
+func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool {
+	org, cal := r.district.Organisation(), r.district.Calendar()
+	if c.Holder == nil || !c.IsLateAt(now) {
+		return false
+	}
+	unit := c.Holder.Unit
+	if i := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return describe.HasTitle(&u, unit) }); c.Watched != nil && i >= 0 {
+		unit = org.Units()[i].ID // a list names it by its title
+	}
+	days, _ := cal.OpenDays(c.DueAt(now).Add(-calendar.Tick), now) // beyond the calendar nothing is late
+	return slices.ContainsFunc(append(org.StandsInFor(officer, now), officer), func(head string) bool {
+		return days >= 1 && org.IsInCharge(head, unit, now) || days >= escalationDays && org.Oversees(head, unit)
+	})
+}

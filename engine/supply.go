@@ -1,0 +1,106 @@
+package engine
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Limits of [Engine.Supply].
+const (
+	// MaxSupplyFileSize is the most bytes of one file, and MaxSupplyFiles the most files of one call.
+	MaxSupplyFileSize = 20 << 20
+	MaxSupplyFiles    = 20
+	// MaxSupplySize is the most bytes of one case that may wait to be handed in, those of failed calls included.
+	MaxSupplySize = 200 << 20
+)
+
+// Upload is a file that an applicant sends.
+type Upload struct {
+	// Document is the name of a paper in [view.Progress.Uploads], and Name that of the file.
+	Document, Name string
+	Content        io.Reader
+}
+
+// Supply hands in the papers that a case lacks, for whoever has its number and its code; see [Engine.Receipt],
+// also for the limit on attempts. It makes the applicant's own move of the procedure, and returns the progress
+// after it. files is not read unless the code is right and the case has [view.Progress.Uploads].
+//
+// Each of those needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
+// allow, is an ErrInvalid or an ErrQuota, and changes nothing. An error of files is returned as it is.
+func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq2[Upload, error], lang i18n.Lang) (doc view.Progress, err error) {
+	d, err := e.readReceipt(ctx, number, code, lang)
+	if err != nil {
+		return doc, err
+	}
+	wanted, mv := d.Progress().Uploads, casefile.SupplyMove(d.Machine, d.File)
+	if mv == nil {
+		return doc, newError(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any paper that can be sent online")
+	}
+	sender, documents, count := d.File.District+" "+d.File.ID, map[string]string{}, 0
+	for file, err := range files {
+		if err != nil {
+			return doc, err
+		}
+		if count++; count > MaxSupplyFiles {
+			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("mỗi lần chỉ gửi được %d tệp", "at most %d files can be sent", MaxSupplyFiles)}
+		}
+		if !slices.ContainsFunc(wanted, func(c view.Choice) bool { return c.Value == file.Document }) {
+			return doc, newError(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that paper")
+		}
+		paper, err := e.receiveScan(ctx, sender, file)
+		if err != nil {
+			return doc, err
+		}
+		documents[file.Document] = strings.TrimPrefix(documents[file.Document]+","+paper.ID, ",")
+	}
+	for _, paper := range wanted {
+		if documents[paper.Value] == "" {
+			return doc, newError(ErrInvalid, "chưa có tệp nào cho «"+paper.Title+"»; các giấy tờ phải gửi cùng một lần",
+				"there is no file for «"+paper.Title+"»; all papers must be sent together")
+		}
+	}
+	applicant := e.Operator().Within(d.File.District).In(lang)
+	applicant.who.Channel = casefile.ChannelReceipt
+	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Expect: d.File.Seq, Documents: documents}); err != nil {
+		return doc, err
+	}
+	e.uploads.Delete(sender)
+	return e.Receipt(ctx, number, code, lang)
+}
+
+// receiveScan stores a file of [Engine.Supply]. Its kind is told from its first bytes, before any is stored.
+func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p Paper, err error) {
+	name, content := cleanFileName(file.Name), &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1}
+	var head fileHead
+	r := bufio.NewReader(content)
+	first, err := r.Peek(len(head.b))
+	if err != nil && !errors.Is(err, io.EOF) {
+		return p, err
+	}
+	_, _ = head.Write(first) // never fails
+	if _, isScan := head.contentType(); !isScan {
+		return p, newError(ErrInvalid, "tệp «"+name+"» không phải ảnh (JPEG, PNG) hay PDF", "the file «"+name+"» is not a picture (JPEG, PNG) or a PDF")
+	}
+	tooLarge := &Error{Kind: ErrInvalid, Message: i18n.Textf("tệp «%s» lớn hơn %d MB", "the file «%s» is larger than %d MB", name, MaxSupplyFileSize>>20)}
+	p, err = e.receiveWithinQuota(ctx, sender, MaxSupplySize, readerFunc(func(b []byte) (int, error) {
+		n, err := r.Read(b)
+		if content.N == 0 {
+			return 0, tooLarge
+		}
+		return n, err
+	}))
+	return p.Named(name), err
+}
+
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(b []byte) (int, error) { return f(b) }

@@ -1,0 +1,76 @@
+package engine_test
+
+import (
+	"errors"
+	"io"
+	"iter"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// uploads yields a file for each document, with a content that is repeated.
+func uploads(content string, documents ...string) iter.Seq2[engine.Upload, error] {
+	return func(yield func(engine.Upload, error) bool) {
+		for _, name := range documents {
+			if !yield(engine.Upload{Document: name, Name: "scan.pdf", Content: strings.NewReader(content)}, nil) {
+				return
+			}
+		}
+	}
+}
+
+func TestAnApplicantSendsPapersWithTheCodeOnTheSlip(t *testing.T) {
+	const pdf = "%PDF-1.7 a scan"
+	ctx, papers := t.Context(), &memory.Papers{}
+	c := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Papers: papers}, withSupplement.Replace(files["permit"]))}
+	var ids, numbers, codes [2]string
+	for i := range ids {
+		o := opening("")
+		o.Documents["form"] = engine.OnPaper
+		a, err := c.OpenCase(ctx, o)
+		must(t, err)
+		c.act(a.Case, "request", "an")
+		slip, err := c.Slip(ctx, engine.SlipQuery{Kind: "supplement_request", Case: a.Case})
+		must(t, err)
+		ids[i], numbers[i], codes[i] = a.Case, a.Number, slip.Code
+	}
+	refused := func(what string, kind error, number string, files iter.Seq2[engine.Upload, error]) {
+		t.Helper()
+		before := len(c.journal("ward", ids[0])) + len(c.journal("ward", ids[1]))
+		if _, err := c.Supply(ctx, number, codes[0], files, i18n.EN); !errors.Is(err, kind) || len(c.journal("ward", ids[0]))+len(c.journal("ward", ids[1])) != before {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	refused("another case", engine.ErrUnauthenticated, numbers[1], uploads(pdf, "plan", "item-1"))
+	refused("a script", engine.ErrInvalid, numbers[0], uploads("<svg onload=alert(1)>", "plan", "item-1"))
+	refused("an empty file", engine.ErrInvalid, numbers[0], uploads("", "plan", "item-1"))
+	refused("a paper that the case has", engine.ErrInvalid, numbers[0], uploads(pdf, "form", "plan", "item-1"))
+	refused("a large file", engine.ErrInvalid, numbers[0], uploads(pdf+strings.Repeat(" ", engine.MaxSupplyFileSize-len(pdf)+1), "plan", "item-1"))
+	if stored, err := papers.Unattached(ctx, time.Now().Add(time.Hour)); err != nil || len(stored) > 0 {
+		t.Errorf("%d files were stored: %v", len(stored), err)
+	}
+	refused("only some", engine.ErrInvalid, numbers[0], uploads(pdf, "plan"))
+	refused("too many", engine.ErrInvalid, numbers[0], uploads(pdf, slices.Repeat([]string{"plan", "item-1"}, 11)...))
+	refused("a broken connection", io.ErrUnexpectedEOF, numbers[0], func(yield func(engine.Upload, error) bool) { yield(engine.Upload{}, io.ErrUnexpectedEOF) })
+
+	progress, err := c.Supply(ctx, numbers[0], codes[0], uploads(pdf, "plan", "item-1", "plan"), i18n.EN)
+	must(t, err)
+	last := c.caseOf("ward", ids[0]).Journal[2]
+	if progress.State != "check" || c.readPaper("ward", ids[0], "plan.2") != pdf || !strings.Contains(last.Message, "from the look-up page") {
+		t.Errorf("%s: %s", progress.State, last.Message)
+	}
+	refused("again", engine.ErrInvalid, numbers[0], uploads(pdf, "plan", "item-1"))
+	c.checkAudit()
+
+	for try := 0; !errors.Is(err, engine.ErrQuota); try++ { // failed attempts cannot fill the disk
+		if _, err = c.Supply(ctx, numbers[1], codes[1], uploads(pdf, slices.Repeat([]string{"plan"}, 20)...), i18n.EN); try > 30 {
+			t.Fatalf("no end: %v", err)
+		}
+	}
+}

@@ -1,0 +1,86 @@
+package view
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Notice is a message to one person. Its subject and text have no personal values of any applicant.
+type Notice struct {
+	// ID is the same at every attempt to send this message, and has no dot.
+	ID       string    `json:"id"`
+	District string    `json:"district"` // the id of the ward that sends it
+	Sender   string    `json:"sender"`   // the name of that ward
+	To       Recipient `json:"to"`       // whom it is for
+	Topics   []Topic   `json:"topics"`   // what it is about
+	Language i18n.Lang `json:"language"` // of Subject and Text
+	Subject  string    `json:"subject"`  // one line, which will do for an SMS
+	Text     string    `json:"text"`     // the whole message, as plain text
+}
+
+// Recipient is whom a [Notice] is for. Its addresses are personal.
+type Recipient struct {
+	Officer string `json:"officer,omitempty"` // the id of the officer; omitted for an applicant
+	Email   string `json:"email,omitempty"`   // omitted if unknown
+	Phone   string `json:"phone,omitempty"`   // digits, perhaps after a plus sign; omitted if unknown
+}
+
+// Topic is a reason for a [Notice].
+type Topic string
+
+// The topics of officers, and then those of applicants.
+const (
+	TopicReminder Topic = "reminder" // a leader's reminder or question
+	TopicReturned Topic = "returned" // work that came back
+	TopicDue      Topic = "due"      // a limit that is about to pass
+	TopicDigest   Topic = "digest"   // all their work, each morning
+	TopicLate     Topic = "late"     // what stays late under a head, each morning
+
+	TopicSupplement Topic = "supplement" // a request for papers
+	TopicNewDate    Topic = "new_date"   // another date for the result
+	TopicResult     Topic = "result"     // the result is ready, or the case has ended
+)
+
+// OfficerTopics are the topics among which an officer chooses, the most urgent first.
+var OfficerTopics = []Topic{TopicReminder, TopicReturned, TopicDue, TopicDigest, TopicLate}
+
+// Title describes one of [OfficerTopics] to somebody who chooses.
+func (t Topic) Title() i18n.Text {
+	return map[Topic]i18n.Text{
+		TopicReminder: {VI: "Báo ngay khi lãnh đạo đôn đốc hoặc yêu cầu giải trình", EN: "At once, when a leader reminds me or asks me to explain"},
+		TopicReturned: {VI: "Báo ngay khi hồ sơ bị trả lại", EN: "At once, when a case is sent back to me"},
+		TopicDue:      {VI: "Báo ngay khi hồ sơ sắp hết hạn", EN: "At once, when a time limit is about to pass"},
+		TopicDigest:   {VI: "Mỗi sáng, các hồ sơ tôi phải xử lý", EN: "Each morning, the cases that I have to work on"},
+		TopicLate:     {VI: "Mỗi sáng, các hồ sơ còn trễ ở đơn vị tôi phụ trách", EN: "Each morning, the cases that stay late in the units that I lead"},
+	}[t]
+}
+
+// NoticeSettings are what an officer has chosen to be told, and where.
+type NoticeSettings struct {
+	Officer  string    `json:"officer"`  // the id of the officer
+	Topics   []Topic   `json:"topics"`   // what they are told: reminder, returned, due, digest, late
+	Language i18n.Lang `json:"language"` // of their notices
+	Email    string    `json:"email"`    // their address in the district's file; empty if it has none
+	Phone    string    `json:"phone"`    // their number for chat or SMS; empty if they gave none
+
+	// HasMail and HasGateway report by which means this engine sends notices.
+	HasMail    bool `json:"-"`
+	HasGateway bool `json:"-"`
+}
+
+// Text returns the addresses, and each topic with whether it is chosen.
+func (s NoticeSettings) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Table("", 2,
+		[]string{"E-mail:", s.Email + textIf(s.Email == "", "-")},
+		[]string{p.Say("Điện thoại:", "Telephone:"), s.Phone + textIf(s.Phone == "", "-")},
+		[]string{p.Say("Ngôn ngữ:", "Language:"), string(s.Language)})
+	p.Table("", 3, mapSlice(OfficerTopics, func(t Topic) []string {
+		if slices.Contains(s.Topics, t) {
+			return []string{string(t), p.Say("bật", "on"), t.Title().In(lang)}
+		}
+		return []string{string(t), p.Say("tắt", "off"), t.Title().In(lang)}
+	})...)
+	return p.String()
+}
