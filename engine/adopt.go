@@ -17,14 +17,14 @@ import (
 // Adoption says what to put in force, where and when.
 type Adoption struct {
 	Procedure string
-	// Version is one that is published, or that Config.Procedures has. 0 means the highest, and with
-	// Cancel or Withdraw every version.
+	// Version is one that is published, or that Config.Procedures has. 0 means the highest that the
+	// caller may take and that is not withdrawn, and with Cancel or Withdraw every version.
 	Version int
 	// Calendar is adopted in place of a procedure. Each ward keeps its own hours and closures on top
 	// of it, and the dues of open cases are counted again.
 	Calendar *calendar.Calendar
 	// Districts are the ids of the wards. If empty, it is the client's district. For a client that has
-	// none it is every ward that runs the procedure or uses a calendar of that name, and every ward
+	// none it is every ward that runs or awaits the procedure or uses a calendar of that name, and every ward
 	// if the procedure is new to all.
 	Districts []string
 	// On is the date from which new cases get the version. 0 means the date from which the version
@@ -32,15 +32,19 @@ type Adoption struct {
 	On calendar.Date
 	// Roles fills the roles of the version that a ward has nobody for. Each key is such a role, and its value
 	// another role: whoever has that one in the ward gets this one too, at once, and their units are bound to it.
+	// A ward that has somebody for the role keeps them. The document says both.
 	Roles map[string]string
 	// Cancel drops what is scheduled, and leaves what is in force.
 	Cancel bool
 	// Withdraw takes a version out of force and off the schedule. Each ward returns to the version
 	// that it ran before, or else the next lower one. If there is none, or Version is 0, it stops
-	// running the procedure.
+	// running the procedure. A version that is withdrawn from all wards, without naming any, is barred
+	// even to those that never had it, until it is adopted for all again.
 	Withdraw bool
 	// DryRun checks and answers, but writes nothing.
 	DryRun bool
+	// Draft is the file of the version, for a dry run before it is published.
+	Draft File
 	// Progress, if set, is called after each ward that is written, never concurrently.
 	Progress func(done, total int)
 }
@@ -58,7 +62,8 @@ type Adoption struct {
 // changes do not touch it, not even that its author leaves.
 //
 // The caller needs OpProcedureAdopt in each ward. What was adopted by someone who may also publish,
-// and so answers for all wards, can be cancelled or undone only by such a person.
+// and so answers for all wards, can be cancelled or undone only by such a person. Anybody else can only
+// catch up with the version that most wards run or, if none has ever run it, take the highest.
 func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	checkCtx, q, err := c.beginChange(ctx) // writing must see every new record, so it uses no cache
 	if err == nil {
@@ -67,14 +72,16 @@ func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	if err != nil {
 		return view.Rollout{}, err
 	}
-	r := &rollout{call: q, Adoption: a, isCommon: q.check(checkCtx, OpProcedurePublish, "", "") == nil}
+	r := &rollout{call: q, Adoption: a, isCommon: !q.isAlone(checkCtx)}
 	for _, step := range []func(context.Context) error{r.findSubject, r.checkRoles, r.findWards, r.checkWards} {
 		if err := step(ctx); err != nil {
 			return view.Rollout{}, err
 		}
 	}
 	if err = r.refusal(ctx); err == nil && !a.DryRun {
-		err = r.write(ctx)
+		if err = r.recordWithdrawal(ctx); err == nil {
+			err = r.write(ctx)
+		}
 	}
 	doc, readErr := r.describe(ctx, err == nil)
 	return doc, cmp.Or(err, readErr)
@@ -99,6 +106,8 @@ type rollout struct {
 	Adoption
 	isCommon     bool // the caller answers for all wards
 	isEverywhere bool // the procedure is brought to all wards
+	isForAll     bool // the caller answers for all wards, and has named none
+	withdrawn    withdrawals
 	subject      node.Published
 	wards        []*wardRollout
 }
@@ -113,6 +122,21 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 	}
 	if r.Calendar != nil {
 		return nil
+	}
+	if r.withdrawn, err = r.withdrawals(ctx); err != nil {
+		return err
+	}
+	if r.Version == 0 && !r.Cancel && !r.Withdraw {
+		versions, err := r.node.Machines.Versions(ctx, r.Procedure)
+		if err != nil {
+			return wrap(err)
+		}
+		if r.Version = slices.Max(append(r.withdrawn.without(r.Procedure, versions), 0)); !r.isCommon {
+			orgs := &organisations{engine: r.Engine, ctx: ctx}
+			if r.Version, _ = orgs.usualVersion(r.Procedure, nil, r.withdrawn); orgs.err != nil {
+				return wrap(orgs.err)
+			}
+		}
 	}
 	r.subject, err = r.published(ctx, r.Procedure, r.Version)
 	if errors.Is(err, ErrNotFound) && !r.Cancel && !r.Withdraw {
@@ -129,17 +153,22 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, declaredVersion(r.Procedure, r.config.Procedures))
 	file, err := r.findProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	if r.DryRun && r.Draft.Text != nil {
+		file, err = node.File{Name: r.Draft.Name, Text: r.Draft.Text}, nil
+	}
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.node.Machines.Prepare(ctx, []node.File{file}, nil, r.config.Procedures)
+	compiled, publish, err := r.node.Machines.Prepare(ctx, []node.File{file}, beside(r.Draft), r.config.Procedures)
 	if err == nil && !r.DryRun {
 		err = publish(ctx)
 	}
 	if err != nil {
 		return publishError(err)
 	}
-	r.subject = compiled[0]
+	if r.subject = compiled[0]; r.subject.Name != r.Procedure || r.subject.Version != version {
+		return missing
+	}
 	return nil
 }
 
@@ -152,6 +181,7 @@ func (r *rollout) findWards(ctx context.Context) error {
 		return newError(ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
 	}
 	isNamed := len(names) > 0
+	r.isForAll = r.isCommon && !isNamed
 	var err error
 	if !isNamed {
 		if names, err = r.Engine.wards(ctx); err != nil {
@@ -170,7 +200,7 @@ func (r *rollout) findWards(ctx context.Context) error {
 	} else if err := r.checkRights(ctx); err != nil { // before anything is said about them
 		return err
 	}
-	if r.Cancel || r.Withdraw {
+	if r.Cancel || r.Withdraw && !r.barsUnused() {
 		r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !r.takesBack(w) })
 	}
 	if len(r.wards) == 0 {
@@ -208,7 +238,29 @@ func (r *rollout) keepConcerned() {
 	} else if r.isEverywhere = !slices.ContainsFunc(r.wards, isConcerned) || slices.ContainsFunc(r.wards, wasBrought); r.isEverywhere {
 		isConcerned = func(w *wardRollout) bool { return !w.state.Timeline.Latest().OnlyOversees() }
 	}
-	r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !isConcerned(w) })
+	r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !r.joinsStart(w) && !isConcerned(w) })
+}
+
+// joinsStart reports whether a ward is scheduled to take up the procedure in this version or an earlier
+// one. It then starts with this one, but no sooner than it would have with an earlier.
+func (r *rollout) joinsStart(w *wardRollout) (joins bool) {
+	if w.From != 0 || r.Calendar != nil {
+		return false
+	}
+	for _, p := range w.scheduled {
+		if to := p.Adoption.To; 0 < to && to <= r.Version {
+			joins = true
+		}
+		if to := p.Adoption.To; 0 < to && to < r.Version && p.date() >= max(r.On, r.subject.Legal.From) {
+			w.notBefore, w.replaced = cmp.Or(w.notBefore, p.date()), append(w.replaced, p)
+		}
+	}
+	return joins
+}
+
+// barsUnused reports whether the call withdraws from all wards a version that none has or awaits.
+func (r *rollout) barsUnused() bool {
+	return r.isForAll && r.Version != 0 && !r.withdrawn.has(r.Procedure, r.Version) && !slices.ContainsFunc(r.wards, r.takesBack)
 }
 
 // takesBack reports whether there is something to cancel or withdraw in a ward.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -88,12 +89,12 @@ func jsonOf(v any) string {
 	return string(b)
 }
 
-// recordAdoption appends an adoption to the registers of a ward, and returns how many dues of open
-// cases have moved. The ward's own register comes last, since it tells whether anything is left to do.
-func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, by string) (movedDues int, err error) {
+// recordAdoption appends an adoption to the registers of a ward, and returns the open cases whose dues
+// have moved. The ward's own register comes last, since it tells whether anything is left to do.
+func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, by string) (_ []node.Adjustment, err error) {
 	state, err := e.node.Districts.Refresh(ctx, ward)
 	if err != nil {
-		return 0, wrap(err)
+		return nil, wrap(err)
 	}
 	var (
 		l    loaded
@@ -102,7 +103,7 @@ func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, b
 	)
 	if a.Calendar != nil {
 		if cal, kept, err = e.rebased(ctx, state, a.Calendar); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
 	for _, log := range append(state.Timeline.Latest().Continues(), ward) {
@@ -119,7 +120,7 @@ func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, b
 			return s.RecordsForFacts(a.facts(s), by, now)
 		})
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		if log != ward {
 			l.Continued = append(l.Continued, l.registerUpdate)
@@ -129,10 +130,7 @@ func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, b
 		err = e.keepOverlay(ctx, ward, kept)
 	}
 	err = cmp.Or(err, e.correctOpenCases(ctx, &l))
-	for _, c := range l.Adjusted {
-		movedDues += len(c.Dues)
-	}
-	return movedDues, err
+	return l.Adjusted, err
 }
 
 // checkStillFits returns an ErrInvalid if a ward can no longer run the version that it was checked
@@ -143,6 +141,10 @@ func (e *Engine) checkStillFits(ctx context.Context, s *register.State, a *adopt
 		return nil
 	}
 	p, err := e.published(ctx, a.Procedure, a.To)
+	if errors.Is(err, ErrNotFound) { // the ward has come from another database, with only the versions that it has run
+		return &Error{Kind: ErrInvalid, Message: i18n.Textf("phiên bản %d của «%s» phải chờ đến khi được công bố ở đây",
+			"version %d of «%s» has to wait until it is published here", a.To, a.Procedure)}
+	}
 	if err != nil {
 		return err
 	}

@@ -3,12 +3,14 @@ package engine
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // checkRoles returns an ErrInvalid if Roles names a role that the version does not have.
@@ -69,4 +71,40 @@ func (r *rollout) fillRoles(ctx context.Context, w *wardRollout) error {
 		}
 	}
 	return nil
+}
+
+// describeRoles says who has each role of Roles in a ward afterwards, and whether they had it before.
+func (r *rollout) describeRoles(ctx context.Context, w *wardRollout) (lines []string, err error) {
+	if len(r.Roles) == 0 || w.To == 0 || w.status == view.RolloutCancelled {
+		return nil, nil
+	}
+	names, err := r.displayNames(ctx, w.district)
+	if err != nil {
+		return nil, err
+	}
+	org := w.state.Timeline.Latest()
+	for _, role := range sortedKeys(r.Roles) {
+		isGiven := slices.Contains(w.toFill, role)
+		var people []string
+		for _, u := range org.Units() {
+			if isGiven {
+				people = append(people, u.OfficersInRole(r.Roles[role])...)
+			} else if slices.Contains(org.BoundUnits(r.Procedure, role), u.ID) {
+				people = append(people, u.OfficersInRole(role)...)
+			}
+		}
+		if people = slices.Compact(slices.Sorted(slices.Values(people))); len(people) == 0 {
+			continue
+		}
+		for i, id := range people {
+			people[i] = names.Officer(id)
+		}
+		title, list := r.subject.Role(role).Title, strings.Join(people, ", ")
+		line := i18n.Textf("«%v» đã có người làm nên không đổi: %s", "«%v» is filled already, and stays with %s", title, list)
+		if isGiven {
+			line = i18n.Textf("«%v» được giao ngay cho %s", "«%v» goes at once to %s", title, list)
+		}
+		lines = append(lines, line.In(r.client.lang))
+	}
+	return lines, nil
 }

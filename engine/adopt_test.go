@@ -4,12 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -275,15 +278,20 @@ func TestAdoptWhoMay(t *testing.T) {
 		{p.As(engine.Identity{District: "a", Officer: "an"}), engine.Adoption{Version: 2}, false},
 		{quan.Within(""), engine.Adoption{Version: 2}, false},
 		{quan, engine.Adoption{Version: 2, Districts: []string{"b"}}, false},
-		{quan, engine.Adoption{Version: 2}, true},
-		{quan, engine.Adoption{Version: 2, Withdraw: true}, true}, // his own decision
+		{quan, engine.Adoption{Version: 2}, false}, // it is only published
+		{van, engine.Adoption{Version: 2, Districts: []string{"b"}}, true},
+		{quan, engine.Adoption{Version: 2}, false}, // it is on trial in one ward
+		{van, engine.Adoption{Version: 2, Districts: []string{"c"}}, true},
+		{quan, engine.Adoption{DryRun: true}, true}, // he may catch up
 		{van, engine.Adoption{Version: 2, On: dayAfter(1)}, true},
 		{quan, engine.Adoption{Cancel: true}, false},
 		{quan, engine.Adoption{Version: 2, On: dayAfter(30)}, false},
 		{van, engine.Adoption{Version: 2}, true},
 		{quan, engine.Adoption{Version: 1}, false},
 		{quan, engine.Adoption{Withdraw: true}, false},
-		{quan, engine.Adoption{Version: 3}, true}, // a ward may go ahead
+		{quan, engine.Adoption{Version: 3}, false},
+		{van, engine.Adoption{Version: 3, Districts: []string{"a"}}, true},
+		{quan, engine.Adoption{Version: 2}, false},
 		{van, engine.Adoption{Version: 3, Withdraw: true}, true},
 		{quan, engine.Adoption{Version: 3}, false},
 	} {
@@ -315,11 +323,7 @@ func TestAdoptACalendar(t *testing.T) {
 	own := commune("a") + `closures: [{date: "2026-03-04", title: Lễ hội | Festival}]` + "\n"
 	p.load(own)
 	p.file("a")
-	base, _ := procedures.Calendar("weekdays")
-	data := base.Data()
-	data.Edition, data.Closures = "2", []calendar.Closure{{Date: dayAfter(3), Title: i18n.Verbatim("Bão")}}
-	next, err := calendar.New(data)
-	must(t, err)
+	next := stormCalendar(t)
 	england, _ := procedures.Calendar("england")
 	wantText(t, fmt.Sprint(errOf(p.Within("a").Adopt(t.Context(), engine.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(engine.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
@@ -382,7 +386,7 @@ func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 		}
 	}
 	a := engine.Adoption{Version: 4, Roles: map[string]string{"chair": "boss"}, DryRun: true}
-	p.adopt(a)
+	wantText(t, p.adopt(a).Text(i18n.EN), "a, c: «Signatory» goes at once to chi", "b: «Signatory» is filled already, and stays with an")
 	expectChair("a", "[desk] [boss]")
 	a.DryRun = false
 	p.adopt(a)
@@ -420,7 +424,255 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	must(t, p.Settle(t.Context()))
 	c, err := ward.Case(t.Context(), opened.Case)
 	must(t, err)
-	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome == nil || *c.Children[0].Outcome != "cancelled" {
+	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome != nil || len(p.rows("a")) != 1 {
 		t.Errorf("case %s has the child %+v", opened.Number, c.Children[0])
+	}
+
+	// The parent waits. The child is opened as its date begins, also by an engine that has just started.
+	cal, err := ward.Calendar(t.Context(), "")
+	must(t, err)
+	for _, c := range []*city{p.backup(engine.BackupOptions{}), p.city} {
+		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 33)))
+		rows := c.rows("a")
+		i := slices.IndexFunc(rows, func(f *casefile.Case) bool { return f.Procedure == "reply" })
+		if i < 0 || !c.journal("a", rows[i].ID)[0].At.Equal(cal.Midnight(today+30)) {
+			t.Errorf("the child is not opened at its date: %d", i)
+		}
+		c.checkAudit()
+	}
+}
+
+// A version that the province withdraws reaches no ward, whether or not any has had it.
+func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
+	for name, before := range map[string]*engine.Adoption{
+		"in force":  {Version: 3, Districts: []string{"b"}},
+		"scheduled": {Version: 3, On: dayAfter(2)},
+		"unused":    nil,
+	} {
+		p := virtualProvince(t)
+		if before != nil {
+			p.adopt(*before)
+		}
+		p.adopt(engine.Adoption{Version: 3, Withdraw: true})
+		wantText(t, p.coverage().Text(i18n.EN), "Withdrawn: Letter, version 3")
+		quan := p.As(engine.Identity{District: "a", Officer: "quan"})
+		if _, err := quan.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("%s: %v", name, err)
+		}
+		p.adopt(engine.Adoption{Districts: []string{"a"}})
+		for _, ward := range []string{"c", "d"} {
+			l := p.load(edited(commune(ward), "[letter]", "{letter: {version: 3}}"))
+			wantText(t, strings.Join(l.Warnings, ""), "version 3 of «letter» was withdrawn")
+		}
+		p.expect("a2 b1 c1 d1")
+
+		p.adopt(engine.Adoption{Version: 3}) // it was sound after all
+		p.load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
+		p.expect("a3 b3 c3 d3 e3")
+	}
+}
+
+// The cases of all districts in a merged ward can follow it, whatever each had adopted before.
+func TestCasesOfMergedWardsMigrate(t *testing.T) {
+	p := virtualProvince(t)
+	named := func(ward string) string {
+		return edited(commune(ward), "an: [desk], chi: [boss], quan: [administrator]",
+			"an: {name: An, login: an.nv, roles: [desk]}, chi: {name: Chi, login: chi.lt, roles: [boss]}, quan: {name: Quân, login: quan.dv, roles: [administrator]}")
+	}
+	for _, ward := range []string{"a", "b", "c"} {
+		p.load(named(ward))
+	}
+	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}})
+	p.adopt(engine.Adoption{Version: 1, Districts: []string{"b"}})
+	p.file("b")
+	p.file("c")
+	p.load(named("m") + "continues: [a, b, c]\n")
+	p.expect("m3")
+	p.skipTo(1)
+	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong", Apply: true})
+	if must(t, err); doc.Migrated != 2 {
+		t.Error(doc.Text(i18n.EN))
+	}
+	must(t, p.Settle(t.Context()))
+	wantText(t, p.coverage().Text(i18n.EN), "2 under version 3")
+	p.checkAudit()
+	p.backup(engine.BackupOptions{District: "m"})
+}
+
+// A ward that moves to another database takes along only the versions that it has run.
+func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(engine.Adoption{Version: 2, On: dayAfter(3)})
+	moved := testProvince{p.backup(engine.BackupOptions{District: "a"})}
+	moved.Client = moved.Within("")
+	wantText(t, strings.Join(moved.load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
+	moved.publish(letterFile(2, "boss"))
+	moved.skipTo(4)
+	moved.expect("a2")
+}
+
+// An administrator who may not see reports cannot tell whether a confidential procedure has cases.
+func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
+	answers := func(cases int) (told string, p testProvince) {
+		p = virtualProvince(t)
+		for version, signer := range []string{"boss", "chair", "chair"} { // the cases of version 2 can migrate to 3
+			f := letterFile(version+1, signer)
+			p.publish(engine.File{Name: "secret.yaml", Text: []byte(edited(string(f.Text), "letter", "secret") + "confidential: true\n")})
+		}
+		ward := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
+		on := func(version int) string {
+			return edited(ward, "[letter]", fmt.Sprintf("{secret: {version: %d}}", version))
+		}
+		p.load(on(2))
+		open := func() {
+			for range cases {
+				must(t, errOf(p.Within("a").OpenCase(t.Context(), engine.Opening{Procedure: "secret", Command: engine.Command{Actor: "an"}})))
+			}
+			must(t, p.Settle(t.Context()))
+		}
+		van := p.As(engine.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
+		note := func(doc interface{ Text(i18n.Lang) string }, err error) {
+			must(t, err)
+			told += doc.Text(i18n.EN)
+		}
+		load := func(text string, o engine.LoadOptions) {
+			doc, err := van.LoadDistrict(t.Context(), districtFile(text), o)
+			note(doc, err)
+			told += fmt.Sprint(doc.Districts[0].Warnings)
+		}
+		open()
+		load(on(1), engine.LoadOptions{})
+		open()
+		note(van.Adopt(t.Context(), engine.Adoption{Procedure: "secret", Version: 3}))
+		note(van.Coverage(t.Context()))
+		load(edited(on(3), "boss, chair", "chair", "boss: desk, ", ""), engine.LoadOptions{DryRun: true})
+		note(van.Adopt(t.Context(), engine.Adoption{Calendar: stormCalendar(t)}))
+		p.skipTo(1)
+		note(van.Migrate(t.Context(), engine.Migration{Procedure: "secret", From: 2, To: 3, Reason: "wrong", Apply: true}))
+		return told, p
+	}
+	none, _ := answers(0)
+	some, p := answers(2)
+	if wantText(t, some, "there may be some (confidential)"); none != some {
+		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
+	}
+	must(t, p.Settle(t.Context()))
+	wantText(t, p.coverage().Text(i18n.EN), "2 under version 1, 2 under version 3")
+}
+
+// stormCalendar returns a second edition of the calendar, which closes the day 3 after monday.
+func stormCalendar(t testing.TB) *calendar.Calendar {
+	base, _ := procedures.Calendar("weekdays")
+	data := base.Data()
+	data.Edition, data.Closures = "2", []calendar.Closure{{Date: dayAfter(3), Title: i18n.Verbatim("Bão")}}
+	next, err := calendar.New(data)
+	must(t, err)
+	return next
+}
+
+// A file for a date is as much bound by the revision as any other, and raises it.
+func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
+	p := virtualProvince(t)
+	p.load(commune("a") + "revision: 2\n")
+	for _, o := range []engine.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
+		if _, err := p.tryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, engine.ErrConflict) {
+			t.Errorf("%+v: %v", o, err)
+		}
+	}
+	must(t, errOf(p.tryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", engine.LoadOptions{On: dayAfter(1)})))
+	p.skipTo(2)
+	if _, err := p.tryLoad(commune("a")+"revision: 2\n", engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("the older file undoes the planned one: %v", err)
+	}
+}
+
+func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
+	p := virtualProvince(t)
+	base, err := os.ReadFile("../procedures/calendars/weekdays.yaml")
+	must(t, err)
+	load := func(text, closures string, on calendar.Date) {
+		f := districtFile(text)
+		f.Beside = func(name string) ([]byte, error) {
+			return map[string][]byte{"weekdays": append(slices.Clip(base), closures...)}[name], nil
+		}
+		must(t, errOf(p.LoadDistrict(t.Context(), f, engine.LoadOptions{On: on})))
+	}
+	load(commune("a"), "", 0)
+	load(edited(commune("a"), "chi:", "cam:"), "", dayAfter(1))
+	load(commune("a"), `closures: [{date: "2026-03-05", title: Bão | Storm, basis: [Thông báo]}]`, 0)
+	p.skipTo(2)
+	if cal, err := p.Within("a").Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil {
+		t.Errorf("the day is open again: %v", err)
+	}
+}
+
+// Publishing changes no rule: a ward's own administrator gets no other version than the usual one,
+// by no file, for no date, and not by dropping the procedure first.
+func TestAWardDoesNotChooseItsVersion(t *testing.T) {
+	p := virtualProvince(t)
+	load := func(procedures string, on calendar.Date) string {
+		quan := p.As(engine.Identity{District: "a", Officer: "quan"}).In(i18n.EN)
+		doc, err := quan.LoadDistrict(t.Context(), districtFile(edited(commune("a"), "[letter]", procedures)), engine.LoadOptions{On: on})
+		must(t, err)
+		return doc.Text(i18n.EN)
+	}
+	wantText(t, load("{letter: {version: 3}}", 0), "version 3 of «letter» is not used")
+	load("{letter: {version: 3}}", dayAfter(1))
+	p.skipTo(2)
+	p.expect("a1 b1 c1")
+
+	p.adopt(engine.Adoption{Version: 2, Districts: []string{"b", "c"}})
+	load("{letter: {version: 2}}", 0)
+	load("{letter: {version: 1}}", 0)
+	p.expect("a2 b2 c2")
+
+	p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
+	load("[]", 0)
+	load("{letter: {version: 3}}", 0)
+	p.expect("a2")
+}
+
+func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
+	p := virtualProvince(t)
+	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
+	for _, o := range []engine.LoadOptions{{}, {On: dayAfter(1)}} {
+		_, err := p.As(engine.Identity{District: "a", Officer: "quan"}).LoadDistrict(t.Context(), districtFile(alone), o)
+		if !errors.Is(err, engine.ErrDenied) {
+			t.Errorf("%+v: %v", o, err)
+		}
+	}
+	p.load(alone)
+}
+
+// A ward that waits for its first version starts with the new one, on its own date.
+func TestAdoptReachesWardsThatAreScheduledToStart(t *testing.T) {
+	for on, want := range map[int][2]string{0: {"a2", "a2 b2"}, 5: {"a1", "a1 b1"}} {
+		p := virtualProvince(t)
+		p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
+		p.adopt(engine.Adoption{Version: 1, Districts: []string{"b"}, On: dayAfter(3)})
+		p.adopt(engine.Adoption{Version: 2, On: dayAfter(on)})
+		p.expect(want[0])
+		p.skipTo(3)
+		p.expect(want[1])
+		p.skipTo(5)
+		p.expect("a2 b2")
+	}
+}
+
+func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
+	p := virtualProvince(t)
+	_, err := p.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 4, Draft: letterFile(4, "chair"), DryRun: true})
+	wantText(t, fmt.Sprint(err), "«chair»")
+	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, engine.ErrNotFound) {
+		t.Error(err)
+	}
+}
+
+func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
+	p := virtualProvince(t)
+	for by, want := range map[string]error{"quan": engine.ErrInvalid, "a:quan": engine.ErrDenied, "province:van": nil} {
+		if _, err := p.Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by}); !errors.Is(err, want) {
+			t.Errorf("%s: %v", by, err)
+		}
 	}
 }

@@ -26,14 +26,16 @@ type wardRollout struct {
 	district, by string
 	state        *register.State
 	last         organisation.Adoption // zero if there was none
+	scheduled    []plan                // its adoptions of the procedure, the earliest first
+	notBefore    calendar.Date         // when it was to take up the procedure, or 0
 	replaced     []plan                // the plans that it cancels or replaces
 	on           calendar.Date         // 0 for now
 	status       view.RolloutStatus
 	machine      node.Published // of To
 	obstacles    source.Obstacles
-	toFill       []string // the roles that it lacks and Adoption.Roles names
-	movedDues    int
-	err          error // why it was not written
+	toFill       []string          // the roles that it lacks and Adoption.Roles names
+	adjusted     []node.Adjustment // the open cases whose dues a calendar moved
+	err          error             // why it was not written
 }
 
 // readWard reads what a ward runs and has scheduled.
@@ -56,18 +58,16 @@ func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, 
 		if err != nil {
 			return nil, wrap(err)
 		}
-		w.replaced = append(w.replaced, slices.DeleteFunc(plans, func(p plan) bool { return !r.replaces(p.Adoption) })...)
+		w.scheduled = append(w.scheduled, slices.DeleteFunc(plans, func(p plan) bool { return p.Adoption == nil || p.Adoption.Procedure != r.Procedure })...)
 	}
+	w.replaced = slices.DeleteFunc(slices.Clone(w.scheduled), func(p plan) bool { return !r.replaces(p.Adoption) })
 	return w, nil
 }
 
-// replaces reports whether the call takes the place of a scheduled adoption. a may be nil.
+// replaces reports whether the call takes the place of a scheduled adoption.
 func (r *rollout) replaces(a *adoption) bool {
-	if a == nil || a.Procedure != r.Procedure {
-		return false
-	}
 	if r.Calendar != nil {
-		return a.Calendar.Edition == r.Calendar.Data().Edition
+		return calendarEdition(*a.Calendar) == calendarEdition(r.Calendar.Data())
 	}
 	return r.Version == 0 || r.Version == cmp.Or(a.Withdraws, a.To)
 }
@@ -79,18 +79,37 @@ func (r *rollout) checkWards(ctx context.Context) (err error) {
 			return err
 		}
 		if r.Cancel || r.Withdraw && !r.isInForce(w) {
-			w.status, w.To = view.RolloutCancelled, w.From
+			if w.status, w.To = view.RolloutCancelled, w.From; len(w.replaced) == 0 {
+				w.status = view.RolloutBarred
+			}
 		} else if err := r.checkWard(ctx, w); err != nil {
 			return err
 		}
-		isCommon := func(p plan) bool { return p.Adoption.IsCommon }
-		if !r.isCommon && (slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state)) {
-			return &Error{Kind: ErrDenied, Hint: bilingual("đề nghị cấp đó thay đổi", "ask them to change it"), Message: i18n.Textf(
-				"ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
-				"in %v this would undo a decision of those who administer all districts", r.districtTitle(ctx, w.district))}
+		if err := r.checkAuthority(ctx, w); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// checkAuthority returns ErrDenied if what is to happen in a ward is for those who administer all to decide.
+func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
+	if r.isCommon {
+		return nil
+	}
+	orgs := &organisations{engine: r.Engine, ctx: ctx}
+	denied := &Error{Kind: ErrDenied, Hint: bilingual("đề nghị cấp đó thay đổi", "ask them to change it")}
+	switch isCommon := func(p plan) bool { return p.Adoption.IsCommon }; {
+	case slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state):
+		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
+			"in %v this would undo a decision of those who administer all districts", r.districtTitle(ctx, w.district))
+	case w.To != 0 && !orgs.mayTakeAlone(r.Procedure, w.From, w.To, r.withdrawn):
+		denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
+			"a district can only catch up with the version that most run; version %d of «%v» must be adopted by those who administer all districts", w.To, w.machine.Title)
+	default:
+		return wrap(orgs.err)
+	}
+	return cmp.Or[error](wrap(orgs.err), denied)
 }
 
 func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
@@ -138,7 +157,7 @@ func (r *rollout) versionBefore(ctx context.Context, w *wardRollout) (int, error
 	}
 	published, err := r.node.Machines.Versions(ctx, r.Procedure)
 	withdrawn := w.state.Timeline.Withdrawn(r.Procedure)
-	for _, v := range slices.Backward(append(published, w.state.Timeline.Versions(r.Procedure)...)) {
+	for _, v := range slices.Backward(r.withdrawn.without(r.Procedure, append(published, w.state.Timeline.Versions(r.Procedure)...))) {
 		if v != 0 && v < r.Version && !slices.Contains(withdrawn, v) {
 			return v, wrap(err)
 		}
@@ -164,6 +183,8 @@ func (r *rollout) dateIn(w *wardRollout) (calendar.Date, error) {
 			Kind: ErrInvalid, Hint: bilingual("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
 			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", w.To, w.machine.Title, view.FormatDate(legal)),
 		}
+	case w.notBefore > today:
+		return w.notBefore, nil
 	case on <= today || r.On == 0 && r.now.IsZero(): // a virtual clock that has not started knows no today
 		return 0, nil
 	}
@@ -271,7 +292,7 @@ func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
 		kept = w.planName(w.on)
 		err = r.putPlan(ctx, w.district, kept, &plan{At: w.state.LatestCalendar().Midnight(w.on), By: w.by, Adoption: &w.adoption})
 	case view.RolloutAdopted, view.RolloutUnchanged:
-		w.movedDues, err = r.recordAdoption(ctx, w.district, &w.adoption, w.by)
+		w.adjusted, err = r.recordAdoption(ctx, w.district, &w.adoption, w.by)
 	}
 	for i := 0; err == nil && i < len(w.replaced); i++ {
 		if p := &w.replaced[i]; p.note.District != w.district || p.note.Name != kept {
@@ -294,7 +315,7 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 	var errs []error
 	for _, w := range r.wards {
 		d := view.RolloutDistrict{
-			District: w.district, Title: r.districtTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To, MovedDues: w.movedDues,
+			District: w.district, Title: r.districtTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To,
 		}
 		if w.on != 0 {
 			d.On = &w.on
@@ -302,14 +323,35 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 		for _, role := range slices.Concat(w.obstacles.Unbound, w.obstacles.Vacant) {
 			d.Unfilled = append(d.Unfilled, view.UnfilledRole{Role: role, Title: w.machine.Role(role).Title.In(lang)})
 		}
+		var err error
+		d.Roles, err = r.describeRoles(ctx, w)
+		errs = append(errs, err)
 		for _, why := range w.obstacles.Others {
 			d.Problems = append(d.Problems, why.In(lang))
 		}
 		if wentWell && w.From != 0 && w.From != w.To {
-			open, err := r.openByVersion(ctx, w.district, time.Time{}, Query{Procedure: r.Procedure})
-			d.OpenCases, errs = open[w.From], append(errs, err)
+			d.OpenCases, err = r.countOpen(ctx, w)
+			errs = append(errs, err)
 		}
+		adjusted, err := r.withoutHiddenMoves(ctx, w.adjusted)
+		for _, a := range adjusted {
+			d.MovedDues += len(a.Dues)
+		}
+		errs = append(errs, err)
 		doc.Districts = append(doc.Districts, d)
 	}
 	return doc, errors.Join(errs...)
+}
+
+// countOpen counts the open cases under the version that a ward leaves, if the caller may know.
+func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
+	left, err := r.version(ctx, w.From)
+	if err != nil {
+		return 0, err
+	}
+	if may, err := r.mayCount(ctx, w.district, left.Confidential); err != nil || !may {
+		return 0, err
+	}
+	open, err := r.openByVersion(ctx, w.district, time.Time{}, Query{Procedure: r.Procedure})
+	return open[w.From], err
 }

@@ -325,7 +325,7 @@ func (c *city) checkAudit() {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		if v.OK {
+		if v.OK || strings.HasPrefix(v.FirstDiscrepancy.English, "there are no cases") { // the registers have passed
 			return
 		}
 		if try == 5 {

@@ -40,6 +40,13 @@ func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 	return reach > ReachNothing && c.actor == "", err
 }
 
+// mayCount reports whether the caller may be told how many cases a procedure has in a ward that they
+// administer. Of a confidential one, even that needs the right to see reports.
+func (c *call) mayCount(ctx context.Context, ward string, isConfidential bool) (bool, error) {
+	reach, err := c.reach(ctx, OpReport, ward)
+	return !isConfidential || reach > ReachNothing, err
+}
+
 // hides is isHidden for a case that is not read yet. One that does not exist is not hidden.
 func (c *call) hides(ctx context.Context, k store.Key) (bool, error) {
 	if seesAll, err := c.seesAll(ctx, k.District); err != nil || seesAll {

@@ -19,7 +19,7 @@ const minSettled = 20
 // Coverage says which ward runs which version of each procedure, how punctually, and what is
 // scheduled. It covers all wards, whatever the client's, except offices that only oversee others. It
 // has figures only for those whose reports the caller may see, and counts open cases also in those
-// where the caller may adopt.
+// where the caller may adopt, unless the procedure is confidential.
 func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	ctx, q, err := c.beginQuery(ctx)
 	if err == nil {
@@ -43,12 +43,16 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
 		return view.Coverage{}, err
 	}
+	withdrawals, err := q.withdrawals(ctx)
+	if err != nil {
+		return view.Coverage{}, err
+	}
 	for len(published) > 0 {
 		n := 1
 		for n < len(published) && published[n].Name == published[0].Name {
 			n++
 		}
-		p, err := q.coverageOf(ctx, published[:n], wards)
+		p, err := q.coverageOf(ctx, published[:n], wards, withdrawals)
 		if err != nil {
 			return view.Coverage{}, err
 		}
@@ -105,7 +109,7 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard) (view.ProcedureCoverage, error) {
+func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard, withdrawals withdrawals) (view.ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.client.lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
@@ -139,9 +143,8 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 		doc.Districts, uses[running] = append(doc.Districts, x), uses[running]+1
 	}
 	for _, v := range versions {
-		doc.Versions = append(doc.Versions, view.VersionCoverage{
-			Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: withdrawn[v.Version] && uses[v.Version] == 0,
-		})
+		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.has(name, v.Version))
+		doc.Versions = append(doc.Versions, view.VersionCoverage{Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: isWithdrawn})
 	}
 	return doc, nil
 }
@@ -165,7 +168,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 	name := versions[0].Name
 	total, running := w.open[name], w.Organisation().Version(name)
 	switch {
-	case total == 0:
+	case total == 0 || !w.showFigures && slices.ContainsFunc(versions, func(v node.Listed) bool { return v.Confidential }):
 		return nil
 	case len(versions) == 1:
 		open[versions[0].Version] += total
@@ -224,10 +227,10 @@ func (c *call) describeScheduled(a *adoption, on calendar.Date, published []node
 		s.Calendar, s.Title = calendarEdition(*a.Calendar), a.Calendar.Title.In(c.client.lang)
 		return s
 	}
-	at, _ := slices.BinarySearchFunc(published, a, func(p node.Listed, a *adoption) int {
+	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *adoption) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
 	})
-	if at < len(published) {
+	if s.Title = a.Procedure; isPublished {
 		s.Title = published[at].Title.In(c.client.lang)
 	}
 	return s

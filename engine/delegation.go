@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -14,7 +15,8 @@ import (
 
 // A district delegates when it binds the role of auditor or administrator to a unit of another
 // ward. That ward's file then decides who has the role, so only someone who administers the
-// delegating district may change who its delegates are, or how they sign in.
+// delegating district may change who its delegates are, or how they sign in. And a district cannot
+// dismiss those who oversee it: that needs an administrator of their ward too.
 
 // delegate is an officer of one ward with a role in another.
 type delegate struct{ officer, role string }
@@ -138,6 +140,40 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 				"this file changes who audits or administers %v, so it needs the right to load files there too", o.engine.districtTitle(o.ctx, district)),
 			Hint: bilingual("giữ nguyên đơn vị được nơi đó giao quyền, hoặc nhờ người quản trị cả hai nơi nạp tệp",
 				"leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
+		}
+	}
+	return cmp.Or(wrap(o.err), o.checkKeepsOverseers(file, home, officer))
+}
+
+// checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator
+// from a unit of a ward that its author does not administer.
+func (o *organisations) checkKeepsOverseers(file *organisation.File, home, officer string) error {
+	after, err := (*organisation.Timeline)(nil).Preview(file)
+	if err != nil {
+		return invalid(err)
+	}
+	own := append(o.allContinued(file), file.District)
+	for _, log := range own {
+		before := o.find(log)
+		if before == nil {
+			continue
+		}
+		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
+			for _, unit := range o.currentUnits(before.BoundUnits("", role), file.District) {
+				ward, id, isForeign := strings.Cut(unit, ":")
+				if !isForeign || slices.Contains(own, ward) || slices.Contains(after.BoundUnits("", role), unit) {
+					continue
+				}
+				if theirs := o.find(ward); theirs != nil && theirs.Unit(theirs.CurrentUnit(id)) != nil && !o.administers(home, officer, ward) {
+					return cmp.Or[error](wrap(o.err), &Error{
+						Kind: ErrDenied,
+						Message: i18n.Textf("một địa phương không tự bỏ được vai trò «%s» của %v", "a district cannot take the role «%s» from %v by itself",
+							role, o.engine.districtTitle(o.ctx, ward)),
+						Hint: bilingual("giữ «"+unit+"» trong vai trò đó, hoặc nhờ người quản trị cả hai nơi nạp tệp",
+							"keep «"+unit+"» in that role, or ask an administrator of both districts to load the file"),
+					})
+				}
+			}
 		}
 	}
 	return wrap(o.err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -88,6 +89,15 @@ func addSucceeded(f *organisation.File, continued string, org *organisation.View
 			}
 		}
 	}
+}
+
+// checkIsCurrent returns ErrConflict if a register has changed since the position from which a file was
+// made, or has had a higher revision.
+func checkIsCurrent(f *organisation.File, position int64, s *register.State) error {
+	if f.Revision != 0 && f.Revision < s.Revision {
+		return errOlderFile(f.Revision, s.Revision)
+	}
+	return checkPosition(position, s.Changed, s.Position)
 }
 
 // checkPosition returns ErrConflict unless a register says what it did at a position, or that is 0.

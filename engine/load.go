@@ -81,10 +81,12 @@ type LoadOptions struct {
 // *source.Error.
 //
 // The file need not name versions: a ward keeps the one that it runs, and takes up a new procedure in
-// the version that most wards run, or else the highest. It never undoes a [Client.Adopt].
+// the version that most wards run, or else the highest. It never undoes a [Client.Adopt]. A caller who may
+// not publish can name no other version than these.
 //
-// The caller needs the right in the file's district, in every district that it continues, and in
-// every district whose auditors or administrators it changes. A client that was confined to a
+// The caller needs the right in the file's district, in every district that it continues, in every
+// district whose auditors or administrators it changes, and in any whose units it relieves of those roles.
+// A client that was confined to a
 // district by [Client.Within] loads only that district's file. No file may take the administration
 // of its district from its own author.
 //
@@ -100,11 +102,12 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 	if err != nil {
 		return view.LoadResult{}, err
 	}
-	if f.Beside != nil && q.check(checkCtx, OpProcedurePublish, "", "") != nil {
+	isAlone := q.isAlone(checkCtx)
+	if f.Beside != nil && isAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
 	var l loaded
-	switch opts := (loadOptions{by: o.By, on: o.On, dryRun: o.DryRun, position: o.Position, amend: o.amend, keepsRules: o.keepsRules}); {
+	switch opts := (loadOptions{by: o.By, isAlone: isAlone, on: o.On, dryRun: o.DryRun, position: o.Position, amend: o.amend, keepsRules: o.keepsRules}); {
 	case o.On != 0:
 		l, err = q.planFile(ctx, opts, &f)
 	case o.DryRun:
@@ -122,6 +125,12 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 	doc, err := q.describeLoad(ctx, &l, o.On)
 	doc.DryRun = o.DryRun
 	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
+}
+
+// isAlone reports whether the caller lacks the right to publish, and so does not answer for all wards.
+// That cannot be shown while a ward does not answer.
+func (c *call) isAlone(ctx context.Context) bool {
+	return c.check(ctx, OpProcedurePublish, "", "") != nil
 }
 
 // onlyCalendars returns a lookup that finds the calendars of another, and nothing else.
@@ -244,6 +253,8 @@ func faultTexts(faults source.Faults, lang i18n.Lang) []string {
 // loadOptions says how a district file is loaded.
 type loadOptions struct {
 	by string
+	// isAlone is set if the caller does not administer all wards.
+	isAlone bool
 	// planned is set for a planned file, whose author was checked when it was planned.
 	planned bool
 	// on is the date on which the file takes effect, or 0 for today.
@@ -269,7 +280,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	f := parsed.File
 	orgs := &organisations{engine: e, ctx: ctx}
 	orgs.updateBindings(f)
-	before, overruled := orgs.find(f.District), orgs.chooseVersions(parsed, local)
+	before, overruled := orgs.find(f.District), orgs.chooseVersions(parsed, local, opts.isAlone)
 	machines, publish, err := e.compileProcedures(ctx, f, local)
 	if err != nil {
 		return loaded{}, publishError(err)
@@ -558,11 +569,8 @@ func (e *Engine) recordFile(
 	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, position int64,
 ) (registerUpdate, error) {
 	return e.appendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
-		if err := checkPosition(position, s.Changed, s.Position); err != nil {
+		if err := checkIsCurrent(f, position, s); err != nil {
 			return nil, err
-		}
-		if f.Revision != 0 && f.Revision < s.Revision {
-			return nil, errOlderFile(f.Revision, s.Revision)
 		}
 		return s.RecordsForFile(f, cal, framework, by, now)
 	})

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
@@ -22,7 +23,7 @@ type Migration struct {
 	// Reason is required. Each case keeps it, like the reason of a move.
 	Reason string
 	// By is the administrator whom the entries name, by id or name, or "district:id" for one of another
-	// ward. Only [Engine.Operator] may set it. Any other client names its own officer.
+	// ward or if there are several. Only [Engine.Operator] may set it. Any other client names its own officer.
 	By string
 	// Apply records the migration. Without it, Migrate only tells what would happen.
 	Apply bool
@@ -36,7 +37,8 @@ type Migration struct {
 //
 // State, holder, values and counts stay. A running limit is counted again from its start; one that has
 // run out does not change. A case that does not fit the new version stays, with the reason; package
-// casefile has the rules. The document counts all cases, and names those that the caller may see.
+// casefile has the rules. The document names the cases that the caller may see. It counts all, but those
+// of a confidential procedure only in wards whose reports the caller may see.
 //
 // An unknown version is ErrNotFound. Equal versions and a blank reason are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
@@ -55,6 +57,12 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	x := &migrator{call: q, Migration: m}
 	if err := x.prepare(ctx); err != nil {
 		return view.Migration{}, err
+	}
+	if c.isOperator && len(wards) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each ward may have another of that name
+		return view.Migration{}, &Error{
+			Kind: ErrInvalid, Noun: NounDistrict, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
+			Hint: bilingual("nêu địa phương, hoặc viết địa-phương:mã cho người quản trị nhiều nơi", "name the district, or write district:id for somebody who administers several"),
+		}
 	}
 	authors := make([]string, len(wards))
 	for i, ward := range wards { // before anything is written
@@ -79,8 +87,8 @@ const maxReasonBytes = 4096
 type migrator struct {
 	*call
 	Migration
-	to  *procedure.Machine
-	doc view.Migration
+	from, to *procedure.Machine
+	doc      view.Migration
 }
 
 // prepare checks the request and finds its versions.
@@ -102,7 +110,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.to, x.doc = to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
+	x.from, x.to, x.doc = from.Machine, to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
 	return nil
 }
 
@@ -144,6 +152,11 @@ func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
 	if err != nil {
 		return err
 	}
+	isCounted, err := x.mayCount(ctx, ward, x.from.Confidential)
+	if err != nil {
+		return err
+	}
+	x.doc.IsUncounted = x.doc.IsUncounted || !isCounted
 	for _, log := range logs {
 		for row, err := range store.All(ctx, x.store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
@@ -151,7 +164,7 @@ func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
 			}
 			l, err := x.decodeRow(ctx, &row)
 			if err == nil && l.Procedure == x.Procedure && l.Version == x.From {
-				err = x.migrateCase(ctx, l, by, reach > ReachNothing)
+				err = x.migrateCase(ctx, l, by, isCounted, reach > ReachNothing)
 			}
 			if err != nil {
 				return err
@@ -162,7 +175,7 @@ func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
 }
 
 // migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
-func (x *migrator) migrateCase(ctx context.Context, l loadedCase, by string, mayList bool) error {
+func (x *migrator) migrateCase(ctx context.Context, l loadedCase, by string, isCounted, mayList bool) error {
 	r, err := x.newRequest(ctx, by, keyOf(l.District, l.ID))
 	if err != nil {
 		return err
@@ -177,7 +190,7 @@ func (x *migrator) migrateCase(ctx context.Context, l loadedCase, by string, may
 			result = describe.MigrationResult{Entry: &done.Entry, After: done.after}
 		}
 	}
-	if err != nil {
+	if err != nil || !isCounted {
 		return err
 	}
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {

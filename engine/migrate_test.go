@@ -42,6 +42,8 @@ var amendments = map[string][]string{
 	"renamed":     {"pass: {", "submit: {", "not_by: [pass]", "not_by: [submit]"},
 	"desk signs":  {"owner: boss", "owner: desk", "boss: Lãnh đạo | Boss, ", ""},
 	"silence":     {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
+	"a recall":    {"      back: {", "      recall: {title: Thu về | Recall, after: 2 working hours, to: check}\n      back: {"},
+	"a shortcut":  {"      pass: {", "      skip: {title: Bỏ qua | Skip, to: collect}\n      pass: {"},
 	"a new fact":  {"data:\n", "data:\n  urgent: {type: boolean, title: Gấp | Urgent}\n", "name, size]", "name, size, urgent]", "at_most: 2,", "at_most: 2, when: data.urgent,"},
 	"a text size": {"size: {type: integer", "size: {type: string"},
 }
@@ -96,11 +98,15 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		{"shorter wait", "pass sign", 0, "1 case would migrate"},
 		{"stops sooner", "", 0, "starts, pauses or stops at other steps"},
 		{"no signing", "pass", 0, "has no step «Sign»"},
-		{"no signing", "", 0, "no longer pass «Sign»"},
+		{"no signing", "", 0, "must still pass «Sign»"},
+		{"no signing", "pass sign", 0, "1 case would migrate"},
+		{"desk signs", "", 0, "must still pass «Sign»"},
+		{"a shortcut", "", 0, "must still pass «Sign»"},
+		{"silence", "", 0, "must still pass «Sign»"},
 		{"a review", "pass", 0, "requires a step that the case has not been through"},
 		{"a review", "", 0, "1 case would migrate"},
 		{"desk signs", "pass", 0, "has another holder"},
-		{"silence", "pass", 1, "«Tacit» would happen by itself at once"},
+		{"a recall", "pass", 1, "«Recall» would happen by itself at once"},
 		{"a new fact", "", 0, "relies on «Urgent»"},
 		{"a text size", "", 0, "«Size» is removed or has another type"},
 		{"longer", "consult", 0, "a child case is still open"},
@@ -465,4 +471,44 @@ func TestAMigrationSurvivesKill9(t *testing.T) {
 		}
 	}
 	c.checkMigratedOnce(cases)
+}
+
+// In a short file the clock starts at the first step, whichever that is.
+func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
+	const (
+		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"
+		work = "  work: {owner: one_stop, within: 2 working days, duty: Soạn | Draft}\n"
+		ask  = "  ask: {owner: one_stop, pauses: true, duty: Hỏi | Ask}\n"
+		sign = "  sign: {owner: signer, within: 1 working day, duty: Ký | Sign}\n"
+	)
+	short := func(version int, steps string) engine.File {
+		return engine.File{Name: "short.yaml", Text: fmt.Appendf(nil,
+			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 5 working days\nsteps:\n%s", version, steps)}
+	}
+	for steps, want := range map[string]string{
+		work + sign:              "1 case migrated; 1 stayed", // one must finish the scan
+		scan + work + ask + sign: "2 cases migrated",
+		strings.Replace(scan, "scan", "receive", 1) + work + sign: "requires a step that the case has not been through",
+	} {
+		p := virtualProvince(t)
+		p.publish(short(1, scan+work+sign), short(2, steps))
+		p.load(edited(commune("a"), "[letter]", "{short: {version: 1}}", "[desk]", "[one_stop]", "[boss]", "[signer]", "desk: desk, boss:", "one_stop: desk, signer:"))
+		ward, id := p.Within("a"), ""
+		for range 2 {
+			opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "short", Command: engine.Command{Actor: "an"}})
+			must(t, err)
+			id = opened.Case
+		}
+		p.skipTo(1)
+		must(t, errOf(ward.Do(t.Context(), id, engine.Command{Event: "scan", Actor: "an"})))
+		due := p.row("a", id).Clock("legal").Due
+		must(t, errOf(ward.Adopt(t.Context(), engine.Adoption{Procedure: "short", Version: 2})))
+		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps", Apply: true})
+		must(t, err)
+		if wantText(t, doc.Text("en"), want); !p.row("a", id).Clock("legal").Due.Equal(due) {
+			t.Error("the due has moved")
+		}
+		must(t, errOf(ward.Do(t.Context(), id, engine.Command{Event: "work", Actor: "an"})))
+		p.checkAudit()
+	}
 }

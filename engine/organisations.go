@@ -9,11 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // organisations looks up the current organisations of districts while a district file is loaded. It
@@ -132,7 +134,8 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 }
 
 // strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded:
-// their procedure was dropped, or their version has a role that nobody has any more.
+// their procedure was dropped, or their version has a role that nobody has any more. Of a confidential
+// procedure it does not tell whether there are any, and warns only when the role is lost.
 func (o *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
 	org, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
@@ -145,39 +148,43 @@ func (o *organisations) strandedCaseWarnings(name string, file *organisation.Fil
 			if role == "" {
 				break
 			}
-			open, err := o.countOpen(log, m)
+			open, err := o.openCasesText(log, m)
 			if err != nil {
 				return nil, wrap(err)
 			}
-			if open == 0 {
+			if open.IsZero() {
 				continue
 			}
-			n, version := strconv.Itoa(open), strconv.Itoa(m.Version)
 			faults = append(faults, source.Fault{
 				File: name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
-				Message: bilingual(
-					"hồ sơ «"+m.Name+"» đang giải quyết ở «"+log+"»: "+n+"; không ai có vai trò «"+role+"» của phiên bản "+version+
-						"; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
-					"open cases of «"+m.Name+"» in «"+log+"»: "+n+"; nobody has role «"+role+"» of version "+version+
-						"; bind the role to a unit where someone has it, until these cases have ended"),
+				Message: i18n.Textf(
+					"hồ sơ «%s» đang giải quyết ở «%s»: %v; không ai có vai trò «%s» của phiên bản %d; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
+					"open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended",
+					m.Name, log, open, role, m.Version),
 			})
 		}
 	}
 	return faults, nil
 }
 
-// countOpen counts the open cases of a procedure version in one district's log.
-func (o *organisations) countOpen(log string, m *procedure.Machine) (n int, err error) {
-	if o.find(log) == nil {
-		return 0, o.err
+// openCasesText says how many open cases a procedure version has in one district's log. It returns the
+// zero text if there is nothing to warn of.
+func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i18n.Text, err error) {
+	org := o.find(log)
+	if org == nil {
+		return text, o.err
+	}
+	if m.Confidential {
+		if vacantRole(org, m) == "" && slices.Contains(o.engine.node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
+			text = bilingual("có thể có (bảo mật)", "there may be some (confidential)")
+		}
+		return text, nil
 	}
 	open, err := o.engine.Operator().Within(log).Cases(o.ctx, Query{Procedure: m.Name, Open: true})
-	for i := range open.Cases {
-		if c := &open.Cases[i]; c.District == log && c.Version == m.Version {
-			n++
-		}
+	if n := len(slices.DeleteFunc(open.Cases, func(c view.ListedCase) bool { return c.District != log || c.Version != m.Version })); n > 0 {
+		text = i18n.Verbatim(strconv.Itoa(n))
 	}
-	return n, err
+	return text, err
 }
 
 // currentUnit returns the current name of a unit that district binds. A unit of a district

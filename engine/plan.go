@@ -48,6 +48,8 @@ type plan struct {
 	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
 	Author Identity `json:"author,omitzero"`
 	Rights []string `json:"rights,omitempty"`
+	// IsAlone is as in loadOptions.
+	IsAlone bool `json:"alone,omitempty"`
 	// Adoption, if set, is what is planned. Only At and By go with it.
 	Adoption *adoption `json:"adoption,omitempty"`
 
@@ -56,7 +58,7 @@ type plan struct {
 
 // planFile checks a district file, and stores it for a future date.
 func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loaded, error) {
-	p := plan{Name: f.Name, File: f.Text, Local: map[string][]byte{}}
+	p := plan{IsAlone: opts.isAlone, Name: f.Name, File: f.Text, Local: map[string][]byte{}}
 	var mu sync.Mutex // files are compiled in parallel
 	recording := func(name string) ([]byte, error) {
 		if f.Beside == nil {
@@ -91,6 +93,9 @@ func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loade
 				return err
 			}
 			p.Base = source.FormatDistrict(base)
+			if err := e.forgetUnchangedCalendar(ctx, &p, l.District); err != nil {
+				return err
+			}
 		}
 		if err := e.noteRights(ctx, &p); err != nil {
 			return err
@@ -99,6 +104,19 @@ func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loade
 		return e.putPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.on, sum[:4]), &p)
 	}
 	return e.load(ctx, opts, f.Name, f.Text, recording)
+}
+
+// forgetUnchangedCalendar removes from a plan the calendar beside its file if the district has that
+// one already. On the plan's date it would undo a later edition.
+func (e *Engine) forgetUnchangedCalendar(ctx context.Context, p *plan, district string) error {
+	kept, err := e.overlayOf(ctx, e.node.Districts.Cached(district))
+	if err != nil || kept.Base == nil {
+		return err
+	}
+	if beside, err := source.Calendar(kept.Name, p.Local[kept.Name]); err == nil && beside.JSON() == jsonOf(kept.Base) {
+		delete(p.Local, kept.Name)
+	}
+	return nil
 }
 
 // putPlan stores a plan of a district under an id that begins with its date, or removes it for nil.
@@ -337,7 +355,7 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 // loadPlan loads the district's current file with the changes of a plan.
 func (e *Engine) loadPlan(ctx context.Context, p *plan, opts loadOptions) (loaded, error) {
 	file := p.File
-	if opts.by, opts.planned = p.By, true; p.Base != nil {
+	if opts.by, opts.isAlone, opts.planned = p.By, p.IsAlone, true; p.Base != nil {
 		current, position, err := e.currentFile(ctx, p.note.District)
 		if err != nil {
 			return loaded{}, err
@@ -346,6 +364,9 @@ func (e *Engine) loadPlan(ctx context.Context, p *plan, opts loadOptions) (loade
 		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // read alike, to be compared
 		if err != nil {
 			return loaded{}, invalid(err)
+		}
+		if revision := read(p.File).Revision; revision > e.node.Districts.Cached(p.note.District).Revision {
+			merged.Revision = revision
 		}
 		file, opts.position = source.FormatDistrict(merged), position
 	}

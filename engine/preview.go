@@ -51,7 +51,7 @@ func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts loa
 			return wrap(err)
 		}
 		if log == f.District {
-			if err := checkPosition(opts.position, state.Changed, state.Position); err != nil {
+			if err := checkIsCurrent(f.File, opts.position, state); err != nil {
 				return err
 			}
 			l.Records, l.Position = len(records), state.Position

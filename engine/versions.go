@@ -22,8 +22,11 @@ import (
 //   - the one that was adopted, whatever the file says;
 //   - the one that the file names;
 //   - the one that the ward runs;
-//   - the one that most wards run;
+//   - the usual one: that which most wards run or, if none does, ran last;
 //   - the highest that is published, beside the file, or shipped.
+//
+// No file brings a ward a version that was withdrawn from all. Whoever administers only some wards can
+// take them to the usual version, and to no other: see mayTakeAlone.
 
 // timelines returns the registers that decide the versions of a file's ward: its own, or those of the
 // districts that it continues if it is new.
@@ -41,13 +44,13 @@ func (o *organisations) timelines(f *organisation.File) (list []*organisation.Ti
 }
 
 // inForce returns the versions that a file's ward runs, and its adoptions. Of districts that merge, it
-// takes an adopted version before any other, and then the highest.
+// takes an adopted version before any other, and then the highest; and of calendars the latest edition.
 func (o *organisations) inForce(f *organisation.File) (versions map[string]int, adoptions map[string]organisation.Adoption) {
 	versions, adoptions = map[string]int{}, map[string]organisation.Adoption{}
 	timelines := o.timelines(f)
 	for _, t := range timelines {
 		for key, a := range t.Adoptions() {
-			if v, known := versions[key]; !known || t.Latest().Version(key) > v {
+			if other, known := adoptions[key]; !known || t.Latest().Version(key) > versions[key] || a.Calendar != nil && a.Calendar.Edition > other.Calendar.Edition {
 				versions[key], adoptions[key] = t.Latest().Version(key), a
 			}
 		}
@@ -63,11 +66,13 @@ func (o *organisations) inForce(f *organisation.File) (versions map[string]int, 
 }
 
 // chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
-// those that were withdrawn. It warns where the file says otherwise.
-func (o *organisations) chooseVersions(file source.DistrictFile, local node.Lookup) (warnings source.Faults) {
+// those that were withdrawn. It warns where the file says otherwise. isAlone is as in loadOptions.
+func (o *organisations) chooseVersions(file source.DistrictFile, local node.Lookup, isAlone bool) (warnings source.Faults) {
 	f := file.File
 	running, adoptions := o.inForce(f)
 	f.Inherited = maps.Clone(adoptions)
+	withdrawn, err := o.engine.withdrawals(o.ctx)
+	o.err = cmp.Or(o.err, err)
 	warn := func(name, vi, en string, args ...any) {
 		warnings = append(warnings, file.Warning(strings.TrimSuffix("procedures."+name, "."), i18n.Textf(vi, en, args...)))
 	}
@@ -76,20 +81,32 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 		_, isAdopted := adoptions[p.Name]
 		delete(adoptions, p.Name)
 		named := p.Version
+		if !isAdopted && named != running[p.Name] && withdrawn.has(p.Name, named) {
+			warn(p.Name, "phiên bản %d của «%s» đã bị thu hồi nên không được dùng; bỏ «version: %d» khỏi tệp",
+				"version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file", named, p.Name, named)
+			named = 0
+		}
+		if !isAdopted && named != 0 && isAlone && !o.mayTakeAlone(p.Name, running[p.Name], named, withdrawn) {
+			warn(p.Name, "phiên bản %d của «%s» không được dùng, vì chỉ cấp quản lý mọi địa phương mới chọn được phiên bản; bỏ «version: %d» khỏi tệp",
+				"version %d of «%s» is not used, because only those who administer all districts choose versions; remove «version: %d» from the file", named, p.Name, named)
+			named = 0
+		}
 		if isAdopted || named == 0 {
 			p.Version = running[p.Name]
 		}
+		isNew, isGone := p.Version == 0, isAdopted && p.Version == 0
+		if isNew && !isAdopted {
+			p.Version, isGone = o.usualVersion(p.Name, local, withdrawn)
+		}
 		switch {
-		case isAdopted && p.Version == 0:
+		case isGone:
 			warn(p.Name, "«%s» đã bị thu hồi, và tệp không đưa nó trở lại; bỏ khỏi tệp, hoặc áp dụng lại",
 				"«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", p.Name)
 			continue
 		case named != 0 && named != p.Version:
 			warn(p.Name, "phiên bản %d của «%s» đã được áp dụng và vẫn giữ nguyên; bỏ «version: %d» khỏi tệp",
 				"version %d of «%s» was adopted and stays in force; remove «version: %d» from the file", p.Version, p.Name, named)
-		case p.Version == 0:
-			p.Version = o.firstVersion(p.Name, local)
-		case named == 0:
+		case named == 0 && !isNew:
 			if later := o.unpublishedVersion(p.Name, local); later > p.Version {
 				warn(p.Name, "«%s» đã có phiên bản %d, nhưng hồ sơ mới vẫn theo phiên bản %d cho đến khi nó được áp dụng",
 					"«%s» has a version %d, but new cases get version %d until it is adopted", p.Name, later, p.Version)
@@ -142,24 +159,42 @@ func declaredVersion(name string, find func(string) ([]byte, error)) int {
 	return 0
 }
 
-// firstVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
-func (o *organisations) firstVersion(name string, local node.Lookup) int {
+// mayTakeAlone reports whether those who administer a ward, but not all, may take it from one version of
+// a procedure to another. They may only catch up with the usual one, so that publishing changes no rule.
+func (o *organisations) mayTakeAlone(name string, from, to int, withdrawn withdrawals) bool {
+	usual, _ := o.usualVersion(name, nil, withdrawn)
+	return to == from || to > from && to == usual
+}
+
+// usualVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
+// isGone is set if all that exist were withdrawn.
+func (o *organisations) usualVersion(name string, local node.Lookup, withdrawn withdrawals) (version int, isGone bool) {
 	versions := o.publishedVersions(name)
 	if later := o.unpublishedVersion(name, local); later != 0 {
 		versions = append(versions, later)
 	}
-	if len(versions) < 2 {
-		return slices.Max(append(versions, 0))
+	exists := len(versions) > 0
+	if versions = withdrawn.without(name, versions); len(versions) < 2 {
+		return slices.Max(append(versions, 0)), exists && len(versions) == 0
 	}
 	wards, err := o.engine.wards(o.ctx)
 	o.err = cmp.Or(o.err, err)
+	var timelines []*organisation.Timeline
 	uses := map[int]int{}
 	for _, ward := range wards {
 		if state := o.engine.node.Districts.Cached(ward); state != nil {
+			timelines = append(timelines, state.Timeline)
 			uses[state.Timeline.Latest().Version(name)]++
 		}
 	}
-	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) })
+	if uses[0] == len(timelines) {
+		for _, t := range timelines {
+			if ran := t.Versions(name); len(ran) > 1 { // it ends with 0
+				uses[ran[len(ran)-2]]++
+			}
+		}
+	}
+	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) }), false
 }
 
 // awaitedProcedures returns published procedures that have those roles of a file which none of the
@@ -195,14 +230,18 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 	return awaited, err
 }
 
-// withdrawalWarnings names the open cases under the versions that a file has left for earlier ones.
-// before is the ward before the file was recorded, or nil.
+// withdrawalWarnings counts the open cases under the versions that a file has left for earlier ones,
+// unless they are confidential. before is the ward before the file was recorded, or nil.
 func (e *Engine) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
 	for _, p := range file.Procedures {
 		if before == nil || before.Version(p.Name) <= p.Version {
 			continue
 		}
 		left := before.Version(p.Name)
+		if m, readErr := e.published(ctx, p.Name, left); readErr != nil || m.Confidential {
+			err = errors.Join(err, readErr)
+			continue
+		}
 		open, readErr := e.openByVersion(ctx, file.District, time.Time{}, Query{Procedure: p.Name})
 		if err = errors.Join(err, readErr); open[left] > 0 {
 			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.Textf(

@@ -85,10 +85,14 @@ func (t *table) noteSubtotal(line int, text string) {
 // sum returns the minutes of the steps.
 func sum(steps []step) (minutes int64) {
 	for _, s := range steps {
-		minutes += s.amount.minutes()
+		if minutes += s.amount.minutes(); s.within == sameDay {
+			minutes += 8 * 60 // a day, as the checks of a procedure count it
+		}
 	}
 	return minutes
 }
+
+const sameDay = "trong ngày"
 
 // dropGroups removes the rows that only head their sub-steps: those without a role and a time, and
 // those whose time is that of their sub-steps and would be counted twice.
@@ -149,7 +153,7 @@ func (t *table) setLimits(steps []step) {
 			s.within = notCounted
 			t.note("dòng %d không tính thời gian: hồ sơ chờ ở đó và thời hạn chung tạm dừng", "line %d is not counted: a case waits there, and the total is paused", s.line)
 		case begins(w, "trong ngay") && strings.Count(w, " ") < 4:
-			s.within = "trong ngày"
+			s.within = sameDay
 		case s.Time == "":
 			t.note("dòng %d không ghi thời gian; bước này chỉ chịu thời hạn chung", "line %d gives no time; only the total binds this step", s.line)
 		case !isFree:

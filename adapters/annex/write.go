@@ -97,7 +97,9 @@ func (t *table) checkColumns() {
 
 // checkSum compares the steps with the total, and returns the total that binds.
 func (t *table) checkSum(steps []step, total amount) amount {
-	inDays := func(s step) bool { return !s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút") }
+	inDays := func(s step) bool {
+		return s.within == sameDay || !s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút")
+	}
 	isWorking := slices.ContainsFunc(steps, func(s step) bool { return s.amount.isWorking() })
 	all := amountOfMinutes(sum(steps), !slices.ContainsFunc(steps, inDays), isWorking)
 	switch {

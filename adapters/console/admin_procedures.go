@@ -50,7 +50,7 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 	ticked = c.tick("procedures", c.say("Thủ tục", "Procedures"), running, choices)
 	for _, name := range running {
 		if !ticked.Has(name) {
-			c.switchProcedure(name, false)
+			c.switchProcedure(name, false, 0)
 		}
 	}
 	for i := 0; i < len(ticked.Values); i++ { // it grows by the procedures that these open
@@ -62,7 +62,7 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 			return nil, nil, err
 		}
 		added = append(added, d)
-		c.switchProcedure(d.Name, true)
+		c.switchProcedure(d.Name, true, d.Version)
 		for _, s := range d.States {
 			for _, child := range s.Opens {
 				if !ticked.Has(child.Procedure) && ticked.offers(child.Procedure) && !slices.ContainsFunc(c.boundTo(child.At), isElsewhere) {
@@ -74,11 +74,12 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 	return ticked, added, nil
 }
 
-// switchProcedure adds a procedure to the file or drops it. One that was ever adopted is adopted or withdrawn instead.
-func (c *change) switchProcedure(name string, on bool) {
+// switchProcedure adds a procedure to the file or drops it. One that was ever adopted is withdrawn instead,
+// or adopted in the version given.
+func (c *change) switchProcedure(name string, on bool, version int) {
 	switch {
 	case slices.Contains(c.exported.Adopted, name):
-		c.adoptions = append(c.adoptions, engine.Adoption{Procedure: name, Withdraw: !on})
+		c.adoptions = append(c.adoptions, engine.Adoption{Procedure: name, Version: version, Withdraw: !on})
 	case on:
 		c.file.Procedures = append(c.file.Procedures, organisation.Procedure{Name: name})
 	default:
@@ -106,16 +107,14 @@ func (c *change) adopt(dryRun bool) (lines []string, err error) {
 
 // offeredProcedures returns those that are published or shipped, by title, and the versions that most wards run.
 func (c *change) offeredProcedures() (choices []view.Choice, usual map[string]int, err error) {
-	titles, wards := map[string]string{}, map[string]int{}
+	titles := map[string]string{}
 	usual = map[string]int{}
 	for name, d := range shipped() {
 		titles[name] = d.Title.In(c.lang)
 	}
 	published, err := c.client.Procedures(c.ctx())
-	for _, p := range published.Procedures {
-		if len(p.Districts) >= wards[p.Procedure] {
-			titles[p.Procedure], usual[p.Procedure], wards[p.Procedure] = p.Title, p.Version, len(p.Districts)
-		}
+	for name, p := range published.Usual() {
+		titles[name], usual[name] = p.Title, p.Version
 	}
 	for name, title := range titles {
 		choices = append(choices, view.Choice{Value: name, Title: title})

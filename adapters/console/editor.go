@@ -45,7 +45,7 @@ type editorPage struct {
 	From             string        // the one that was copied
 }
 
-// sinceLast compares a draft with the latest published version.
+// sinceLast compares a draft with the version that most districts run.
 type sinceLast struct {
 	Version int
 	Changes []view.Difference
@@ -92,7 +92,7 @@ func (req *request) editedFile() (_ engine.File, err error) {
 	case q.Has(formParam):
 		req.r.PostForm, err = unpackForm(q.Get(formParam))
 	case q.Get("from") != "":
-		version, _ := strconv.Atoi(q.Get("version")) // 0 means the latest
+		version, _ := strconv.Atoi(q.Get("version")) // 0 means the usual one
 		return req.nextVersion(q.Get("from"), version)
 	default:
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
@@ -105,15 +105,18 @@ func (req *request) editedFile() (_ engine.File, err error) {
 
 // nextVersion returns a copy of a published version, with the first number that is free.
 func (req *request) nextVersion(name string, version int) (engine.File, error) {
-	copied, err := req.client.Procedure(req.ctx(), name, version)
+	copied, err := req.versionOrUsual(name, version)
 	if err != nil {
 		return engine.File{}, err
 	}
+	text, err := req.renumbered(name, copied.File)
+	return newProcedureFile(text), err
+}
+
+// renumbered returns the file of a published procedure with the first version number that is free.
+func (req *request) renumbered(name string, text []byte) ([]byte, error) {
 	last, err := req.client.Procedure(req.ctx(), name, 0)
-	if err != nil {
-		return engine.File{}, err
-	}
-	return newProcedureFile(versionLine.ReplaceAll(copied.File, fmt.Appendf(nil, "version: %d", last.Version+1))), nil
+	return versionLine.ReplaceAll(text, fmt.Appendf(nil, "version: %d", last.Version+1)), err
 }
 
 var versionLine = regexp.MustCompile(`(?m)^version: *\d+`)
@@ -236,7 +239,7 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 // compareWithLast returns nil if no version of the draft's procedure is published. The look back reads
 // many journals, so it is made only for a form that asks for it.
 func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinceLast, error) {
-	last, err := req.client.Procedure(req.ctx(), draft.Procedure, 0)
+	last, err := req.versionOrUsual(draft.Procedure, 0)
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, nil
 	} else if err != nil {
@@ -248,7 +251,11 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	}
 	doc, err := req.client.Within("").LookBack(req.ctx(), f, engine.LookBackOptions{})
 	switch {
-	case isRefusal(err) || errors.Is(err, engine.ErrDenied):
+	case errors.Is(err, engine.ErrDenied):
+		since.Headline = req.say("Con số này cho biết tình hình trễ hạn, nên cần quyền xem báo cáo.", "This count tells how late cases were, so it needs the right to see reports.")
+		since.Notes = []string{req.say("Gửi địa chỉ trang này cho một lãnh đạo hoặc kiểm toán viên: địa chỉ chứa cả dự thảo.",
+			"Send the address of this page to a leader or an auditor: it holds the draft.")}
+	case isRefusal(err):
 		since.Headline = req.explain(err)
 	case err != nil:
 		return nil, err
@@ -277,12 +284,12 @@ func (req *request) dropSelfLinks(l *layout) {
 // publishedProcedures returns the procedures that can be copied, sorted by title.
 func (req *request) publishedProcedures() (list []view.Choice, err error) {
 	doc, err := req.client.Procedures(req.ctx())
-	for i, v := range doc.Procedures {
-		if !isSuperseded(doc.Procedures, i) {
-			list = append(list, view.Choice{Value: v.Procedure, Title: v.Title})
-		}
+	for name, v := range doc.Usual() {
+		list = append(list, view.Choice{Value: name, Title: v.Title})
 	}
-	slices.SortFunc(list, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
+	slices.SortFunc(list, func(a, b view.Choice) int {
+		return cmp.Or(compareTitles(a.Title, b.Title), cmp.Compare(a.Value, b.Value))
+	})
 	return list, err
 }
 

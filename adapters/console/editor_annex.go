@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -23,6 +24,10 @@ type annexPage struct {
 	Tables  int
 	Drafts  []annexDraft
 	LeftOut []annex.LeftOut
+	// CanPublish offers to publish many drafts at once. Published is how many were.
+	CanPublish bool
+	Published  int
+	LacksBasis bool // some draft names no legal basis
 }
 
 // annexDraft is a table that can be opened in the editor.
@@ -36,14 +41,18 @@ func (req *request) showAnnex() error {
 	if err := req.client.Can(req.ctx(), engine.OpProcedureLint, ""); err != nil {
 		return err
 	}
-	p := annexPage{layout: req.newLayout(req.say("Nhập phụ lục", "Import an annex"), "/procedures")}
+	p := annexPage{layout: req.newLayout(req.say("Nhập phụ lục", "Import an annex"), "/procedures"), CanPublish: req.can(engine.OpProcedurePublish, "")}
 	p.Help, p.HelpURL = "", ""
 	req.dropSelfLinks(&p.layout)
 	status := http.StatusOK
 	if req.r.Method == http.MethodPost {
-		if err := req.readAnnex(&p); errors.Is(err, engine.ErrInvalid) {
+		submit := req.readAnnex
+		if req.r.URL.Query().Has("publish") {
+			submit = req.publishDrafts
+		}
+		if err := submit(&p); errors.Is(err, engine.ErrInvalid) {
 			_, status = web.Classify(err)
-			p.Notice = &banner{IsError: true, Text: req.explain(err)}
+			p.Notice = cmp.Or(p.Notice, &banner{IsError: true, Text: req.explain(err)})
 		} else if err != nil {
 			return err
 		}
@@ -70,21 +79,22 @@ func (req *request) readAnnex(p *annexPage) error {
 	if err != nil {
 		return err
 	}
+	usual := catalogue.Usual()
 	for _, d := range report.Drafts(catalogue.Procedures) {
 		row := annexDraft{Draft: d}
 		if d.Replaces != "" {
-			last, err := req.client.Procedure(req.ctx(), d.Replaces, 0)
+			last, err := req.client.Procedure(req.ctx(), d.Replaces, usual[d.Replaces].Version)
+			if err == nil {
+				d.Text, err = req.renumbered(d.Replaces, source.NextVersion(d.Text, last.File))
+			}
 			if err != nil {
 				return err
 			}
-			row.Previous, d.Text = last.Version, source.NextVersion(d.Text, last.File)
+			row.Previous = last.Version
 		}
 		// The name of a file is no legal basis. The placeholder cannot be published.
-		if t := source.ReadTable(d.Text, req.lang); t != nil && slices.Equal(t.Basis, []string{name}) {
-			t.Basis = placeholders().Legal.Basis
-			d.Text = t.File(annex.RoleOf)
-		}
-		row.File = string(d.Text)
+		row.File = string(req.replaceBasis(d.Text, []string{name}, placeholders().Legal.Basis))
+		p.LacksBasis = p.LacksBasis || row.File != string(d.Text)
 		p.Drafts = append(p.Drafts, row)
 	}
 	p.Tables, p.LeftOut = len(report.Procedures)+len(report.LeftOut), report.LeftOut
@@ -94,13 +104,75 @@ func (req *request) readAnnex(p *annexPage) error {
 	return nil
 }
 
-// submittedAnnex returns the uploaded file or the pasted text, which it also puts on the page. It stores nothing.
-func (req *request) submittedAnnex(p *annexPage) (name string, content []byte, err error) {
+// publishDrafts publishes the ticked drafts, all or none. Those that name no legal basis get the one that was typed.
+func (req *request) publishDrafts(p *annexPage) error {
+	if err := req.client.Can(req.ctx(), engine.OpProcedurePublish, ""); err != nil {
+		return err
+	}
+	if err := req.parseAnnexForm(); err != nil {
+		return err
+	}
+	var files []engine.File
+	var faults source.Faults
+	for _, text := range req.r.PostForm["draft"] {
+		f := newProcedureFile([]byte(text))
+		if basis := strings.TrimSpace(req.r.PostFormValue("basis")); basis != "" {
+			f.Text = req.replaceBasis(f.Text, placeholders().Legal.Basis, []string{basis})
+		}
+		files, faults = append(files, f), append(faults, placeholderFaults(f)...)
+	}
+	if len(files) == 0 {
+		return badRequest(nil, "chưa đánh dấu thủ tục nào; hãy quay lại trang trước", "no procedure is ticked; go back to the list")
+	}
+	if len(faults) == 0 {
+		_, err := req.client.Publish(req.ctx(), files...)
+		faulty, ok := errors.AsType[*source.Error](err)
+		if !ok {
+			if err == nil {
+				p.Published = len(files)
+			}
+			return err
+		}
+		faults = faulty.Faults
+	}
+	p.Notice = &banner{IsError: true, Text: req.say("Chưa công bố gì. Hãy quay lại trang trước, rồi sửa hoặc bỏ đánh dấu:", "Nothing is published. Go back to the list, and mend or untick these:")}
+	for _, x := range faults {
+		if i := slices.IndexFunc(files, func(f engine.File) bool { return f.Name == x.File }); i >= 0 && !x.Warning {
+			p.Notice.Lines = append(p.Notice.Lines, source.ReadHeading(files[i].Text).Title.In(req.lang)+": "+x.Text().In(req.lang))
+		}
+	}
+	return engine.ErrInvalid
+}
+
+// replaceBasis returns a draft with another legal basis, if it has the old one.
+func (req *request) replaceBasis(draft []byte, old, basis []string) []byte {
+	t := source.ReadTable(draft, req.lang)
+	if t == nil || !slices.Equal(t.Basis, old) {
+		return draft
+	}
+	t.Basis = basis
+	return t.File(annex.RoleOf)
+}
+
+// parseAnnexForm reads a form that may be as large as an annex.
+func (req *request) parseAnnexForm() error {
 	const limit = annex.MaxFile + maxTextBytes
 	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, limit)
-	if err := req.r.ParseMultipartForm(limit); err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return "", nil, badRequest(err, "phụ lục lớn hơn 32 MB, hoặc gửi lên không trọn vẹn; hãy chia thành nhiều tệp",
+	err := req.r.ParseForm()
+	if err == nil {
+		err = req.r.ParseMultipartForm(limit)
+	}
+	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return badRequest(err, "phụ lục lớn hơn 32 MB, hoặc gửi lên không trọn vẹn; hãy chia thành nhiều tệp",
 			"the annex is larger than 32 MB, or did not arrive whole; split it into several files")
+	}
+	return nil
+}
+
+// submittedAnnex returns the uploaded file or the pasted text, which it also puts on the page. It stores nothing.
+func (req *request) submittedAnnex(p *annexPage) (name string, content []byte, err error) {
+	if err := req.parseAnnexForm(); err != nil {
+		return "", nil, err
 	}
 	p.Pasted = req.r.PostFormValue("pasted")
 	file, header, err := req.r.FormFile("annex")

@@ -21,28 +21,28 @@ type cataloguePage struct {
 	Own, Others []catalogueRow
 }
 
-// catalogueRow is a version of a procedure: the latest, or the one that the user's district
-// runs.
+// catalogueRow is a version of a procedure: the one that the user's district runs, or else the usual one.
 type catalogueRow struct {
 	Name, Title, Code string
 	Version           int
 }
 
 func (req *request) showCatalogue() error {
-	doc, err := req.client.Within(req.home.District).Procedures(req.ctx())
+	doc, err := req.client.Procedures(req.ctx())
 	if err != nil {
 		return err
 	}
 	p := cataloguePage{layout: req.newLayout(req.say("Thủ tục", "Procedures"), "/procedures")}
-	for i, v := range doc.Procedures {
-		if isSuperseded(doc.Procedures, i) && len(v.Districts) == 0 {
-			continue
-		}
-		list := &p.Others
+	usual := doc.Usual()
+	for _, v := range doc.Procedures {
 		if slices.Contains(v.Districts, req.home.District) {
-			list = &p.Own
+			p.Own = append(p.Own, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
+			delete(usual, v.Procedure)
 		}
-		*list = append(*list, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
+	}
+	for _, name := range slices.Sorted(maps.Keys(usual)) {
+		v := usual[name]
+		p.Others = append(p.Others, catalogueRow{v.Procedure, v.Title, v.Code, v.Version})
 	}
 	for _, list := range [][]catalogueRow{p.Own, p.Others} {
 		slices.SortFunc(list, func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) })
@@ -50,9 +50,16 @@ func (req *request) showCatalogue() error {
 	return req.render(http.StatusOK, "catalogue.html", p)
 }
 
-// isSuperseded reports whether a catalogue has a later version of its i-th procedure.
-func isSuperseded(all []view.CatalogueVersion, i int) bool {
-	return i+1 < len(all) && all[i+1].Procedure == all[i].Procedure
+// versionOrUsual returns a version of a procedure or, for 0, the one that most districts run.
+func (req *request) versionOrUsual(name string, version int) (view.Procedure, error) {
+	if version == 0 {
+		all, err := req.client.Procedures(req.ctx())
+		if err != nil {
+			return view.Procedure{}, err
+		}
+		version = all.Usual()[name].Version
+	}
+	return req.client.Procedure(req.ctx(), name, version)
 }
 
 // procedurePage shows a published procedure.
@@ -81,8 +88,8 @@ type districtUse struct {
 
 func (req *request) showProcedure() error {
 	name := req.r.PathValue("name")
-	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 means the district's version, or else the latest
-	doc, err := req.client.Procedure(req.ctx(), name, cmp.Or(version, req.home.Runs(name).Version))
+	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 means the district's version, or else the usual one
+	doc, err := req.versionOrUsual(name, cmp.Or(version, req.home.Runs(name).Version))
 	if err != nil {
 		return err
 	}

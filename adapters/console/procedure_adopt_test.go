@@ -7,8 +7,11 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/html"
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
@@ -160,5 +163,28 @@ func TestEditorLooksBack(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	draft := url.Values{"look": {"1"}, "text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
 	p.expect(p.submit(jurist, "/editor", draft), 200, "So với bản 1", `<b class="late">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
-	p.expect(p.submit("khoa", "/editor", draft), 200, "Không có quyền", "within: 1 working day")
+	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
+}
+
+// The tables of an annex are published together, or none is.
+func TestAnAnnexIsPublishedAtOnce(t *testing.T) {
+	p, sound := newProvince(t, 1), strings.Replace(treeAnnex, "\t2 ngày", "\t3 ngày", 1)
+	page := p.post(jurist, "/editor/annex", url.Values{"pasted": {strings.Repeat(sound, 3) + treeAnnex}})
+	form := url.Values{}
+	for e := range parsePage(page).Descendants() {
+		if attribute(e, "name") == "draft" && slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return a.Key == "checked" }) {
+			form.Add("draft", strings.ReplaceAll(attribute(e, "value"), "\n", "\r\n"))
+		}
+	}
+	const address = "/editor/annex?publish"
+	p.expect(p.post(jurist, address, form), http.StatusUnprocessableEntity, "Chưa công bố gì", "chặt hạ cây xanh", "còn như trong mẫu")
+	form.Set("basis", "Quyết định 12/QĐ-UBND")
+	p.expect(p.post("khoa", address, form), http.StatusForbidden)
+	faulty := url.Values{"basis": form["basis"], "draft": {form.Get("draft"), strings.Replace(form["draft"][1], "follows: one-stop-1", "follows: none", 1)}}
+	p.expect(p.post(jurist, address, faulty), http.StatusUnprocessableEntity, "Chưa công bố gì", "chặt hạ cây xanh")
+	if page := p.get(jurist, "/coverage"); strings.Contains(page.text, "cây xanh") {
+		t.Error("some were published")
+	}
+	p.expect(p.post(jurist, address, form), 200, "Đã công bố <b>3 thủ tục")
+	p.expect(p.get(jurist, "/procedures/cap-phep-chat-ha-cay-xanh-1-002693-3"), 200, "Quyết định 12/QĐ-UBND")
 }

@@ -106,14 +106,10 @@ func (o *catalogueAdopt) readFile(ctx context.Context, s *session, path string) 
 	if o.Procedure, o.Version = r.machine.Name, r.machine.Version; o.Cancel || o.Withdraw {
 		return nil
 	}
-	if o.DryRun {
-		if _, err := s.Procedure(ctx, o.Procedure, o.Version); errors.Is(err, engine.ErrNotFound) {
-			return cli.BadInput("--dry-run không công bố gì; hãy công bố %s trước, bằng motcua catalogue publish",
-				"--dry-run publishes nothing; publish %s first, with motcua catalogue publish", path)
-		}
+	if o.Draft = (engine.File{Name: path, Text: b, Beside: lookupInFolder(filepath.Dir(path))}); o.DryRun {
 		return nil
 	}
-	doc, err := s.Publish(ctx, engine.File{Name: path, Text: b, Beside: lookupInFolder(filepath.Dir(path))})
+	doc, err := s.Publish(ctx, o.Draft)
 	s.warn(doc.Warnings)
 	return err
 }

@@ -50,3 +50,21 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 	}
 	return files, nil
 }
+
+// procedurePaths replaces each folder among some paths with its procedure files.
+func procedurePaths(args []string) (paths []string, err error) {
+	for _, arg := range args {
+		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+			paths = append(paths, arg)
+			continue
+		}
+		files, err := catalogueFiles(arg)
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range files {
+			paths = append(paths, f.Name)
+		}
+	}
+	return paths, nil
+}

@@ -145,7 +145,9 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 		if err != nil {
 			return err
 		}
-		s.warn(result.Districts[0].Warnings)
+		if s.warn(result.Districts[0].Warnings); !s.app.JSON {
+			result.Districts[0].Warnings = nil // they are printed already
+		}
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
 	if slices.ContainsFunc(doc.Districts, func(d view.LoadedDistrict) bool { return d.IsEarly }) {

@@ -97,11 +97,15 @@ func procedureGraphCmd(a *app) *cobra.Command {
 func procedureLintCmd(a *app) *cobra.Command {
 	strict := false
 	c := &cobra.Command{
-		Use:     "lint FILE...",
+		Use:     "lint FILE|FOLDER...",
 		Short:   a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files and report all errors and warnings"),
 		Example: "  motcua procedure lint permit.yaml --strict",
 		Args:    cobra.MinimumNArgs(1),
-		RunE: func(_ *cobra.Command, files []string) error {
+		RunE: func(_ *cobra.Command, args []string) error {
+			files, err := procedurePaths(args)
+			if err != nil {
+				return err
+			}
 			report := view.Lint{}
 			others := lookupInFiles(files...)
 			for _, file := range files {

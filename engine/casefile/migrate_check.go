@@ -25,7 +25,7 @@ func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
 	case c.Supplied:
 		return textWaitIsOver
 	}
-	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.clockObstacle(to), d.dataObstacle(to))
+	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.futureObstacle(to), d.clockObstacle(to), d.dataObstacle(to))
 }
 
 // stepObstacle requires the case's state to be the same step in both versions. No state is mapped to
@@ -68,15 +68,56 @@ func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 		"before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
 }
 
-// clockObstacle requires every clock to start, pause and stop as before, and to have a limit still.
+// futureObstacle requires the new version to have every step that is still ahead of the case, with the
+// same owner, and to open no way round a step that the case could not avoid.
+func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
+	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
+		if was.Final() {
+			continue
+		}
+		if is := to.State(was.Name); is == nil || is.Owner != was.Owner || canAvoid(to, d.c.State, is) && !canAvoid(d.m, d.c.State, was) {
+			return i18n.Textf("hồ sơ còn phải qua bước «%s», mà phiên bản mới bỏ, cho đi vòng hoặc giao cho người khác",
+				"the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
+		}
+	}
+	return i18n.Text{}
+}
+
+// canAvoid reports whether a case can get from a state to the outcome done without the owner of a step
+// making a move there.
+func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
+	isOthers := func(by string) bool { return by != procedure.ByHolder && by != step.Owner }
+	ahead := m.Ahead(from, func(s *procedure.State, mv *procedure.Move) bool {
+		return s != step || len(mv.By) == 0 || slices.ContainsFunc(mv.By, isOthers)
+	})
+	return slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
+}
+
+// clockObstacle requires every clock to run as before, and to have a limit still.
 func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Clocks {
-		if is := to.Clock(was.Name); is == nil || !is.RunsLike(was) || len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0 {
+		if is := to.Clock(was.Name); is == nil || !d.runsAlike(was, is, to) || len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0 {
 			return i18n.Textf("ở phiên bản mới, «%s» không còn, hoặc bắt đầu, tạm dừng, kết thúc ở bước khác",
 				"in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
 		}
 	}
 	return i18n.Text{}
+}
+
+// runsAlike reports whether a clock pauses and stops alike in the steps that both versions have, and
+// whether both would have started it for this case. A run that has begun keeps its start.
+func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) bool {
+	areSame := func(a, b []string) bool {
+		isLacking := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
+		return slices.Equal(slices.DeleteFunc(slices.Clone(a), isLacking), slices.DeleteFunc(slices.Clone(b), isLacking))
+	}
+	hasStarted := func(k *procedure.Clock) bool {
+		return len(k.Starts) == 0 || slices.ContainsFunc(k.Starts, func(state string) bool { return countOf(d.c.StateCounts, state) > 0 })
+	}
+	t := d.c.Clock(was.Name)
+	isBetweenRuns := t != nil && !t.Active && !slices.Contains(was.Stops, d.c.State) // another start may have begun the next
+	return areSame(was.PausedIn, is.PausedIn) && areSame(was.Stops, is.Stops) && hasStarted(was) == hasStarted(is) &&
+		(!isBetweenRuns || areSame(was.Starts, is.Starts))
 }
 
 // dataObstacle requires the new version to know what the case has, and the case to have what the new

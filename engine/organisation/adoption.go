@@ -46,10 +46,10 @@ func (t *Timeline) Adoptions() iter.Seq2[string, Adoption] {
 }
 
 // DiffFile returns the changes that recording a file makes. They undo no adoption, whatever the
-// file says. The file must have passed Check.
+// file says; but a district that is continued follows its ward. The file must have passed Check.
 func (t *Timeline) DiffFile(f *File) []Fact {
 	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), func(change Fact) bool {
-		return (change.Kind == ProcedureFact || change.Kind == AdoptionFact) && t.Adoption(change.Key) != nil
+		return (change.Kind == ProcedureFact && f.ContinuedBy == "" || change.Kind == AdoptionFact) && t.Adoption(change.Key) != nil
 	})
 }
 

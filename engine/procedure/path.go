@@ -11,6 +11,22 @@ func (m *Machine) LeadsTo(state string, mayMake func(from *State, move *Move) bo
 	return i >= 0 && reached[i]
 }
 
+// Ahead returns the states that a case can reach from one, that included, by making only the moves
+// that mayMake accepts and without being sent back. Guards are ignored.
+func (m *Machine) Ahead(state string, mayMake func(from *State, move *Move) bool) (ahead []*State) {
+	i := slices.Index(m.States, m.State(state))
+	if i < 0 {
+		return nil
+	}
+	g := newGraph(m)
+	for s, isReached := range g.reach([]int{i}, func(e edge) bool { return !e.branch.SendsBack && mayMake(g.states[e.from], e.move) }) {
+		if isReached {
+			ahead = append(ahead, g.states[s])
+		}
+	}
+	return ahead
+}
+
 // Assumes returns the fields and documents that every path to a state provides, and that a
 // condition, a limit or a child case relies on. They are sorted.
 func (m *Machine) Assumes(state string) []string {

@@ -37,6 +37,17 @@ type Adoption struct {
 	Tightened map[string][]string
 }
 
+// Usual returns, by procedure, the version that most districts run, and of several the highest.
+func (c Catalogue) Usual() map[string]CatalogueVersion {
+	usual := map[string]CatalogueVersion{}
+	for _, v := range c.Procedures {
+		if len(v.Districts) >= len(usual[v.Procedure].Districts) {
+			usual[v.Procedure] = v
+		}
+	}
+	return usual
+}
+
 // Text returns one row per version.
 func (c Catalogue) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}

@@ -39,7 +39,7 @@ type VersionCoverage struct {
 	Version     int  `json:"version"`    // the number of the version
 	Districts   int  `json:"districts"`  // the number of districts that open new cases under it
 	OpenCases   int  `json:"open_cases"` // the number of open cases under it, in the districts whose figures the caller may see
-	IsWithdrawn bool `json:"withdrawn"`  // districts have gone back from it, and none runs it
+	IsWithdrawn bool `json:"withdrawn"`  // it was withdrawn or districts have gone back from it, and none runs it
 }
 
 // ScheduledAdoption is a version or a calendar that comes into force on a date.
@@ -112,7 +112,7 @@ func (c CaseCounts) Plus(o CaseCounts) CaseCounts {
 	return CaseCounts{c.Cases + o.Cases, c.Late + o.Late, c.Settled + o.Settled, c.SettledLate + o.SettledLate}
 }
 
-// Text returns one row per procedure, followed by the differing versions and calendars, the schedule,
+// Text returns one row per procedure, followed by who lacks it, the differing versions and calendars, the schedule,
 // the open cases of each version, and the tightened allowances.
 func (c Coverage) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
@@ -122,7 +122,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 		return p.String()
 	}
 	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
-		p.Say("địa phương chưa có", "missing in"), p.Say("địa phương", "districts"),
+		p.Say("địa phương", "districts"),
 		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
@@ -133,10 +133,10 @@ func (c Coverage) Text(lang i18n.Lang) string {
 		}
 		slices.Sort(versions)
 		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
-			truncate(joinTitles(c.Titles, x.Lacking[:min(len(x.Lacking), 32)]), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
+			fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
 			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
 	}
-	p.Table("", 4, rows...)
+	p.Table("", 3, rows...)
 	p.Line("")
 	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Identical in every district"),
 		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
@@ -171,6 +171,9 @@ func (c Coverage) writeDifferences(p *Printer) {
 			p.Line("%s %s: %s", p.Say("Khác phiên bản:", "Versions differ:"), x.Title, joinMapped(used, ", ", func(v VersionCoverage) string {
 				return fmt.Sprintf("%d (%s)", v.Version, c.places(p, x.RunBy(v.Version)))
 			}))
+		}
+		if len(used) > 0 && len(x.Lacking) > 0 {
+			p.Line("%s %s: %s", p.Say("Nơi chưa có", "Districts without"), x.Title, joinTitles(c.Titles, x.Lacking))
 		}
 		for _, v := range x.Versions {
 			if v.IsWithdrawn {

@@ -304,6 +304,9 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 		for _, u := range d.Unattended {
 			p.Line(p.Say("  hồ sơ %s: %s", "  case %s: %s"), u.Number, u.Message)
 		}
+		for _, w := range d.Warnings {
+			p.Line(p.Say("  cảnh báo: %s", "  warning: %s"), w)
+		}
 	}
 	return p.String()
 }

@@ -2,14 +2,13 @@ package view
 
 import (
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Migration is the result of moving the open cases of a procedure from one version to another. The
-// totals count all cases. Cases names only those that the caller may see.
+// totals count all cases, unless IsUncounted. Cases names only those that the caller may see.
 type Migration struct {
 	Procedure string `json:"procedure"` // the name of the procedure
 	Title     string `json:"title"`     // its title
@@ -19,12 +18,12 @@ type Migration struct {
 	Migrated  int    `json:"migrated"`  // how many cases go to the new version
 	Later     int    `json:"later"`     // how many of these get more time
 	Stayed    int    `json:"stayed"`    // how many stay on the old version
-	// RemovedSteps are the titles of the old version's steps that the new one lacks. A case that has
-	// migrated will not pass them.
-	RemovedSteps []string          `json:"removed_steps"`
-	Reasons      []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
-	Cases        []MigrationCase   `json:"cases"`             // by ward and number
-	Missing      Missing           `json:"missing,omitempty"` // the wards that could not be read, and were left as they are
+	// IsUncounted reports that the procedure is confidential, and that the totals leave out the wards
+	// whose reports the caller may not see. Their cases migrate all the same.
+	IsUncounted bool              `json:"uncounted"`
+	Reasons     []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
+	Cases       []MigrationCase   `json:"cases"`             // by ward and number
+	Missing     Missing           `json:"missing,omitempty"` // the wards that could not be read, and were left as they are
 }
 
 // MigrationReason counts the cases that stay on their version for one reason.
@@ -62,7 +61,12 @@ type VersionChange struct {
 func (d Migration) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s, phiên bản %d → phiên bản %d", "%s, version %d → version %d"), d.Title, d.From, d.To)
+	if d.IsUncounted {
+		p.Line("%s", p.Say("Thủ tục này là bảo mật: hồ sơ phù hợp vẫn được chuyển, nhưng chỉ được đếm ở nơi bạn có quyền xem báo cáo.",
+			"The procedure is confidential: cases that fit migrate, but are counted only where you may see reports."))
+	}
 	switch {
+	case d.Migrated+d.Stayed == 0 && d.IsUncounted:
 	case d.Migrated+d.Stayed == 0:
 		p.Line(p.Say("Không có hồ sơ nào đang giải quyết theo phiên bản %d.", "No open case is on version %d."), d.From)
 	case d.DryRun:
@@ -73,9 +77,6 @@ func (d Migration) Text(lang i18n.Lang) string {
 	d.writeCases(&p, "")
 	if d.Later > 0 {
 		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the first due."), p.Cases(d.Later))
-	}
-	if d.Migrated > 0 && len(d.RemovedSteps) > 0 {
-		p.Line(p.Say("Hồ sơ đã chuyển không còn qua bước «%s».", "Migrated cases no longer pass «%s»."), strings.Join(d.RemovedSteps, "», «"))
 	}
 	for _, r := range d.Reasons {
 		p.Line(p.Say("Ở lại (%s): %s", "Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)

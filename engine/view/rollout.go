@@ -30,6 +30,7 @@ const (
 	RolloutUnchanged RolloutStatus = "unchanged" // it was in force already
 	RolloutScheduled RolloutStatus = "scheduled" // it waits for its date
 	RolloutCancelled RolloutStatus = "cancelled" // it is no longer scheduled
+	RolloutBarred    RolloutStatus = "barred"    // it was withdrawn before any district took it
 	RolloutRefused   RolloutStatus = "refused"   // the district is not ready
 	RolloutLeft      RolloutStatus = "left"      // it could not be written
 )
@@ -38,12 +39,13 @@ const (
 type RolloutDistrict struct {
 	District  string         `json:"district"`           // the id of the district
 	Title     string         `json:"title"`              // its name, in the reader's language
-	Status    RolloutStatus  `json:"status"`             // adopted, unchanged, scheduled, cancelled, refused or left
+	Status    RolloutStatus  `json:"status"`             // adopted, unchanged, scheduled, cancelled, barred, refused or left
 	From      int            `json:"from"`               // the version that it ran before; 0 for none, and for a calendar
 	To        int            `json:"to"`                 // the version that it runs afterwards; 0 for none, and for a calendar
 	On        *calendar.Date `json:"on"`                 // the date of the change; null for at once
-	OpenCases int            `json:"open_cases"`         // the number of open cases that stay under From, if To is another
+	OpenCases int            `json:"open_cases"`         // the number of open cases that stay under From, if To is another; confidential ones count only for those who see reports
 	MovedDues int            `json:"moved_dues"`         // the number of dues of open cases that a calendar moved
+	Roles     []string       `json:"roles,omitempty"`    // who gets or keeps each role that was to be filled, in the reader's language
 	Unfilled  []UnfilledRole `json:"unfilled,omitempty"` // the roles that it must still fill
 	Problems  []string       `json:"problems,omitempty"` // what else it must mend first, in the reader's language
 }
@@ -74,6 +76,7 @@ func (r Rollout) Text(lang i18n.Lang) string {
 	for _, outcome := range outcomes {
 		p.Line("  %s: %s", outcome, p.places(titles[outcome]))
 	}
+	r.writeRoles(&p)
 	for _, version := range slices.Sorted(maps.Keys(open)) {
 		p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản %d: %s", "Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
 	}
@@ -86,6 +89,22 @@ func (r Rollout) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
+// writeRoles writes who gets or keeps the roles. Districts with the same line share it.
+func (r Rollout) writeRoles(p *Printer) {
+	var lines []string
+	titles := map[string][]string{}
+	for _, d := range r.Districts {
+		for _, line := range d.Roles {
+			if titles[line] = append(titles[line], d.Title); len(titles[line]) == 1 {
+				lines = append(lines, line)
+			}
+		}
+	}
+	for _, line := range lines {
+		p.Line("  %s: %s", p.places(titles[line]), line)
+	}
+}
+
 // outcome says what happened in a district.
 func (r Rollout) outcome(p *Printer, d *RolloutDistrict) string {
 	switch d.Status {
@@ -93,6 +112,8 @@ func (r Rollout) outcome(p *Printer, d *RolloutDistrict) string {
 		return p.Say("đã có hiệu lực từ trước", "in force already")
 	case RolloutCancelled:
 		return p.Say("đã hủy lịch áp dụng", "no longer scheduled")
+	case RolloutBarred:
+		return p.Say("thu hồi khi chưa có hiệu lực", "withdrawn before it was in force")
 	case RolloutRefused:
 		return p.Say("chưa sẵn sàng", "not ready")
 	case RolloutLeft:

@@ -13,16 +13,9 @@ import (
 
 // NewMigration returns the document of a migration without cases.
 func NewMigration(from, to *procedure.Machine, lang i18n.Lang) view.Migration {
-	doc := view.Migration{
-		Procedure: to.Name, Title: to.Title.In(lang), From: from.Version, To: to.Version,
-		RemovedSteps: []string{}, Reasons: []view.MigrationReason{}, Cases: []view.MigrationCase{},
+	return view.Migration{
+		Procedure: to.Name, Title: to.Title.In(lang), From: from.Version, To: to.Version, Reasons: []view.MigrationReason{}, Cases: []view.MigrationCase{},
 	}
-	for _, s := range from.States {
-		if !s.Final() && to.State(s.Name) == nil {
-			doc.RemovedSteps = append(doc.RemovedSteps, s.Title.In(lang))
-		}
-	}
-	return doc
 }
 
 // MigrationResult is what became of a case: either Entry and After are set, or Refusal.

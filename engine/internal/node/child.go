@@ -13,12 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // openChild opens a child that m requests, at the instant of the request. If the child's
-// district did not run the procedure then, the child is opened at the first instant at
+// district ran no version that applied then, the child is opened at the first instant at
 // which it does; until then the parent waits, because a missing child is no answer. A
 // child whose opening is refused is reported to the parent as cancelled.
 func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildRequest) error {
@@ -52,24 +53,8 @@ func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildReq
 	return n.send(ctx, m.from, &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, m.entry.At, nil)
 }
 
-// checkChildInForce returns an ErrNotFound if the version that a child would get applies only from a later date.
-func (n *Node) checkChildInForce(ctx context.Context, req *casefile.ChildRequest, at time.Time) error {
-	state, err := n.Districts.Get(ctx, req.District)
-	if err != nil {
-		return err
-	}
-	p, err := n.Machines.Find(ctx, req.Procedure, state.Timeline.At(AfterLastRecord(state, at)).Version(req.Procedure))
-	if err == nil && state.LatestCalendar().DateOf(at) < p.Legal.From {
-		err = fmt.Errorf("version %d of %q applies only from %s: %w", p.Version, req.Procedure, p.Legal.From, store.ErrNotFound)
-	}
-	return err
-}
-
 // createChild executes the opening of a child. A refusal is returned as the error.
 func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *casefile.ChildRequest, at time.Time) error {
-	if err := n.checkChildInForce(ctx, req, at); err != nil {
-		return err
-	}
 	parent, err := n.readCase(ctx, parentKey)
 	if err != nil {
 		return err
@@ -187,12 +172,14 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 	return found
 }
 
-// acceptedFrom returns the first instant, not before from, at which the child's district
-// runs the child's procedure. It returns zero if there is none yet.
+// acceptedFrom returns the first instant, not before from, at which the child's district runs
+// a version of the child's procedure that applies. It returns zero if there is none yet.
 func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
 	state, err := n.Districts.Get(ctx, req.District)
-	if err == nil && !state.HasLeft() && state.Timeline.At(AfterLastRecord(state, from)).Version(req.Procedure) > 0 {
-		return from, nil
+	if err == nil && !state.HasLeft() {
+		if begins, err := n.appliesFrom(ctx, state, req.Procedure, AfterLastRecord(state, from)); err != nil || !begins.IsZero() && !begins.After(from) {
+			return from, err
+		}
 	}
 	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since the register was read
 		state, err = n.Districts.Refresh(ctx, req.District)
@@ -203,15 +190,44 @@ func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, fro
 	if err != nil {
 		return time.Time{}, err
 	}
-	at := AfterLastRecord(state, from)
-	for state.Timeline.At(at).Version(req.Procedure) == 0 {
+	for at := AfterLastRecord(state, from); ; {
+		begins, err := n.appliesFrom(ctx, state, req.Procedure, at)
 		next := state.Timeline.NextChange(at)
-		if next.IsZero() {
+		switch {
+		case err != nil || !begins.IsZero() && !begins.After(at):
+			return at, err
+		case !begins.IsZero() && (next.IsZero() || !begins.After(next)):
+			return n.ifReached(ctx, req.District, begins)
+		case next.IsZero():
 			return next, nil
 		}
 		at = next.Add(calendar.Tick)
 	}
-	return at, nil
+}
+
+// appliesFrom returns when the version that a district runs at an instant begins to apply, or zero
+// if it runs none.
+func (n *Node) appliesFrom(ctx context.Context, state *register.State, procedure string, at time.Time) (time.Time, error) {
+	version := state.Timeline.At(at).Version(procedure)
+	if version == 0 {
+		return time.Time{}, nil
+	}
+	p, err := n.Machines.Find(ctx, procedure, version)
+	if err != nil || p.Legal.From == 0 {
+		return time.Unix(0, 0), err
+	}
+	return state.LatestCalendar().Midnight(p.Legal.From), nil
+}
+
+// ifReached returns an instant if it has come. Otherwise it returns zero, and has the deferred
+// children of a district tried again then.
+func (n *Node) ifReached(ctx context.Context, district string, at time.Time) (time.Time, error) {
+	now, err := n.Now(ctx)
+	if err != nil || !at.After(now) {
+		return at, err
+	}
+	n.workers.get(district).expectChildren(at)
+	return time.Time{}, nil
 }
 
 // deferredChildKind is the kind of the notes that remember children whose district does
@@ -244,6 +260,26 @@ func (n *Node) deferChild(ctx context.Context, m *message, req *casefile.ChildRe
 		return err
 	}
 	return n.openDeferredChildren(ctx, req.District)
+}
+
+// retryChildren opens the deferred children whose version has begun to apply. No record tells of
+// that. This node may not know what another has deferred, so it also looks from time to time.
+func (n *Node) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
+	w.mu.Lock()
+	isDue := w.childrenAreDue(now)
+	if isDue {
+		w.childrenDue = time.Time{}
+	}
+	w.mu.Unlock()
+	if !isDue && now.Sub(w.childrenTriedAt).Abs() < renewalInterval {
+		return nil
+	}
+	if err := n.openDeferredChildren(ctx, w.district); err != nil {
+		w.expectChildren(now)
+		return err
+	}
+	w.childrenTriedAt = now
+	return nil
 }
 
 // openDeferredChildren opens the deferred children that a district can take now, and

@@ -285,6 +285,7 @@ func (n *Node) work(ctx context.Context, w *districtWorker, summaryLag time.Dura
 		return false, err
 	}
 	_, correctErr := n.correct(ctx, w, now)
+	childErr := n.retryChildren(ctx, w, now)
 	fired, sweepErr := n.sweep(ctx, w, now)
 	arrived, deliverErr := n.deliver(ctx, w, w.end())
 	again = fired || arrived
@@ -293,7 +294,7 @@ func (n *Node) work(ctx context.Context, w *districtWorker, summaryLag time.Dura
 	if w.summariesAreStale(now, summaryLag) && (!again || summaryLag > 0) {
 		summaryErr = n.summarise(ctx, w, now)
 	}
-	return again, errors.Join(correctErr, sweepErr, deliverErr, summaryErr)
+	return again, errors.Join(correctErr, childErr, sweepErr, deliverErr, summaryErr)
 }
 
 // wait sleeps until the next timer, a wakeup, the end of some work or the end of ctx, and no longer

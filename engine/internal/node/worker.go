@@ -27,6 +27,7 @@ type districtWorker struct {
 	renewalTime, renewalEdition   cursor
 	loggedAt                      loggedAt
 	keptBlocks                    int64 // of the tree over the log, as far as this node knows
+	childrenTriedAt               time.Time
 
 	// mu guards the rest, which the planning loop reads while the work is done.
 	mu           sync.Mutex
@@ -35,6 +36,7 @@ type districtWorker struct {
 	sweptAt      time.Time // the instant of the last complete sweep
 	fullySweptAt time.Time // the same, of the last sweep that began at the very beginning
 	renewedAt    time.Time // when the summaries were last brought up to date
+	childrenDue  time.Time // when a deferred child can be opened, or zero
 	subscribers  map[*Subscription]*subscriber
 }
 
@@ -117,10 +119,21 @@ func (w *districtWorker) start(district store.District, cursors map[string]int64
 // observe records where the district's log ends, and reports whether a reader has work.
 func (w *districtWorker) observe(district store.District, now time.Time, summaryLag time.Duration) (hasWork bool) {
 	w.mu.Lock()
-	w.logEnd = district.Log
+	w.logEnd, hasWork = district.Log, w.childrenAreDue(now)
 	w.mu.Unlock()
-	return w.delivery.progress.isBehind(district.Log) || w.delivery.progress.needsSave() ||
+	return hasWork || w.delivery.progress.isBehind(district.Log) || w.delivery.progress.needsSave() ||
 		w.correction.progress.isBehind(district.Register) || w.summariesAreStale(now, summaryLag)
+}
+
+// childrenAreDue needs mu.
+func (w *districtWorker) childrenAreDue(now time.Time) bool {
+	return !w.childrenDue.IsZero() && !w.childrenDue.After(now)
+}
+
+func (w *districtWorker) expectChildren(at time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.childrenDue = earlier(w.childrenDue, at)
 }
 
 // end returns where the log ended when the district was last observed.

@@ -10,14 +10,15 @@ import (
 
 // Heading is what a list shows of a procedure.
 type Heading struct {
-	Name    string
-	Version int
-	Code    string
-	Title   i18n.Text
+	Name         string
+	Version      int
+	Code         string
+	Title        i18n.Text
+	Confidential bool
 }
 
 // headingKeys are the top-level keys that make up a Heading.
-var headingKeys = []string{"procedure", "version", "code", "title"}
+var headingKeys = []string{"procedure", "version", "code", "title", "confidential"}
 
 // ReadHeading returns the heading of a procedure file that has no errors. It parses only the lines
 // of these keys if it can, which is some thirty times faster than [Read]. For a faulty file the
@@ -28,7 +29,7 @@ func ReadHeading(b []byte) Heading {
 	if len(r.faults) > 0 || d.Name == "" || d.Version == 0 || d.Title.IsZero() {
 		d = Read(b).Definition
 	}
-	return Heading{Name: d.Name, Version: d.Version, Code: d.Code, Title: d.Title}
+	return Heading{Name: d.Name, Version: d.Version, Code: d.Code, Title: d.Title, Confidential: d.Confidential}
 }
 
 // headingLines returns the lines of the heading's keys. It returns none if a line at the margin is
