@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 
@@ -96,10 +97,20 @@ func errUnauthenticated() error {
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
-// FindByLogin returns the officer to whom a district file gives a login. An empty district
-// searches all. It returns ErrUnauthenticated unless exactly one officer matches.
+// FindByLogin returns the officer to whom a district file gives a login, or else the one without a login whose id
+// is that e-mail address. A plain id does not count, because an identity provider may give that name to a stranger.
+// An empty district searches all. It returns ErrUnauthenticated unless exactly one officer matches.
 func (a *Access) FindByLogin(ctx context.Context, district, login string) (engine.Identity, error) {
-	return a.findOfficer(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
+	return a.findByLogin(ctx, district, login, strings.Contains(login, "@"))
+}
+
+// findByLogin is FindByLogin. mayBeID says whether an id counts.
+func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (engine.Identity, error) {
+	who, err := a.findOfficer(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
+	if mayBeID && errors.Is(err, engine.ErrUnauthenticated) {
+		return a.findOfficer(ctx, district, func(id string, p organisation.Person) bool { return p.Login == "" && id == login })
+	}
+	return who, err
 }
 
 // findOfficer returns the only serving officer that matches, or ErrUnauthenticated.

@@ -139,3 +139,19 @@ func (o *office) invite(by *access.Client, district, officer string) string {
 	must(o, err)
 	return link.Query().Get("invitation")
 }
+
+func TestAProviderFindsAnOfficerWhoseIDIsAnAddress(t *testing.T) {
+	o := newOffice(t)
+	o.load(`language: 1
+district: shire
+calendar: england
+units:
+  front: {title: Front, officers: {ann@shire.example: auditor, bob: auditor, cy@shire.example: {login: cyril, roles: [auditor]}}}
+roles: {auditor: front}
+`)
+	for login, want := range map[string]string{"ann@shire.example": "ann@shire.example", "cyril": "cy@shire.example", "bob": "", "cy@shire.example": ""} {
+		if who, err := o.FindByLogin(t.Context(), "", login); who.Officer != want || (err == nil) != (want != "") {
+			t.Errorf("%s is %q: %v", login, who.Officer, err)
+		}
+	}
+}

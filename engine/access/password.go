@@ -20,7 +20,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // account is the stored form of an officer's credentials.
@@ -146,10 +145,7 @@ func (a *Access) verify(ctx context.Context, in Credentials) (who engine.Identit
 // findAccount returns the officer with a login, or the zero Identity, and their account. Without an
 // account it returns one that no password fits, but that takes as long to try.
 func (a *Access) findAccount(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
-	who, err = a.FindByLogin(ctx, in.District, in.Login)
-	if errors.Is(err, engine.ErrUnauthenticated) {
-		who, err = a.findOfficer(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
-	}
+	who, err = a.findByLogin(ctx, in.District, in.Login, true)
 	if err == nil {
 		acc, err = a.loadAccount(ctx, who)
 	}
