@@ -4,6 +4,8 @@ import (
 	"database/sql"
 	"errors"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
@@ -40,6 +42,9 @@ func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
 	if got, err := s.Note(ctx, note.Kind, "ward", note.Name); err != nil || string(got) != string(note.Value) {
 		t.Errorf("the note came back as %q: %v", got, err)
 	}
+	checks := storetest.Checks()
+	commits := slices.IndexFunc(checks, func(c storetest.Check) bool { return strings.HasPrefix(c.Name, "openings that win") })
+	checks[commits].Run(t, s) // a commit sends arrays of every type that a borrowed connection converts
 	if err := s.Close(); err != nil || pool.Stats().InUse != 0 {
 		t.Errorf("%d connections are still in use: %v", pool.Stats().InUse, err)
 	}
