@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
@@ -64,7 +63,7 @@ func indexByCites(found []Finding, indicator string, cites []int64) int {
 
 // AnswerEntries returns the answers to findings that were given in a case, less those that a
 // leader returned.
-func AnswerEntries(h *history.History) (answers []*casefile.Entry) {
+func AnswerEntries(h *History) (answers []*casefile.Entry) {
 	for i := range h.Entries {
 		answers = withAnswer(answers, h.Entries[i].Entry)
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // placeholders are the names that an indicator's message may use in braces.
@@ -32,7 +31,7 @@ type Names interface {
 
 // Explain describes the finding in one sentence in both languages, by filling in the
 // message of x, its indicator.
-func (f *Finding) Explain(x *indicator.Indicator, names Names) i18n.Text {
+func (f *Finding) Explain(x *Indicator, names Names) i18n.Text {
 	fill := func(text string, in i18n.Lang) string {
 		at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(in) }
 		text = optionalPattern.ReplaceAllStringFunc(text, func(part string) string {

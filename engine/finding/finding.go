@@ -96,7 +96,7 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 // Find is like [Of] for a history that is already settled. If designed is set, rounds
 // that the procedure designs in count too. The additional findings are marked Designed,
 // and the others stay the same.
-func Find(r Register, h *history.History, designed bool) []Finding {
+func Find(r Register, h *History, designed bool) []Finding {
 	if len(h.Entries) == 0 {
 		return nil
 	}

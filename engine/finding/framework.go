@@ -33,7 +33,7 @@ type configured[D any] struct {
 
 // NewFramework checks the data and builds its detectors. If there are faults, it returns
 // no framework; those of indicators come first, by id.
-func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
+func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	d.Indicators = slices.Clone(d.Indicators)
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 	f := &Framework{data: d}
@@ -78,13 +78,13 @@ func (f *Framework) Version() string { return f.version }
 
 // Data returns the framework's data with the indicators sorted by id. The caller must
 // not change it.
-func (f *Framework) Data() indicator.Data { return f.data }
+func (f *Framework) Data() FrameworkData { return f.data }
 
 // JSON returns the canonical form of the data, which Version hashes.
 func (f *Framework) JSON() string { return f.json }
 
 // Indicator returns the indicator with an id, or nil. The caller must not change it.
-func (f *Framework) Indicator(id string) *indicator.Indicator {
+func (f *Framework) Indicator(id string) *Indicator {
 	i, found := slices.BinarySearchFunc(f.data.Indicators, id, func(x indicator.Indicator, id string) int { return strings.Compare(x.ID, id) })
 	if !found {
 		return nil

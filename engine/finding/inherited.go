@@ -24,7 +24,7 @@ type Inherited struct {
 
 // InheritedLateness returns where an open case became late. It is nil if the case is not late,
 // or if the lateness is its present holder's own.
-func InheritedLateness(h *history.History) *Inherited {
+func InheritedLateness(h *History) *Inherited {
 	s := search{History: h}
 	clock, step := s.missedLimits()
 	if clock == nil && step == nil {

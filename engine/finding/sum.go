@@ -45,7 +45,7 @@ type ProcedureTally struct {
 
 // Add counts a case, given its history until To. Each case must be added only once. Add
 // reports whether the case belongs to the period, that is, was not settled before it.
-func (s *Sum) Add(h *history.History) bool {
+func (s *Sum) Add(h *History) bool {
 	f := caseCount{History: h}
 	for i := range h.Entries {
 		s.countStep(&f, &h.Entries[i])
@@ -147,7 +147,7 @@ type UnitWork struct {
 
 // DistrictAt returns the district whose units handled a case at an instant: the district
 // whose log has the case, or the one that continues it.
-func DistrictAt(h *history.History, at time.Time) string {
+func DistrictAt(h *History, at time.Time) string {
 	return cmp.Or(h.Register.Organisation().At(at).ContinuedBy(), h.Case.District)
 }
 

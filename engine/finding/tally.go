@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -138,7 +137,7 @@ const (
 // SettledAt returns when a filed case was settled under a time limit, or zero if it was
 // not, and whether that was after the due in force. It agrees with Settled and Late of
 // Sum.Filed.Due.
-func SettledAt(h *history.History) (at time.Time, overdue bool) {
+func SettledAt(h *History) (at time.Time, overdue bool) {
 	if h.Case.Parent.Case != "" {
 		return time.Time{}, false
 	}

@@ -1,9 +1,5 @@
 package finding
 
-import (
-	"github.com/motcua/motcua/engine/internal/history"
-)
-
 // Traffic describes how a district's cases move between officers, units and divisions.
 // Its memory is bounded by the members and pairs that occur. The zero value is ready to
 // use.
@@ -18,7 +14,7 @@ import (
 type Traffic struct{ Officers, Units, Divisions LevelTraffic }
 
 // Add counts the handovers of a case.
-func (t *Traffic) Add(h *history.History) {
+func (t *Traffic) Add(h *History) {
 	for l, g := range []*LevelTraffic{&t.Officers, &t.Units, &t.Divisions} {
 		holds := chain(h.Holds[l])
 		g.Begin()
