@@ -1,8 +1,10 @@
 package engine_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,14 +84,18 @@ type borough struct {
 	op    *engine.Client
 	zone  calendar.Zone
 	shown strings.Builder
+	log   *strings.Builder
 }
 
 func newBorough(t *testing.T, district string) *borough {
-	eng, err := engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Language: i18n.EN})
+	log := new(strings.Builder)
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Language: i18n.EN, Log: slog.New(slog.NewTextHandler(log, nil)),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, permit := &borough{T: t, eng: eng, op: eng.Operator()}, engine.File{Name: "permit.yaml", Text: []byte(englishPermit)}
+	b, permit := &borough{T: t, eng: eng, op: eng.Operator(), log: log}, engine.File{Name: "permit.yaml", Text: []byte(englishPermit)}
 	b.see(b.op.Lint(t.Context(), permit))
 	b.see(b.op.Publish(t.Context(), permit))
 	b.see(b.op.LoadDistrict(t.Context(), engine.File{Name: "borough.yaml", Text: []byte(district)}, engine.LoadOptions{}))
@@ -245,6 +251,11 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 func TestLimitBeyondTheCalendarIsReported(t *testing.T) {
 	t.Parallel()
 	b := newBorough(t, englishBorough)
+	heard := map[string][]string{}
+	b.see(nil, b.eng.On(t.Context(), "dues", func(_ context.Context, e view.Event) error {
+		heard[e.Key] = e.BeyondCalendar
+		return nil
+	}))
 	if r := b.open("early", "2035-11-01T10:00"); r.BeyondCalendar != nil {
 		t.Errorf("within the calendar: %v", r.BeyondCalendar)
 	}
@@ -256,4 +267,8 @@ func TestLimitBeyondTheCalendarIsReported(t *testing.T) {
 			t.Errorf("result %v, answer %v", r.BeyondCalendar, doc.BeyondCalendar)
 		}
 	}
+	if b.see(nil, b.eng.Settle(t.Context())); heard["early"] != nil || !slices.Equal(heard["late"], []string{"legal"}) {
+		t.Errorf("events: %v", heard)
+	}
+	b.expect(b.log.String(), "ends after the calendar", "limits=[legal]")
 }

@@ -21,7 +21,8 @@ import (
 // its journal once. A watched dossier has the lines of its lists instead of a journal.
 //
 // For an applicant it returns the summary without officers, the Progress, their own moves, and only
-// the values, papers and entries that came from them.
+// the values, papers and entries that came from them. They also get the papers of a move that issued
+// the result or a refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {

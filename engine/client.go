@@ -40,9 +40,10 @@ type Identity struct {
 // the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
 // confidential procedure exists only for those who work on it and for auditors; totals count it.
 //
-// A parameter named ref is a case: its id, its number, its key ([Opening]), the code of a watched
-// dossier, or the end of its number, tried in that order. If several cases fit, the error is
-// ErrInvalid and lists them.
+// A parameter named ref is a case: its id, its number, its key ([Opening]) or the code of a watched
+// dossier, tried in that order. If several cases fit, the error is ErrInvalid and lists them. People may
+// also type the end of a number: on the channels SignedIn and CommandLine, and into [Client.Resolve]. So
+// may an officer's token, until a case of the ward has a key.
 //
 // Whatever fell due but is not written yet is projected in memory, so no answer depends on
 // whether [Engine.Run] has come by. Only a child case that is requested and not opened yet has
@@ -132,6 +133,8 @@ type call struct {
 	client *Client
 	// now is the instant of the answer. It is not set for a change.
 	now time.Time
+	// isResolving is set within [Client.Resolve], which takes what people type.
+	isResolving bool
 	// namesAreOptional makes documents show ids if the display names cannot be read.
 	namesAreOptional bool
 	// actor is the officer for whom the operator acts, or "". Confidential cases are hidden as from them.

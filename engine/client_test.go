@@ -897,7 +897,7 @@ func TestACaseIsReadOnce(t *testing.T) {
 	opened := c.open("")
 	c.do(opened.Case, "pass", "an", monday.Add(time.Hour))
 	counter := &readCounter{Store: c.store}
-	counted := reopen(t, counter, nil)
+	counted := openCity(t, engine.Config{Store: counter, OperatorChannel: engine.CommandLine})
 	check := func(when string, entries int) {
 		t.Helper()
 		for who, client := range map[string]*engine.Client{

@@ -73,7 +73,7 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	must(t, c.Settle(t.Context()))
 	child := c.row("ward", id).Children[0].ID
 	due := c.row("police", child).Visit.Due
-	if got, err := c.Case(t.Context(), "0001.1"); err != nil || got.ID != child {
+	if got, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, "0001.1"); err != nil || got != child {
 		t.Errorf("by the end of its number: %v", err)
 	}
 	correct := func(name string, hour int) {

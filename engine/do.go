@@ -143,9 +143,14 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, c.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal)
 	default:
 		c.node.AttachPapers(ctx, res.Entry)
+		beyond := res.After.BeyondCalendar()
+		if len(beyond) > 0 { // a worker sees no result
+			c.config.Log.WarnContext(ctx, "a time limit has no due, because it ends after the calendar; load a longer calendar",
+				"district", r.key.District, "case", r.key.Case.String(), "limits", beyond)
+		}
 		return Result{
 			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
-			Entry: c.entryToShow(*res.Entry), BeyondCalendar: res.After.BeyondCalendar(), after: res.After, machine: tx.Loaded.Machine,
+			Entry: c.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, machine: tx.Loaded.Machine,
 		}, nil
 	}
 }
@@ -215,6 +220,9 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	result, err := execute(ctx, r)
 	if err == nil {
 		result.opening = r
+	}
+	if err == nil && o.Key != "" { // if this is interrupted, a retry completes it
+		err = q.rememberKeys(ctx, district)
 	}
 	return result, err
 }
@@ -371,10 +379,13 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 		return Result{}, wrap(err)
 	}
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
-	// Once a value is erased, the two commands can no longer be compared. A service or a key gets no
-	// benefit of that doubt, because the first may have been another person's.
+	// Once a value is erased, the two commands can no longer be compared. A key gets no benefit of that
+	// doubt, because the first may have been another person's.
 	hasKey := r.newCase != nil && r.newCase.Key != ""
-	if digest, salted := r.digest(private); digest != entry.Digest && (salted == len(record.Commitments(&entry)) || r.service != nil || hasKey) {
+	if hasKey && c.client.who.isApplicant() && entry.Service != r.service.Name { // another service may have the same id for an applicant
+		return Result{}, errKeyInUse(r.newCase.Key)
+	}
+	if digest, salted := r.digest(private); digest != entry.Digest && (salted == len(record.Commitments(&entry)) || hasKey) {
 		if hasKey {
 			return Result{}, errKeyInUse(r.newCase.Key)
 		}

@@ -27,13 +27,16 @@ type ownFiles struct {
 	procedures, districts []File
 	calendars             map[string]File
 	frameworks            map[string]*finding.Framework
+	declared              map[string]string // the names of files, by the kind and name that they declare
 	// log gets their warnings. Whoever has set no log must still hear why an edit has no effect.
 	log *slog.Logger
 }
 
 // readOwnFiles reads the files of a configuration. Faults of procedures and districts show later.
 func readOwnFiles(config *Config) (*ownFiles, error) {
-	own := &ownFiles{calendars: map[string]File{}, frameworks: map[string]*finding.Framework{}, log: cmp.Or(config.Log, slog.Default())}
+	own := &ownFiles{
+		calendars: map[string]File{}, frameworks: map[string]*finding.Framework{}, declared: map[string]string{}, log: cmp.Or(config.Log, slog.Default()),
+	}
 	for i, d := range config.Definitions {
 		name := "Definitions[" + strconv.Itoa(i) + "]"
 		if d == nil {
@@ -81,22 +84,27 @@ func (own *ownFiles) add(f File) error {
 		if err != nil {
 			return err
 		}
-		if other, exists := own.calendars[cal.Data().Name]; exists {
-			return errDeclaredTwice(cal.Data().Name, other.Name, f.Name)
-		}
 		own.calendars[cal.Data().Name] = f
+		return own.declare(source.KindCalendar, cal.Data().Name, f)
 	case source.KindFramework:
 		framework, err := ReadFramework(f.Name, f.Text)
 		if err != nil {
 			return err
 		}
 		own.frameworks[framework.Data().Name] = framework
+		return own.declare(source.KindFramework, framework.Data().Name, f)
 	}
 	return nil
 }
 
-func errDeclaredTwice(name, first, second string) error {
-	return i18n.NewError("«%s» có trong cả %s và %s; giữ một", "«%s» is declared in both %s and %s; keep one", name, first, second)
+// declare returns an error if another file of that kind has declared the same name.
+func (own *ownFiles) declare(kind source.Kind, name string, f File) error {
+	key := string(kind) + " " + name
+	if first, exists := own.declared[key]; exists {
+		return i18n.NewError("«%s» có trong cả %s và %s; giữ một", "«%s» is declared in both %s and %s; keep one", name, first, f.Name)
+	}
+	own.declared[key] = f.Name
+	return nil
 }
 
 // offer makes a configuration find the calendars and frameworks among the files before any other.
@@ -135,16 +143,16 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 		}
 	}
 	var first, merged []ownDistrict // a district is loaded after those that it continues
-	files := map[string]string{}
+	var districts []string
 	for _, f := range own.districts {
 		d := ownDistrict{f, source.District(f.Name, f.Text)}
 		if err := d.parsed.Faults().Err(); err != nil {
 			return invalid(err)
 		}
-		if other, exists := files[d.parsed.District]; exists {
-			return invalid(errDeclaredTwice(d.parsed.District, other, f.Name))
+		if err := own.declare(source.KindDistrict, d.parsed.District, f); err != nil {
+			return invalid(err)
 		}
-		if files[d.parsed.District] = f.Name; len(d.parsed.Continues) == 0 {
+		if districts = append(districts, d.parsed.District); len(d.parsed.Continues) == 0 {
 			first = append(first, d)
 		} else {
 			merged = append(merged, d)
@@ -152,7 +160,7 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 	}
 	for _, d := range slices.Concat(first, merged) {
 		d.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
-		if err := retryConflicts(func() error { return e.loadOwnDistrict(ctx, d, sortedKeys(files), own.log) }); err != nil {
+		if err := retryConflicts(func() error { return e.loadOwnDistrict(ctx, d, districts, own.log) }); err != nil {
 			return err
 		}
 	}

@@ -33,10 +33,10 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 	if !c.client.isConfined {
 		scopes = slices.Compact(append(scopes, ""))
 	}
-	finders := []caseFinder{firstOf(c.casesByID, c.casesByNumber, c.casesByKey), c.childrenByNumber, c.dossiersByCode}
+	finders := []caseFinder{firstOf(c.casesByID, c.casesByNumber, c.casesByTypedKey), c.childrenByNumber, c.dossiersByCode}
 	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing ward
-	finders = append(finders, c.casesByNumberEnd)
-	if c.client.isOperator {
+	finders = append(finders, c.casesByAbbreviation)
+	if c.client.isOperator && c.isTyped() {
 		finders = append(finders, c.casesByPartialID)
 	}
 	for i, find := range finders {
@@ -56,6 +56,26 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 		}
 	}
 	return foundCase{}, c.unknownCase(ctx, ref)
+}
+
+// isTyped reports whether a person typed the refs of a call.
+func (c *call) isTyped() bool {
+	who := &c.client.who
+	return c.isResolving || who.Service == nil && (who.Channel == SignedIn || who.Channel == CommandLine)
+}
+
+// casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's
+// token in a ward without keys. A program's key that no case has must not lead to somebody else's case.
+func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
+	if who := &c.client.who; !c.isTyped() {
+		if who.Channel != WithToken || who.Service != nil {
+			return nil, nil
+		}
+		if hasKeys, err := c.client.engine.usesKeys(ctx, cmp.Or(c.client.district, who.District)); err != nil || hasKeys {
+			return nil, err
+		}
+	}
+	return c.casesByNumberEnd(ctx, ref, logs)
 }
 
 // findOwnCase is findCase for a case that is to be changed or read with its journal. It
@@ -346,6 +366,9 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 
 // unknownCase returns the error for a ref that fits no case, with the nearest codes of dossiers.
 func (c *call) unknownCase(ctx context.Context, ref string) error {
+	if err := c.checkServing(ctx); err != nil {
+		return err
+	}
 	dossiers, err := c.visibleDossiers(ctx, func() ([]string, error) { return c.logsInScope(ctx, c.Engine, c.client.district) })
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -45,6 +46,39 @@ func (c *call) casesByKey(ctx context.Context, ref string, logs func() ([]string
 		return nil, err
 	}
 	return found, c.unlessMissing() // a ward that does not answer may have the same key
+}
+
+// casesByTypedKey is casesByKey, and for a person also finds the cases whose number ends with that key.
+// They may have meant either.
+func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
+	found, err := c.casesByKey(ctx, ref, logs)
+	if err != nil || len(found) == 0 || !c.isTyped() {
+		return found, err
+	}
+	alike, err := c.casesByNumberEnd(ctx, ref, logs)
+	return append(found, slices.DeleteFunc(alike, func(f foundCase) bool { return slices.Contains(found, f) })...), err
+}
+
+// keysKind is the kind of the note which says that a case of a district has a key.
+const keysKind = "keys"
+
+// usesKeys reports whether a case of a ward has a key.
+func (e *Engine) usesKeys(ctx context.Context, ward string) (bool, error) {
+	logs, err := e.wardLogs(ctx, ward)
+	for _, log := range logs {
+		if _, err := e.store.Note(ctx, keysKind, log, ""); !errors.Is(err, store.ErrNotFound) {
+			return err == nil, wrap(err)
+		}
+	}
+	return false, err
+}
+
+// rememberKeys makes usesKeys true for a district.
+func (e *Engine) rememberKeys(ctx context.Context, district string) error {
+	if hasKeys, err := e.usesKeys(ctx, district); err != nil || hasKeys {
+		return err
+	}
+	return wrap(e.store.PutNotes(ctx, district, []store.Note{{Kind: keysKind, Value: []byte{1}}}))
 }
 
 // openByKey gives the opening of a request the id that its key stands for. If a district that the
@@ -93,14 +127,12 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 	}
 	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
 	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
-	for _, find := range []caseFinder{c.casesByID, c.casesByNumber} {
-		found, err := c.visibleMatches(ctx, find, key, district)
-		if err != nil {
-			return err
-		}
-		isTaken = isTaken || len(found) > 0
+	// A case that is hidden from the caller counts too: for others the key would lead there.
+	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, key, func() ([]string, error) { return c.logs(ctx, district) })
+	if err != nil {
+		return err
 	}
-	if isTaken {
+	if isTaken || len(found) > 0 {
 		t := i18n.Textf("mã tham chiếu «%s» có thể lẫn với mã của hồ sơ khác ở đây", "the key «%s» could be the number or id of another case here", key)
 		return newError(ErrInvalid, t.VI, t.EN).withHint("thêm tiền tố riêng", "give it a prefix of your own")
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -77,6 +78,57 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 	both.ID = "1"
 	if _, err := c.OpenCase(t.Context(), both); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("with an id: %v", err)
+	}
+}
+
+func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
+	c, ctx := virtualCity(t), t.Context()
+	first := c.open("")
+	by := func(channel engine.Channel) *engine.Client {
+		return c.As(engine.Identity{District: "ward", Officer: "an", Channel: channel})
+	}
+	expect := func(who string, client *engine.Client, ref string, want error) {
+		t.Helper()
+		_, readErr := client.Case(ctx, ref)
+		_, moveErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Values: map[string]string{engine.Reason: "x"}})
+		if !errors.Is(readErr, want) || !errors.Is(moveErr, want) {
+			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, moveErr, want)
+		}
+	}
+	service := engine.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: engine.WithToken}
+	for _, ref := range []string{"0001", "02-0001", first.Case[:8]} {
+		expect("a program", by(""), ref, engine.ErrNotFound)
+		expect("the operator", c.Operator(), ref, engine.ErrNotFound)
+		expect("a service", c.As(service), ref, engine.ErrNotFound)
+	}
+	expect("a token", by(engine.WithToken), "0001", nil)
+	if id, err := by("").Resolve(ctx, engine.NounCase, engine.Scope{}, "0001"); err != nil || id != first.Case {
+		t.Errorf("typed: %s, %v", id, err)
+	}
+
+	o := keyed("0007")
+	o.At = time.Time{}
+	_, err := c.OpenCase(ctx, o)
+	must(t, err)
+	expect("a token among keys", by(engine.WithToken), "0001", engine.ErrNotFound)
+	expect("a person", by(engine.SignedIn), "0001", nil)
+	o.Key = "0001"
+	_, err = c.OpenCase(ctx, o)
+	must(t, err)
+	expect("a person who may mean either", by(engine.SignedIn), "0001", engine.ErrInvalid)
+	expect("a token with its key", by(engine.WithToken), "0001", nil)
+	expect("a mistyped officer", c.as("ward", "ann"), "0001", engine.ErrDenied)
+
+	rival := portal
+	rival.Name, o.Key, o.Actor, o.Applicant = "rival", "PP-1", "", ""
+	_, err = c.through(portal, "applicant:pat").OpenCase(ctx, o)
+	must(t, err)
+	if r, err := c.through(rival, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("another service got %s: %v", r.Number, err)
+	}
+	o.Key = first.Case
+	if _, err := c.through(portal, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("the id of a case that they cannot see, as a key: %v", err)
 	}
 }
 

@@ -32,8 +32,8 @@ const OnPaper = "on_paper"
 
 // Paper is an uploaded file.
 type Paper struct {
-	// ID is the value for Command.Documents. Anyone who has it can hand the paper in and
-	// prove its content, so it must not appear in URLs or logs.
+	// ID is the value for Command.Documents. Only the uploader can hand it in, unless that is the
+	// operator. Anyone who has it can prove the paper's content, so it must not appear in URLs or logs.
 	ID string
 	// Name is the name that it was given with [Paper.Named], or "". It is personal.
 	Name string
@@ -115,17 +115,18 @@ func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 		papers = nil
 	}
 	if papers != nil && !c.isOperator {
-		return q.receiveWithinQuota(ctx, c.who.District+"/"+c.who.key(), q.config.UploadQuota, r)
+		return q.receiveWithinQuota(ctx, c.who.District+"/"+c.who.key(), q.config.UploadQuota, r, c.who.person())
 	}
-	return receive(ctx, r, papers, c.engine.config.Random)
+	return receive(ctx, r, papers, c.engine.config.Random, anyUploader)
 }
 
-// receive writes a paper to a store of papers, or nowhere if that is nil.
-func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Reader) (Paper, error) {
-	p := record.File{Salt: make([]byte, sha256.Size)}
-	if _, err := io.ReadFull(random, p.Salt); err != nil {
+// receive writes a paper to a store of papers, or nowhere if that is nil. Only the uploader may hand it in.
+func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Reader, uploader string) (Paper, error) {
+	salt := make([]byte, sha256.Size)
+	if _, err := io.ReadFull(random, salt); err != nil {
 		return Paper{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
+	p := record.File{Salt: bindSalt(salt, uploader)}
 	source := &errorReader{Reader: r}
 	var head fileHead
 	var size int64
@@ -300,19 +301,23 @@ func (r *request) addItems(cmd *casefile.Command, before int) error {
 	return nil
 }
 
-// checkPapers rejects a command with a paper that was not uploaded, was handed in before,
+// checkPapers rejects a command with a paper that the caller has not uploaded, was handed in before,
 // or is about to be removed. The retry of an accepted command passes.
-func (e *Engine) checkPapers(ctx context.Context, r *request) error {
-	if e.node.Papers == nil {
+func (c *call) checkPapers(ctx context.Context, r *request) error {
+	if c.node.Papers == nil {
 		return nil
 	}
 	for name, file := range r.files() {
+		if !c.mayHandIn(file) {
+			return newError(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was not uploaded by the one who hands it in").
+				withHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
+		}
 		message := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
 			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
-		p, err := e.node.Papers.Open(ctx, node.PaperName(file.Commitment()))
+		p, err := c.node.Papers.Open(ctx, node.PaperName(file.Commitment()))
 		if err == nil {
 			err = p.Close()
-			if !p.Attached && e.config.Now().Sub(p.Stored) < node.PaperLife {
+			if !p.Attached && c.config.Now().Sub(p.Stored) < node.PaperLife {
 				continue
 			}
 			if p.Attached {
@@ -322,7 +327,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return paperStoreError(err)
 		}
-		if _, err := e.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
 		return &Error{

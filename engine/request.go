@@ -72,6 +72,8 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 		r.id, err = node.NewID(r.now, r.random)
 	case c.client.isOperator:
 		r.id = node.ParseID(cmd.ID)
+	case who.isApplicant():
+		r.id, err = c.applicantsCommandID(ctx, cmd.ID)
 	default:
 		r.id = node.ParseID(who.District + "/" + node.Segment(who.key()) + "/" + cmd.ID)
 	}

@@ -29,12 +29,13 @@ const (
 	NounEntry     Noun = "entry"
 	NounCalendar  Noun = "calendar"
 	NounTime      Noun = "time" // of the machine, when it is not believed
+	nounTask      Noun = "task"
 )
 
 // nounsInVietnamese translates the nouns, whose values are English.
 var nounsInVietnamese = map[Noun]string{
 	NounDistrict: "địa phương", NounUnit: "đơn vị", NounOfficer: "công chức", NounProcedure: "thủ tục", NounState: "trạng thái",
-	NounCase: "hồ sơ", NounMove: "bước", NounFinding: "dấu hiệu", NounClock: "thời hạn", NounDocument: "giấy tờ",
+	NounCase: "hồ sơ", NounMove: "bước", NounFinding: "dấu hiệu", NounClock: "thời hạn", NounDocument: "giấy tờ", nounTask: "tác vụ",
 }
 
 // Scope limits where a name is looked up, besides the client's district. An empty field does not
@@ -50,7 +51,7 @@ type Scope struct {
 
 // Resolve returns the id of the thing that someone typed: its id, title or name, with or without
 // diacritics, in upper or lower case. Things that exist now take precedence over former ones. A
-// case is typed as a ref. An unknown name gives an ErrNotFound that suggests the nearest names;
+// case is typed as a ref, or as the end of its number. An unknown name gives an ErrNotFound that suggests the nearest names;
 // an ambiguous one gives an ErrInvalid that lists the matches.
 //
 // If no district is typed, Resolve returns the one that is implied: that of in.Case, that of
@@ -60,6 +61,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	if err != nil {
 		return "", err
 	}
+	q.isResolving = true
 	switch typed = strings.TrimSpace(typed); {
 	case noun == NounDistrict:
 		if err := q.check(ctx, OpDistrictList, "", ""); err != nil {

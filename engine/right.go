@@ -192,6 +192,24 @@ func (c *call) check(ctx context.Context, op Operation, district, officer string
 	return nil
 }
 
+// checkServing returns ErrDenied if the caller's own district has no such officer, as after a typing error
+// in a program. For them no case exists, but that would not tell them why.
+func (c *call) checkServing(ctx context.Context) error {
+	who := &c.client.who
+	if c.client.isOperator || who.Service != nil {
+		return nil
+	}
+	p, err := c.post(ctx, who.District)
+	if err != nil || p.org != nil && p.org.IsServing(who.Officer) {
+		return err
+	}
+	return &Error{
+		Kind:    ErrDenied,
+		Message: i18n.Textf("«%s» không phải là công chức của «%s»", "«%s» is not an officer of «%s»", who.Officer, who.District),
+		Hint:    bilingual("dùng đúng mã như trong tệp địa phương", "use the ids as the district's file has them"),
+	}
+}
+
 // districtsConcerned returns the districts in each of which the caller needs a right.
 func (c *call) districtsConcerned(ctx context.Context, r *Right, district, officer string) ([]string, error) {
 	home := c.client.who.District

@@ -58,7 +58,7 @@ func staffedCity(t *testing.T) *city {
 
 // as returns the client of an officer, in English.
 func (c *city) as(district, officer string) *engine.Client {
-	return c.As(engine.Identity{District: district, Officer: officer}).In(i18n.EN)
+	return c.As(engine.Identity{District: district, Officer: officer, Channel: engine.SignedIn}).In(i18n.EN)
 }
 
 // replaced returns file with old, which must occur in it, replaced by new.

@@ -2,11 +2,17 @@ package engine
 
 import (
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
 	"slices"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/google/uuid"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -76,6 +82,27 @@ func (who *Identity) key() string {
 		return who.Officer
 	}
 	return "service:" + who.Service.Name + ":" + who.actor() // no officer's id has a colon
+}
+
+// person names the caller apart from all others, and an officer alike through every channel. It may be personal.
+func (who *Identity) person() string {
+	if who.isOutsider() {
+		return who.District + "/" + who.key() + ":" + norm.NFC.String(who.Applicant)
+	}
+	return who.District + "/" + who.Officer
+}
+
+// applicantsCommandID returns the id for the Command.ID of an applicant. It differs from that of any other.
+// The journal has it, so the district's secret keeps it from telling who they are.
+func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, error) {
+	who := &c.client.who
+	secret, err := c.secret(ctx, who.District)
+	if err != nil {
+		return uuid.Nil, notFound(err, noDistrict(who.District))
+	}
+	mac := hmac.New(sha256.New, secret)
+	fmt.Fprintf(mac, "command %q %q", who.person(), id)
+	return node.ParseID(hex.EncodeToString(mac.Sum(nil))), nil
 }
 
 // admitOutsiders returns the client for a method that knows what to show to a service that acts for no

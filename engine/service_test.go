@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -152,8 +153,13 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 			t.Errorf("%s: %v, %v, %v, %d cases", name, readErr, moveErr, err, len(list.Cases))
 		}
 	}
-	if _, err := apply(t, p.through(portal, "applicant:sam"), "1"); !errors.Is(err, engine.ErrConflict) {
-		t.Errorf("another applicant repeats the command's id: %v", err)
+	for _, whom := range []string{"applicant:sam", "applicant:Pat"} {
+		if own, err := apply(t, p.through(portal, whom), "1"); err != nil || own.Replayed || own.Case == opened.Case {
+			t.Errorf("%s uses the same command id: %+v, %v", whom, own, err)
+		}
+	}
+	if again, err := apply(t, pat, "1"); err != nil || !again.Replayed || again.Case != opened.Case {
+		t.Errorf("a retry: %+v, %v", again, err)
 	}
 	if _, err := pat.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Applicant: "sam"}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("in another's name: %v", err)
@@ -167,6 +173,83 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 		t.Errorf("their list: %+v, %v", list, err)
 	}
 	p.checkAudit()
+}
+
+func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
+	p := newProbed(t, binhOfTheWard, false)
+	rival := portal
+	rival.Name = "rival"
+	pat, binh := p.through(portal, "applicant:pat"), p.as("ward", "binh")
+	for _, c := range []struct{ uploader, owner *engine.Client }{{pat, pat}, {binh, p.through(portal, "binh")}} {
+		paper, err := c.uploader.Receive(t.Context(), strings.NewReader("a passport"))
+		must(t, err)
+		o := opening("")
+		o.Actor, o.At, o.Applicant, o.Documents["form"] = "", time.Time{}, "", paper.Named("passport.pdf").ID
+		for i, thief := range []*engine.Client{p.through(portal, "applicant:sam"), p.through(rival, "applicant:pat"), p.as("ward", "an"), p.as("police", "binh")} {
+			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "not uploaded by") {
+				t.Errorf("thief %d: %v", i, err)
+			}
+		}
+		_, err = c.owner.OpenCase(t.Context(), o)
+		must(t, err)
+	}
+}
+
+// withDecision lets the desk decide a permit at once, or file a report for the office's own use.
+var withDecision = strings.NewReplacer(
+	"documents: {", "documents: {letter: Văn bản | Letter, report: Báo cáo | Report, ",
+	"      pass: {", `      study: {title: Xét | Study, needs: [report, reason]}
+      grant: {title: Cấp | Grant, needs: [letter, reason], issues: result, to: granted}
+      refuse: {title: Từ chối | Refuse, needs: [letter, reason], issues: refusal, to: notify}
+      pass: {`,
+	"  sign:\n", `  notify:
+    {owner: desk, duty: Báo | Notify, within: 1 working day, moves: {told: {title: Đã báo | Told, needs: [reason], to: turned_down}}}
+  granted: {title: Đã cấp | Granted, outcome: done}
+  turned_down: {title: Bị từ chối | Refused, outcome: refused}
+  sign:
+`)
+
+func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
+	ctx := t.Context()
+	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Papers: &memory.Papers{}}, withDecision.Replace(files["permit"]))
+	must(t, c.Advance(ctx, monday))
+	pat, binh := c.through(portal, "applicant:pat"), c.as("ward", "binh")
+	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for …"} {
+		opened, err := apply(t, pat, "")
+		must(t, err)
+		do := func(event, document, reason string) {
+			t.Helper()
+			cmd := engine.Command{Event: event, Values: map[string]string{engine.Reason: reason}}
+			if document != "" {
+				paper, err := binh.Receive(ctx, strings.NewReader(document))
+				must(t, err)
+				cmd.Documents = map[string]string{document: paper.ID}
+			}
+			_, err := binh.Do(ctx, opened.Case, cmd)
+			must(t, err)
+		}
+		do("study", "report", "between us")
+		if do(decision, "letter", "Too big for Trần Thị B"); decision == "refuse" {
+			do("told", "", "between us")
+		}
+		doc, err := pat.Case(ctx, opened.Case)
+		must(t, err)
+		code, err := pat.ReceiptCode(ctx, opened.Case)
+		must(t, err)
+		public, err := c.Receipt(ctx, code.Number, code.Code, i18n.EN)
+		if must(t, err); doc.Progress.Why != why || public.Why != why || len(doc.Documents) != 2 {
+			t.Errorf("%s: they read %q, by the receipt %q, and have %+v", decision, doc.Progress.Why, public.Why, doc.Documents)
+		}
+		letter, err := pat.Paper(ctx, opened.Case, "letter")
+		must(t, err)
+		must(t, letter.Close())
+		if _, err := pat.Paper(ctx, opened.Case, "report"); !errors.Is(err, engine.ErrNotFound) {
+			t.Errorf("%s: the office's report: %v", decision, err)
+		}
+		if _, err := binh.Do(ctx, opened.Case, engine.Command{Event: engine.TakeBack}); err == nil || !strings.Contains(err.Error(), "reopen") {
+			t.Errorf("%s is taken back: %v", decision, err)
+		}
+	}
 }
 
 func TestAServiceCannotSignForItself(t *testing.T) {

@@ -178,7 +178,7 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 			continue
 		}
 		d, err := q.readCase(ctx, f.Key)
-		if err == nil && len(d.File.Lacks) > 0 && !d.Machine.Confidential { // the request's words are meant for the applicant
+		if err == nil && d.HasWordsForApplicant() {
 			err = q.addPrivate(ctx, d)
 		}
 		return d, err

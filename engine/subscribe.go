@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -125,7 +126,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	event := d.Event(entry, delivery.Position)
 	// After a restore another entry may get the same sequence number, but not the same hash.
 	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
-	event.Findings = d.Proved()
+	event.Findings, event.BeyondCalendar = d.Proved(), h.Case.BeyondCalendar()
 	return event, nil
 }
 
@@ -214,17 +215,17 @@ func (e *Engine) ownParked(ctx context.Context) (docs []view.Parked, err error) 
 	all, err := e.parked(ctx, "")
 	for _, p := range all {
 		if subs[p.Subscription] != nil {
-			docs = append(docs, describeParked(p))
+			docs = append(docs, describeParked(p, e.config.Language))
 		}
 	}
 	_, err = node.Missing(err)
 	return docs, wrap(err)
 }
 
-func describeParked(p node.Parked) view.Parked {
+func describeParked(p node.Parked, lang i18n.Lang) view.Parked {
 	return view.Parked{
 		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
-		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: p.Error,
+		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: bilingual(cmp.Or(p.ErrorVI, p.Error), p.Error).In(lang),
 	}
 }
 

@@ -97,7 +97,7 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p
 			return 0, tooLarge
 		}
 		return n, err
-	}))
+	}), anyUploader) // its id never leaves the engine
 	return p.Named(name), err
 }
 

@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"io"
 	"slices"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -19,6 +22,23 @@ const DefaultUploadQuota = 512 << 20
 // minUploadShare is the part of the quota that even the smallest file takes, so that the number of
 // files is limited too.
 const minUploadShare = 512
+
+// anyUploader is the uploader of the operator's files, which anyone may hand in.
+const anyUploader = ""
+
+// bindSalt returns a salt whose second half is a hash of its first and of the uploader. A stored file is
+// named after its salt, so nobody can bind it anew, and no engine needs to remember who sent it.
+func bindSalt(salt []byte, uploader string) []byte {
+	nonce := salt[:sha256.Size/2]
+	tag := sha256.Sum256(slices.Concat(nonce, []byte(uploader)))
+	return slices.Concat(nonce, tag[:sha256.Size/2])
+}
+
+// mayHandIn reports whether a file is the caller's to hand in.
+func (c *call) mayHandIn(file record.File) bool {
+	isFrom := func(uploader string) bool { return bytes.Equal(file.Salt, bindSalt(file.Salt, uploader)) }
+	return c.client.isOperator || isFrom(c.client.who.person()) || isFrom(anyUploader)
+}
 
 // uploads are the papers that one officer has sent to this engine and no command has handed in.
 type uploads struct {
@@ -34,9 +54,9 @@ type upload struct {
 }
 
 // receiveWithinQuota is receive for a sender who may have quota bytes waiting.
-func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader) (Paper, error) {
+func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader, uploader string) (Paper, error) {
 	if e.config.Papers == nil {
-		return receive(ctx, r, nil, e.config.Random)
+		return receive(ctx, r, nil, e.config.Random, uploader)
 	}
 	stored, _ := e.uploads.LoadOrStore(sender, new(uploads))
 	own := stored.(*uploads)
@@ -47,7 +67,7 @@ func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota in
 	own.mu.Lock()
 	own.all = append(own.all, u)
 	own.mu.Unlock()
-	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.config.Papers, e.config.Random)
+	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.config.Papers, e.config.Random, uploader)
 	if err != nil {
 		own.release(func(other *upload) bool { return other == u })
 		return p, err

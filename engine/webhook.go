@@ -157,7 +157,7 @@ func (c *Client) Webhooks(ctx context.Context) (view.Webhooks, error) {
 			return doc, err
 		}
 		if w.Parked = len(parked); len(parked) > 0 {
-			w.Failure = new(describeParked(slices.MinFunc(parked, func(a, b node.Parked) int { return a.Since.Compare(b.Since) })))
+			w.Failure = new(describeParked(slices.MinFunc(parked, func(a, b node.Parked) int { return a.Since.Compare(b.Since) }), c.lang))
 		}
 		doc.Webhooks = append(doc.Webhooks, w)
 	}

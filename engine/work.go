@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -30,9 +31,13 @@ const (
 //
 // A failure, or a move that the procedure refuses, parks the case as in [Engine.On], under the name
 // "task:" and the task. The limit is the state's own: when its move "after: expiry" is taken, the
-// attempts end. The time in the state is charged to no officer. All else, and the errors, are as for On.
+// attempts end. The time in the state is charged to no officer. A task that no published version
+// of a procedure has is an ErrNotFound. All else, and the other errors, are as for On.
 func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
 	if err := checkSubscription(task, h == nil); err != nil {
+		return err
+	}
+	if err := e.checkTask(ctx, task); err != nil {
 		return err
 	}
 	name := taskPrefix + task
@@ -45,6 +50,29 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 			return e.callHandler(ctx, name, d, func(ctx context.Context) error { return e.runTask(ctx, d, task, h) })
 		},
 	})
+}
+
+// checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task.
+func (e *Engine) checkTask(ctx context.Context, task string) error {
+	all, err := e.node.Machines.Mentioning(ctx, "task") // compiling a whole catalogue takes seconds
+	if err != nil {
+		return wrap(err)
+	}
+	var known candidates
+	for _, identity := range all {
+		m, err := e.node.Machines.Get(ctx, identity)
+		if err != nil {
+			return wrap(err)
+		}
+		for _, s := range m.States {
+			if s.Task == task {
+				return nil
+			} else if s.Task != "" {
+				known.add(s.Task, false, i18n.Text{})
+			}
+		}
+	}
+	return known.unknown(nounTask, task)
 }
 
 // concernsTask reports whether an entry may give a program a task, change its input or end its time.

@@ -92,7 +92,7 @@ func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 	id := c.open("").Case
 	c.do(id, "verify", "an", monday)
 	must(t, c.Settle(ctx))
-	if p := c.parked(); len(p) != 1 || p[0].Subscription != "task:registry" || !strings.Contains(p[0].Error, "Size") {
+	if p := c.parked(); len(p) != 1 || p[0].Subscription != "task:registry" || !strings.Contains(p[0].Error, "Cỡ") {
 		t.Fatalf("parked: %+v", p)
 	}
 	c.do(id, engine.TakeBack, "an", monday)
@@ -147,4 +147,11 @@ func TestAMoveCanForbidTakingItBack(t *testing.T) {
 		t.Errorf("offered %t: %v", isOffered, err)
 	}
 	c.checkAudit()
+}
+
+func TestAWorkerNeedsItsTask(t *testing.T) {
+	err := taskCity(t).Work(t.Context(), "regsitry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil })
+	if !errors.Is(err, engine.ErrNotFound) || !strings.Contains(err.Error(), "registry") {
+		t.Errorf("a mistyped task: %v", err)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"reflect"
 	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -82,6 +83,7 @@ type response[O any] struct {
 // handle adapts a handler that returns a document to the mount function of an operation.
 func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
+		hasTexts := holdsText(reflect.TypeFor[O](), map[reflect.Type]bool{})
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
 			c := ctx.Value(callKey{}).(*call)
 			err := c.prepare(in)
@@ -91,6 +93,9 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			}
 			if err != nil {
 				return nil, c.toProblem(err)
+			}
+			if hasTexts && c.lang == i18n.EN && !c.zone("").IsVietnam() {
+				out.Body = inEnglish(out.Body)
 			}
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
@@ -135,7 +140,7 @@ type DistrictParam struct {
 
 // CaseParam is embedded in the input of operations with {case} in their path.
 type CaseParam struct {
-	Case string `path:"case" maxLength:"128" doc:"The number of a case or its end, its id, its key (a slash as %2F), or its code in an official system" example:"000.00.16.H29-261116-0001"`
+	Case string `path:"case" maxLength:"128" doc:"The number of a case, its id, its key (a slash as %2F), or its code in an official system. For an officer the end of a number will do, until a case of the ward has a key" example:"000.00.16.H29-261116-0001"`
 }
 
 // rewind makes the client read a case as it was after a journal entry. Entry 0 changes nothing.

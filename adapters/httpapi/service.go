@@ -24,7 +24,7 @@ func actingForParam() *huma.Param {
 	return &huma.Param{
 		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "applicant:u-4711",
 		Description: "Only with the token of a service: the id of the officer for whom it acts, or applicant: and the service's own id " +
-			"for an applicant, percent-encoded. Without it, the service does its own tasks",
+			"for an applicant. Either id may be percent-encoded. Without it, the service does its own tasks",
 	}
 }
 
@@ -46,12 +46,12 @@ func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error)
 	encoded, isApplicant := strings.CutPrefix(values[0], applicantPrefix)
 	id, err := url.PathUnescape(encoded)
 	switch {
-	case len(values) > 1, values[0] == engine.Applicant, encoded == "", len(encoded) > 1000:
-	case !isApplicant:
-		who.Officer = values[0]
-		return who, nil
-	case err == nil && utf8.ValidString(id) && isLegible(id) && strings.TrimSpace(id) != "":
+	case len(values) > 1, len(encoded) > 1000, err != nil, !utf8.ValidString(id), !isLegible(id), strings.TrimSpace(id) == "":
+	case isApplicant:
 		who.Applicant = id
+		return who, nil
+	case id != engine.Applicant:
+		who.Officer = id
 		return who, nil
 	}
 	return who, problem(web.CodeInvalid, "phải là mã của một công chức, hoặc applicant: rồi đến mã của một người nộp",

@@ -185,11 +185,11 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	}
 
 	var moved view.Answer
-	w.send(t, "portal", http.MethodPost, "/api/v1/cases/"+w.open(t).Number+"/commands", `{"event": "submit"}`, "Acting-For: binh").expect(http.StatusOK, &moved)
+	w.send(t, "portal", http.MethodPost, "/api/v1/cases/"+w.open(t).Number+"/commands", `{"event": "submit"}`, "Acting-For: b%69nh").expect(http.StatusOK, &moved)
 	if e := moved.Entry; e.Actor != "binh" || e.Service != "portal" || e.Channel != "service" {
 		t.Errorf("the entry: %+v", e)
 	}
-	for _, faulty := range []string{"", "applicant", "applicant:", "applicant:%zz", "applicant:%20", "applicant:%00"} {
+	for _, faulty := range []string{"", "applicant", "%61pplicant", "%zz", "applicant:", "applicant:%zz", "applicant:%20", "applicant:%00"} {
 		w.send(t, "portal", http.MethodGet, "/api/v1/cases", "", "Acting-For: "+faulty).expect(http.StatusUnprocessableEntity)
 	}
 	history := w.send(t, "xa-a/binh", http.MethodGet, "/api/v1/districts/xa-a/history", "", "Accept: text/plain").Body.String()

@@ -26,6 +26,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 const (
@@ -112,7 +114,7 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	defer answer.Body.Close()
 	_, _ = io.CopyN(io.Discard, answer.Body, maxAnswer) // only the status counts
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("the receiver answered %d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
+		return i18n.NewError("bên nhận trả lời %d %s", "the receiver answered %d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
 	}
 	return nil
 }
@@ -132,13 +134,13 @@ func explain(err error) error {
 		return refusal
 	}
 	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
-		return fmt.Errorf("the name %s cannot be resolved", lookup.Name)
+		return i18n.NewError("không phân giải được tên %s", "the name %s cannot be resolved", lookup.Name)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("no answer within %s: %w", timeout, context.DeadlineExceeded)
+		return i18n.NewError("bên nhận không trả lời trong %s", "no answer within %s", timeout)
 	}
 	if op, ok := errors.AsType[*net.OpError](err); ok {
-		return op.Err
+		err = op.Err
 	}
-	return err
+	return i18n.NewError("không gửi được: %v", "cannot send: %v", err)
 }

@@ -78,6 +78,9 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 	if IsCorrection(event) {
 		return nil, d.resolveCorrection()
 	}
+	if c.Ended() && event == EventTakeBack {
+		return nil, d.refuse(CodeClosed, textEndingIsFinal)
+	}
 	if c.Ended() {
 		return nil, d.refuse(CodeClosed, textEnded(d.m, c))
 	}

@@ -112,6 +112,9 @@ func textRanOut(at time.Time) i18n.Text {
 		"a time limit ran out at %s, after the move was made; taking it back would make the case late", clock)
 }
 
+var textEndingIsFinal = text("bước kết thúc hồ sơ không lấy lại được; nếu làm nhầm, hãy đề nghị mở lại hồ sơ",
+	"a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
+
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
 	t := StatusOf(m, c).Title
 	return i18n.Textf("hồ sơ đã kết thúc: %s; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần",

@@ -30,7 +30,7 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 type Type string
 
 // The types of fields. Money is a whole amount: of đồng in Viet Nam, and elsewhere of what the field's
-// title names. A Decimal is exact; see [ParseDecimal]. A PersonalNumber is the twelve digits that
+// title names; an amount with cents is a Decimal. A Decimal is exact; see [ParseDecimal]. A PersonalNumber is the twelve digits that
 // identify a Vietnamese citizen; other countries' numbers are Strings.
 const (
 	String  Type = "string"
@@ -55,7 +55,7 @@ func (t Type) Text() i18n.Text {
 	case Integer:
 		return i18n.Text{VI: "số nguyên, như 12", EN: "a whole number, such as 12"}
 	case Money:
-		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole amount without separators, such as 150000"}
+		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole amount without separators, such as 150000 (for cents, the procedure needs the type decimal)"}
 	case Decimal:
 		return i18n.Text{VI: "số có nhiều nhất 9 chữ số phần nguyên và 6 chữ số phần lẻ", EN: "a number of at most 9 digits and 6 decimals, such as 1250.5"}
 	case PersonalNumber:

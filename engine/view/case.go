@@ -239,7 +239,7 @@ type Progress struct {
 	Awaits string `json:"awaits"`
 	// Lacks are the titles of the papers to bring.
 	Lacks []string `json:"lacks"`
-	// Why is the reason that the office gave for Lacks, or "".
+	// Why is the reason that the office gave for Lacks or for its refusal, or "".
 	Why string `json:"why"`
 	// AwaitedBy is the last instant for Awaits, or null.
 	AwaitedBy *time.Time `json:"awaited_by"`

@@ -144,6 +144,9 @@ type Event struct {
 
 	// Findings are those that the entry proves, such as a loop that it closes. A feed omits them.
 	Findings []Finding `json:"findings,omitempty"`
+	// BeyondCalendar is that of [Case] after the entry: the limits that have no due, because they end after the
+	// calendar. A feed omits it.
+	BeyondCalendar []string `json:"beyond_calendar,omitempty"`
 
 	// IsConfidential reports that the event must not be passed on to another caller.
 	IsConfidential bool `json:"-"`

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// An applicant sees how their case stands, and what they handed in themselves. They see no
+// An applicant sees how their case stands, what they handed in and what was issued to them. They see no
 // officer, no finding, and nothing that the office wrote or filed for its own use.
 
 // WithoutOfficers returns a summary that names no person.
@@ -60,12 +60,24 @@ func (c *Case) isApplicantsValue(name string) bool {
 	})
 }
 
-// IsApplicantsPaper reports whether the applicant handed in the current paper of a document.
+// IsApplicantsPaper reports whether the applicant handed in the current paper of a document, or it was
+// issued to them.
 func (c *Case) IsApplicantsPaper(name string) bool {
 	i := slices.IndexFunc(c.File.Documents, func(d casefile.Document) bool { return d.Name == name })
-	return i >= 0 && slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
+	return i >= 0 && (c.isIssued(name) || slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
 		return isFromApplicant(&e) && slices.Contains(e.Documents, c.File.Documents[i])
-	})
+	}))
+}
+
+// isIssued reports whether a document came with a move that issued the result or a refusal. A correction
+// of it is issued too, but not a paper that a later move files under its name.
+func (c *Case) isIssued(name string) bool {
+	for _, e := range slices.Backward(c.sinceReopening()) {
+		if !e.Kind.IsCorrection() && e.Kind != casefile.Erased && slices.Contains(documentNames(&e), name) {
+			return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+		}
+	}
+	return false
 }
 
 // ApplicantOptions keeps the options that are meant for the applicant, and names nobody else in them.

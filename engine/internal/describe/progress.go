@@ -18,6 +18,9 @@ func (c *Case) Progress() view.Progress {
 	if doc.IsConfidential = c.Machine.Confidential; doc.IsConfidential {
 		doc.Subject = ""
 	}
+	if e := c.refusal(); e != nil && !doc.IsConfidential {
+		doc.Why = c.withoutNames(c.reasons()[e.Seq])
+	}
 	if c.File.Ended() {
 		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })
 		return doc
@@ -54,6 +57,37 @@ func (c *Case) Progress() view.Progress {
 		}
 	}
 	return doc
+}
+
+// refusal returns the entry whose reason says why the application is refused, or nil. That is the one that
+// issued the refusal, which may be handed over later, or else the one that ended the case.
+func (c *Case) refusal() (ending *casefile.Entry) {
+	for _, e := range slices.Backward(c.sinceReopening()) {
+		switch {
+		case slices.Contains(e.Issued, procedure.Refusal):
+			return &e
+		case e.Outcome == procedure.Refused:
+			ending = &e
+		case e.Outcome != "", len(e.Issued) > 0: // an earlier refusal no longer stands
+			return ending
+		}
+	}
+	return ending
+}
+
+// sinceReopening returns the journal from its last reopening, which undid the decision before it.
+func (c *Case) sinceReopening() []casefile.Entry {
+	for i := range slices.Backward(c.Entries) {
+		if c.Entries[i].Kind == casefile.Reopened {
+			return c.Entries[i:]
+		}
+	}
+	return c.Entries
+}
+
+// HasWordsForApplicant reports whether Progress quotes an officer, for which it needs Private.
+func (c *Case) HasWordsForApplicant() bool {
+	return !c.Machine.Confidential && (len(c.File.Lacks) > 0 || c.refusal() != nil)
 }
 
 // withoutNames blanks, in an officer's words, the personal texts of the case and the names of

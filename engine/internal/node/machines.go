@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -85,6 +86,17 @@ func (m *Machines) Source(ctx context.Context, identity string) ([]byte, error) 
 		}
 	}
 	return nil, err
+}
+
+// Mentioning returns the identities whose files contain a word. It compiles none.
+func (m *Machines) Mentioning(ctx context.Context, word string) (identities []string, err error) {
+	all, err := m.definitions(ctx)
+	for _, d := range all {
+		if bytes.Contains(d.Source, []byte(word)) {
+			identities = append(identities, d.Identity)
+		}
+	}
+	return identities, err
 }
 
 // Get returns the machine of an identity. A definition is compiled against the children

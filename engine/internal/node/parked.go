@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -36,7 +37,9 @@ type Parked struct {
 	Attempts int
 	// Since is when the entry first failed, and Next when it is tried again, by the node's clock.
 	Since, Next time.Time
-	Error       string
+	// Error is the last failure in English. ErrorVI is the same in Vietnamese, if it has such a text.
+	Error   string
+	ErrorVI string `json:",omitempty"`
 	// Request is the latest request to retry that the last attempt knew.
 	Request string `json:",omitempty"`
 
@@ -231,8 +234,11 @@ func (p *session) park(ctx context.Context, row Parked, failure error) error {
 	if row.Attempts++; row.Since.IsZero() {
 		row.Since = now
 	}
-	text := failure.Error()
-	row.Error, row.isQueued = strings.ToValidUTF8(text[:min(len(text), maxErrorText)], ""), false
+	cut := func(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxErrorText)], "") }
+	row.Error, row.ErrorVI, row.isQueued = cut(failure.Error()), "", false
+	if known, ok := failure.(i18n.Error); ok { // one that wraps it has added words of its own
+		row.ErrorVI = cut(known.Text().VI)
+	}
 	row.Next = now.Add(min(firstBackOff<<min(row.Attempts-1, 16), maxBackOff))
 	note := row.Erasure()
 	if note.Value, err = json.Marshal(row); err == nil {

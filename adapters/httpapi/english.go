@@ -1,0 +1,81 @@
+package httpapi
+
+import (
+	"iter"
+	"reflect"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Some documents give each text in both languages. A caller outside Viet Nam who asks for English gets
+// English in both halves, as for the texts of their own files, so the shape stays the same.
+
+var textType = reflect.TypeFor[i18n.Text]()
+
+// holdsText reports whether the JSON of a type can have an i18n.Text. seen are the types already searched.
+func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if t == textType || seen[t] {
+		return t == textType
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		return holdsText(t.Elem(), seen)
+	case reflect.Struct:
+		for f := range encodedFields(t) {
+			if holdsText(f.Type, seen) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func encodedFields(t reflect.Type) iter.Seq[reflect.StructField] {
+	return func(yield func(reflect.StructField) bool) {
+		for f := range t.Fields() {
+			if f.IsExported() && f.Tag.Get("json") != "-" && !yield(f) {
+				return
+			}
+		}
+	}
+}
+
+// inEnglish returns a copy of a document without its Vietnamese halves.
+func inEnglish[T any](doc T) T {
+	translate(reflect.ValueOf(&doc).Elem())
+	return doc
+}
+
+// translate is inEnglish for a settable value. It copies what that points to, which caches may share.
+func translate(v reflect.Value) {
+	translated := func(original reflect.Value) reflect.Value {
+		copied := reflect.New(original.Type()).Elem()
+		copied.Set(original)
+		translate(copied)
+		return copied
+	}
+	switch kind := v.Kind(); {
+	case v.IsZero():
+	case v.Type() == textType:
+		v.Set(reflect.ValueOf(i18n.Verbatim(v.Interface().(i18n.Text).EN)))
+	case kind == reflect.Struct:
+		for f := range encodedFields(v.Type()) {
+			translate(v.FieldByIndex(f.Index))
+		}
+	case !holdsText(v.Type(), map[reflect.Type]bool{}):
+	case kind == reflect.Pointer:
+		v.Set(translated(v.Elem()).Addr())
+	case kind == reflect.Slice:
+		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
+		for i := range v.Len() {
+			translate(v.Index(i))
+		}
+	case kind == reflect.Map:
+		copied := reflect.MakeMap(v.Type())
+		for key, value := range v.Seq2() {
+			copied.SetMapIndex(key, translated(value))
+		}
+		v.Set(copied)
+	}
+}
