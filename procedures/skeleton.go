@@ -26,6 +26,9 @@ func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
 // are in one language and its texts in both.
 func Skeleton(name string, l i18n.Lang) []byte { return skeleton("procedure", name, l) }
 
+// PlainSkeleton is [Skeleton] for another country: in English, and without the template of Vietnamese law.
+func PlainSkeleton(name string) []byte { return skeleton("plain-procedure", name, i18n.EN) }
+
 // CalendarSkeleton returns a commented calendar for the year first and the next. It has the
 // national days off or, for a year beyond the national calendar, those that the law and the
 // lunar calendar make likely. If neither covers a year, the error is a *calendar.RangeError.
@@ -75,10 +78,16 @@ func CalendarSkeleton(name string, l i18n.Lang, first int) ([]byte, error) {
 		"UNDECIDED", strings.Join(undecided, ", "), "CLOSURES\n", closures.String(), "WORKED\n", worked.String()), nil
 }
 
-// ZonedCalendarSkeleton is [CalendarSkeleton] for any country: a calendar in an IANA time zone, whose
-// holidays are left to fill in. The error is a *source.Error if there is no such zone.
+// ZonedCalendarSkeleton is [CalendarSkeleton] for any country: a calendar of ten years in an IANA time
+// zone, whose holidays are left to fill in. The error is a *source.Error if there is no such zone.
 func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]byte, error) {
-	b := skeleton("zoned-calendar", name, l, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(first+1), "ZONE", strconv.Quote(zone))
+	last := first + 9
+	var undecided []string
+	for year := first + 2; year <= last; year++ {
+		undecided = append(undecided, strconv.Itoa(year))
+	}
+	b := skeleton("zoned-calendar", name, l, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(last),
+		"UNDECIDED", strings.Join(undecided, ", "), "ZONE", strconv.Quote(zone))
 	_, err := source.Calendar(name+".yaml", b)
 	return b, err
 }
@@ -91,6 +100,22 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 		b, _ := Load("certified-copy") // embedded: cannot fail
 		runs = append(runs, source.Read(b).Definition)
 	}
+	return skeleton("district", name, l, append(staffing("trung-tam", "lanh-dao", "van-phong", runs), "CALENDAR", calendar)...)
+}
+
+// PlainDistrictSkeleton is [DistrictSkeleton] for another country, in English. It needs a procedure to run.
+func PlainDistrictSkeleton(name, calendar string, runs ...*procedure.Definition) []byte {
+	return skeleton("plain-district", name, i18n.EN, append(staffing("reception", "management", "casework", runs), "CALENDAR", calendar)...)
+}
+
+// The names that suggest a role of the desk, and one of the leaders. Any other is the office's.
+var (
+	deskRole   = regexp.MustCompile(`one_stop|desk|reception|intake`)
+	leaderRole = regexp.MustCompile(`sign|decid|leader|chair|manager`)
+)
+
+// staffing returns the replacements that bind the roles of some procedures to three units.
+func staffing(desk, leaders, office string, runs []*procedure.Definition) []string {
 	roles := map[string][]string{} // by unit
 	var bound, listed strings.Builder
 	for _, d := range runs {
@@ -99,24 +124,21 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 		}
 		fmt.Fprintf(&listed, "  %s: {}\n", d.Name)
 		for _, r := range d.Roles {
-			if unit := unitOf(r.Name); !slices.Contains(roles[unit], r.Name) {
+			unit := office
+			if deskRole.MatchString(r.Name) {
+				unit = desk
+			} else if leaderRole.MatchString(r.Name) {
+				unit = leaders
+			}
+			if !slices.Contains(roles[unit], r.Name) {
 				roles[unit] = append(roles[unit], r.Name)
 				fmt.Fprintf(&bound, "  %s: [%s]\n", r.Name, unit)
 			}
 		}
 	}
-	rolesOf := func(unit string) string { return strings.Join(roles[unit], ", ") }
-	return skeleton("district", name, l, "CALENDAR", calendar, "ROLES", bound.String(), "PROCEDURES\n", listed.String(),
-		"DESK", rolesOf("trung-tam"), "LEADERS", rolesOf("lanh-dao"), "OFFICE", rolesOf("van-phong"))
-}
-
-// unitOf guesses the unit for a role: the desk, the leaders, or else the office.
-func unitOf(role string) string {
-	switch {
-	case regexp.MustCompile(`one_stop|desk|reception`).MatchString(role):
-		return "trung-tam"
-	case regexp.MustCompile(`sign|decid|leader|chair`).MatchString(role):
-		return "lanh-dao"
+	return []string{
+		"ROLES", bound.String(), "PROCEDURES\n", listed.String(),
+		"DESK", strings.Join(roles[desk], ", "), "LEADERS", strings.Join(roles[leaders], ", "),
+		"OFFICE, ", strings.Join(append(roles[office], ""), ", "), "OFFICE", strings.Join(roles[office], ", "),
 	}
-	return "van-phong"
 }

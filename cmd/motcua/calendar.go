@@ -18,12 +18,17 @@ func calendarCmd(a *app) *cobra.Command {
 		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
 }
 
-// calendarFlag adds the flag --calendar.
-func calendarFlag(a *app, cmd *cobra.Command) *string {
-	name := "vietnam"
-	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu",
-		"Use this calendar: a built-in one such as england or weekdays, a file, or a version named in a journal")
-	return &name
+// calendarFlag adds the flag --calendar, and returns a function that finds what it names.
+func calendarFlag(a *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
+	var name *string
+	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu; mặc định là vietnam, trừ khi --db ở nước khác",
+		"Use this calendar: a built-in one such as england, a file, or a version named in a journal; defaults to vietnam, unless --db is in another country")
+	return func(ctx context.Context) (*calendar.Calendar, error) {
+		if name == nil {
+			return a.defaultCalendar(ctx)
+		}
+		return a.findCalendar(ctx, *name)
+	}
 }
 
 // findCalendar finds a calendar by a version that a journal in --db names, which contains a #, or else as loadCalendar
@@ -40,6 +45,25 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 	return s.Calendar(ctx, name)
 }
 
+// defaultCalendar returns that of Viet Nam, unless --db has a district in another country. Then it is that of its only
+// district. These verbs need no database, so one that cannot be read counts as none.
+func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
+	s, err := a.open(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return loadCalendar("vietnam")
+	}
+	defer s.close()
+	all, err := s.Districts(ctx)
+	zone, _ := s.engine.Zone(ctx, "")
+	switch {
+	case err != nil || len(all.Districts) == 0 || zone.IsVietnam():
+		return loadCalendar("vietnam")
+	case len(all.Districts) > 1:
+		return nil, cli.MissingFlag("--calendar")
+	}
+	return s.Calendar(ctx, "")
+}
+
 // calendarBetweenCmd counts the open minutes in [FROM, TO), and the open days after FROM's date up to and including
 // TO's.
 func calendarBetweenCmd(a *app) *cobra.Command {
@@ -49,9 +73,9 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 		Example: "  motcua calendar between 2026-11-20T16:00 2026-11-26T17:00",
 		Args:    cobra.ExactArgs(2),
 	}
-	name := calendarFlag(a, cmd)
+	find := calendarFlag(a, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := a.findCalendar(cmd.Context(), *name)
+		c, err := find(cmd.Context())
 		if err != nil {
 			return err
 		}
@@ -67,13 +91,13 @@ func calendarShowCmd(a *app) *cobra.Command {
 		Example: "  motcua calendar show 2026",
 		Args:    cobra.ExactArgs(1),
 	}
-	name := calendarFlag(a, cmd)
+	find := calendarFlag(a, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		year, err := strconv.Atoi(args[0])
 		if err != nil {
 			return cli.BadInput("năm %q không đọc được; viết như 2026", "invalid year %q; expected one like 2026", args[0])
 		}
-		c, err := a.findCalendar(cmd.Context(), *name)
+		c, err := find(cmd.Context())
 		if err != nil {
 			return err
 		}

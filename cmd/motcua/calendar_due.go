@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,8 +15,9 @@ import (
 type calendarDue struct {
 	*app
 	view.DueQuestion
-	n              int64
-	calendar, file *string
+	n        int64
+	file     *string
+	calendar func(context.Context) (*calendar.Calendar, error)
 }
 
 func calendarDueCmd(a *app) *cobra.Command {
@@ -62,7 +64,7 @@ func (d *calendarDue) parsePause(typed string) error {
 }
 
 func (d *calendarDue) run(c *cobra.Command, _ []string) error {
-	cal, err := d.findCalendar(c.Context(), *d.calendar)
+	cal, err := d.calendar(c.Context())
 	switch {
 	case err != nil:
 		return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
@@ -21,13 +23,16 @@ var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // procedureNewCmd writes a commented procedure that passes lint.
 func procedureNewCmd(a *app) *cobra.Command {
-	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Create NAME.yaml with a starter procedure"),
-		func(name string) ([]byte, string, error) {
+	return a.newStarterVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Create NAME.yaml with a starter procedure"),
+		func(name, _ string, isPlain bool) ([]byte, string, error) {
+			if isPlain {
+				return procedures.PlainSkeleton(name), "procedure lint ", nil
+			}
 			return procedures.Skeleton(name, a.Lang), "procedure lint ", nil
 		})
 }
 
-// calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or without any for another zone.
+// calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or of ten without any for another zone.
 func calendarNewCmd(a *app) *cobra.Command {
 	first, zone := time.Now().Year(), ""
 	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Create NAME.yaml with a starter working calendar"),
@@ -44,7 +49,7 @@ func calendarNewCmd(a *app) *cobra.Command {
 			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
-	a.Flags(c).Add(&first, "--from YEAR", "năm đầu trong hai năm của lịch", "Cover this year and the next")
+	a.Flags(c).Add(&first, "--from YEAR", "năm đầu của lịch: hai năm, hoặc mười năm nếu có --zone", "Begin with this year, and cover two, or ten with --zone")
 	a.Flags(c).Add(&zone, "--zone ZONE", "múi giờ ngoài Việt Nam, như Europe/London; tự điền ngày lễ", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return c
 }
@@ -52,22 +57,52 @@ func calendarNewCmd(a *app) *cobra.Command {
 // districtNewCmd writes a small ward that uses the procedures and the calendar in the current folder. Without them it
 // uses certified copies and the national calendar.
 func districtNewCmd(a *app) *cobra.Command {
-	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
+	return a.newStarterVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
 		"Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
-		func(name string) ([]byte, string, error) {
-			calendar := "vietnam"
+		func(name, calendar string, isPlain bool) ([]byte, string, error) {
 			var runs []*procedure.Definition
 			for _, file := range yamlFiles(".") {
-				b, _ := os.ReadFile(file) // an unreadable file is skipped below
-				if c, err := source.Calendar(file, b); err == nil && c.Name()+".yaml" == file {
-					calendar = c.Name()
-				}
+				b, _ := os.ReadFile(file) // an unreadable file is no procedure
 				if d, _, faults := source.Parse(file, b); faults.Err() == nil && d.Name != "" {
 					runs = append(runs, d)
 				}
 			}
-			return procedures.DistrictSkeleton(name, a.Lang, calendar, runs...), "district load ", nil
+			switch {
+			case !isPlain:
+				return procedures.DistrictSkeleton(name, a.Lang, calendar, runs...), "district load ", nil
+			case len(runs) == 0:
+				return nil, "", cli.BadInput("thư mục này chưa có thủ tục nào; tạo một thủ tục bằng motcua procedure new",
+					"this folder has no procedure, and those that ship are Vietnamese; begin one with motcua procedure new")
+			}
+			return procedures.PlainDistrictSkeleton(name, calendar, runs...), "district load ", nil
 		})
+}
+
+// newStarterVerb is newVerb for a file that depends on the country. That is told by a calendar, whose name skeleton
+// gets. isPlain asks for a starter in English that has nothing of Viet Nam.
+func (a *app) newStarterVerb(short string, skeleton func(name, calendar string, isPlain bool) ([]byte, string, error)) *cobra.Command {
+	var chosen string
+	c := a.newVerb(short, func(name string) ([]byte, string, error) {
+		cal, err := loadCalendar(cmp.Or(chosen, calendarInFolder(), "vietnam"))
+		if err != nil {
+			return nil, "", err
+		}
+		return skeleton(name, cal.Name(), a.Lang == i18n.EN && !cal.Zone().IsVietnam())
+	})
+	a.Flags(c).Add(&chosen, "--calendar NAME|FILE", "lịch của nơi áp dụng; mặc định là lịch trong thư mục này, hoặc vietnam",
+		"Write it for the country of this calendar, such as england; defaults to the calendar in this folder, or else vietnam")
+	return c
+}
+
+// calendarInFolder returns the file of a calendar that a district file in the current folder can name, or "".
+func calendarInFolder() (found string) {
+	for _, file := range yamlFiles(".") {
+		b, _ := os.ReadFile(file) // an unreadable file is no calendar
+		if c, err := source.Calendar(file, b); err == nil && c.Name()+".yaml" == file {
+			found = file
+		}
+	}
+	return found
 }
 
 // newVerb builds the verb `new` of a noun. The function skeleton returns the file's text and the command to suggest

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/webhook"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,10 +27,11 @@ func webhookAddCmd(a *app) *cobra.Command {
 		Use:   "add URL",
 		Short: a.Say("Thêm webhook; khóa ký chỉ hiện một lần", "Add a webhook and print its secret once"),
 		Long: a.Say(`Từ nay máy chủ (serve) gửi từng mục nhật ký của địa phương đến địa chỉ này, có chữ ký theo Standard Webhooks. Không gửi dữ liệu
-cá nhân, không gửi hồ sơ bảo mật. Máy chủ đang chạy không cần khởi động lại. Địa chỉ nội bộ cần serve --allow-webhook.`,
+cá nhân, không gửi hồ sơ bảo mật, nhưng có gửi mã của công chức.
+Máy chủ đang chạy không cần khởi động lại. Địa chỉ nội bộ cần serve --allow-webhook.`,
 			`From now on the server (serve) posts each entry of the district's cases to this address, signed as
-Standard Webhooks describes. It posts no personal values and no confidential cases. A running server
-needs no restart. An internal address needs serve --allow-webhook.`),
+Standard Webhooks describes. It posts no personal values and no confidential cases, but it does post
+the ids of officers. A running server needs no restart. An internal address needs serve --allow-webhook.`),
 		Example: "  motcua webhook add https://portal.example/motcua\n  motcua webhook add https://portal.example/motcua --procedure certified-copy",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
@@ -69,7 +72,9 @@ func webhookListCmd(a *app) *cobra.Command {
 				return err
 			}
 			doc, err := s.Webhooks(ctx)
-			if slices.ContainsFunc(doc.Webhooks, func(w view.Webhook) bool { return w.Failure != nil && w.Failure.Error == webhook.ErrInternal.Error() }) {
+			if slices.ContainsFunc(doc.Webhooks, func(w view.Webhook) bool {
+				return w.Failure != nil && w.Failure.Error == i18n.ErrorText(webhook.ErrInternal).In(a.Lang)
+			}) {
 				defer adviseAllowing(s)
 			}
 			return a.PrintResult(doc, err)
@@ -80,38 +85,41 @@ func webhookListCmd(a *app) *cobra.Command {
 }
 
 func webhookRemoveCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	return webhookChangeCmd(a, (*engine.Client).RemoveWebhook, a.Say("Đã xóa webhook %s.", "Webhook %s is removed."), &cobra.Command{
 		Use:   "remove ID",
 		Short: a.Say("Xóa ngay một webhook, trên mọi máy chủ", "Remove a webhook at once on all servers"),
-		Args:  cobra.ExactArgs(1),
-		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
-			return printWebhookChange(ctx, s, s.RemoveWebhook(ctx, ids[0]), a.Say("Đã xóa webhook "+ids[0]+".", "Webhook "+ids[0]+" is removed."))
-		}),
-	}
+	})
 }
 
 func webhookRetryCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	done := a.Say("Máy chủ đang chạy sẽ gửi lại ngay các hồ sơ đang chờ của %s.", "A running server now posts the parked cases of %s again.")
+	return webhookChangeCmd(a, (*engine.Client).RetryWebhook, done, &cobra.Command{
 		Use:   "retry ID",
 		Short: a.Say("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted"),
 		Long: a.Say("Máy chủ tự gửi lại sau 5 giây, rồi thưa dần đến mỗi giờ một lần, và không bao giờ bỏ. Lệnh này bảo máy chủ đừng chờ nữa.",
 			`The server tries again by itself after 5 seconds, then less and less often up to once an hour, and never
 gives up. This tells it not to wait.`),
-		Args: cobra.ExactArgs(1),
-		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
-			return printWebhookChange(ctx, s, s.RetryWebhook(ctx, ids[0]), a.Say("Máy chủ đang chạy sẽ gửi lại ngay các hồ sơ đang chờ.", "A running server now posts the parked cases again."))
-		}),
-	}
+	})
 }
 
-// printWebhookChange says that a change is done, unless it has failed. As JSON it prints the webhooks.
-func printWebhookChange(ctx context.Context, s *session, failure error, done string) error {
-	if failure != nil {
-		return failure
-	}
-	doc, err := s.Webhooks(ctx)
-	if err != nil {
-		return err
-	}
-	return s.app.PrintEither(doc, done+"\n")
+// webhookChangeCmd completes a verb that changes one webhook. done is its message, with a %s for the id. As JSON it
+// prints the webhooks.
+func webhookChangeCmd(a *app, change func(*engine.Client, context.Context, string) error, done string, c *cobra.Command) *cobra.Command {
+	var district string
+	c.Args = cobra.ExactArgs(1)
+	c.RunE = a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
+		if err := s.within(ctx, &district); err != nil {
+			return err
+		}
+		if err := change(s.Client, ctx, ids[0]); err != nil {
+			return err
+		}
+		doc, err := s.Webhooks(ctx)
+		if err != nil {
+			return err
+		}
+		return a.PrintEither(doc, fmt.Sprintf(done, ids[0])+"\n")
+	})
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ tìm trong địa phương này", "Look for it in this district only")
+	return c
 }

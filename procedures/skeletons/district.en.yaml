@@ -1,5 +1,6 @@
 # A district to start from. Edit the names, units and people, then load it with
 #   motcua district load NAME.yaml
+# It is for Viet Nam. For another country, begin with «motcua calendar new local --zone Europe/Paris», or give --calendar england.
 # Texts are «Vietnamese | English», or one for both; quote a text that has a comma, colon or bracket.
 language: 1                  # version of the file format
 district: NAME               # its id, which never changes

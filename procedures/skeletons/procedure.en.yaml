@@ -1,5 +1,6 @@
 # A procedure to start from. Edit the names, texts and limits, then check it with
 #   motcua procedure lint NAME.yaml
+# It is for Viet Nam. For another country, begin with «motcua calendar new local --zone Europe/Paris», or give --calendar england.
 # Texts are «Vietnamese | English», or one for both; quote a text that has a comma, colon or bracket.
 # «motcua help language» explains every key, and «motcua procedure schema» prints a schema for editors.
 language: 1

@@ -9,6 +9,7 @@ zone: ZONE
 roll_forward: false          # true moves a due date that falls on a day off to the next working day
 from: "FIRST-01-01"           # the first date it covers
 to: "LAST-12-31"             # the last date; no limit can be counted beyond it
+provisional: [UNDECIDED]   # years whose holidays you have not entered yet: dues there are provisional
 
 sessions:                    # office hours; the first line that matches a date applies
   - {days: mon-fri, hours: ["09:00-17:00"]}

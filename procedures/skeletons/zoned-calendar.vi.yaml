@@ -9,6 +9,7 @@ zone: ZONE
 roll_forward: false          # true: hạn rơi vào ngày nghỉ thì lùi đến ngày làm việc kế tiếp, như ở Việt Nam
 from: "FIRST-01-01"           # lịch dùng được từ ngày này
 to: "LAST-12-31"             # đến hết ngày này; thời hạn không tính quá ngày này
+provisional: [UNDECIDED]   # những năm chưa điền ngày lễ: hạn tính ra chỉ là dự kiến
 
 sessions:                    # giờ làm việc; dòng đầu tiên hợp ngày được dùng
   - {days: mon-fri, hours: ["09:00-17:00"]}

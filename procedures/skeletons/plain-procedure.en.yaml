@@ -1,0 +1,47 @@
+# A procedure to start from. Edit the names, texts and limits, then check it with
+#   motcua procedure lint NAME.yaml
+# Quote a text that has a comma, colon or bracket.
+# «motcua help language» explains every key, and «motcua procedure schema» prints a schema for editors.
+language: 1
+procedure: NAME
+version: 1                   # raise it when the meaning changes
+title: Name of the procedure
+legal:
+  basis: ["The Act, section …"]
+  unverified: ["Every provision and time limit in this file"]   # remove what a lawyer has confirmed
+
+roles: {desk: Reception, officer: Case officer, signer: Manager}
+
+documents:                   # papers
+  application: Application
+  decision: Decision letter
+
+data:                        # fields of the case; personal: the journal does not keep the value
+  applicant_name: {type: string, personal: true, title: Name of the applicant}
+  fee: {type: decimal, title: Fee paid}   # the type money takes only whole amounts
+
+clocks:                      # limits of the whole case
+  statutory: {title: Time for a decision, basis: ["The Act, section …"], within: 28 days, starts: [assess], warn_at: [7 days before]}
+
+open: {title: Apply, by: [applicant, desk], needs: [applicant_name, application, "fee?"], issues: receipt, to: assess}
+
+everywhere:                  # moves of every state
+  withdraw: {title: Withdraw, by: [applicant], to: withdrawn}
+
+states:                      # who holds the case, what they must do, and by when
+  assess:
+    owner: officer
+    duty: Assess the application
+    within: 10 working days
+    moves:
+      recommend: {title: Recommend, to: decide}
+  decide:
+    owner: signer
+    duty: Grant or refuse
+    within: 3 working days
+    moves:                   # the applicant gets the papers of a move that issues something, and the reason of a refusal
+      grant: {title: Grant, needs: [decision], issues: result, to: granted}
+      refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
+  granted: {title: Granted, outcome: done}
+  refused: {title: Refused, outcome: refused}
+  withdrawn: {title: Withdrawn, outcome: withdrawn}
