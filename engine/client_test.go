@@ -333,7 +333,9 @@ func (p *probed) questions() []question {
 		{"Options, to open", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Options(ctx, "", engine.Opening{Procedure: "permit", Applicant: markedApplicant})
 		}},
-		{"Overview", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Overview(ctx) }},
+		{"Overview", 0, func(ctx ctx, c client, _ string) (any, error) {
+			return c.Overview(ctx, engine.OverviewQuery{Census: true})
+		}},
 		{"Paper", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			paper, err := c.Paper(ctx, ref, "form")
 			if err != nil {

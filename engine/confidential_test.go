@@ -65,7 +65,7 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 					t.Fatalf("%s shows it:\n%s", r.what, text)
 				}
 			}
-			if city, err := full.as("ward", officer).Overview(t.Context()); err != nil || city.Cases < len(names)/2 {
+			if city, err := full.as("ward", officer).Overview(t.Context(), engine.OverviewQuery{}); err != nil || city.Cases < len(names)/2 {
 				t.Errorf("the overview counts %d cases: %v", city.Cases, err)
 			}
 		})

@@ -47,7 +47,7 @@ type caches struct {
 	secrets   sync.Map // []byte by district
 	names     sync.Map // *cachedNames by district
 	labels    sync.Map // *describe.Labels by *procedure.Machine
-	recent    sync.Map // *cachedActivity by ward
+	results   sync.Map // *wardResults by ward
 	districts sync.Map // *cachedDistrict by districtKey
 	outlines  sync.Map // outline by district
 	uploads   sync.Map // *uploads by sender

@@ -61,7 +61,7 @@ func (c *caches) clear() {
 	c.names.Clear()
 	c.wardTitles.Store(nil)
 	c.labels.Clear()
-	c.recent.Clear()
+	c.results.Clear()
 	c.outlines.Clear()
 	c.districts.Clear()
 }

@@ -83,6 +83,10 @@ type lister struct {
 	directBudget int               // how many more cases a text search may load without summaries
 	loaded       []listItem
 	streams      []*summaryStream
+
+	// The parsed Query.Settled. No case of the period was last changed before settledFrom.
+	firstMonth, lastMonth view.Period
+	settledFrom           time.Time
 }
 
 // list yields the matching cases of a ward in order, until yield returns false. For "" it lists
@@ -104,8 +108,6 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	switch {
 	case q.Mine != "":
 		collect = l.collectWork
-	case q.isBetween():
-		collect = func(ctx context.Context, log string) error { return l.collectBetween(ctx, district, log) }
 	case q.IDs != nil:
 		collect = l.collectNamed
 	case q.Text != "":
@@ -165,8 +167,8 @@ func (l *lister) parseQuery() error {
 		return newError(ErrInvalid, "số hồ sơ nhiều nhất không được âm", "the maximum number of cases cannot be negative").
 			withHint("0: tất cả", "use 0 for all")
 	}
-	if l.q.After == "" {
-		return nil
+	if err := l.parseSettled(); err != nil || l.q.After == "" {
+		return err
 	}
 	after, ok := parseCursor(l.q.After, l.q.Order)
 	if l.after = &after; !ok {
@@ -220,21 +222,6 @@ func (l *lister) collectNamed(ctx context.Context, district string) error {
 		}
 	}
 	return l.collectProjected(ctx, district, store.Distinct(ids, len(ids)))
-}
-
-// collectBetween collects the cases in one log of a ward that Query.Between names.
-func (l *lister) collectBetween(ctx context.Context, ward, log string) error {
-	recent, err := l.activity(ctx, ward)
-	if err != nil {
-		return err
-	}
-	var ids []uuid.UUID
-	for _, k := range recent.CasesBetween(l.q.Between[0], l.q.Between[1]) {
-		if k.District == log {
-			ids = append(ids, k.Case)
-		}
-	}
-	return l.collectProjected(ctx, log, ids)
 }
 
 // collectProjected is collectByID for a list that has not projected the whole district.
@@ -297,19 +284,22 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 
 // addStream adds a stream of a district's summaries that skips the loaded cases.
 func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
-	s := &summaryStream{more: true, loaded: loaded, matches: l.q.matchesSummary, SummaryQuery: store.SummaryQuery{
+	s := &summaryStream{more: true, loaded: loaded, matches: l.matchesSummary, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: l.q.Procedure, State: l.q.State, Outcome: l.q.Outcome, Unit: l.q.Unit, Officer: l.q.Officer,
 		Due: store.Span(l.q.Due), Opened: store.Span(l.q.Opened), Changed: store.Span(l.q.Changed), Search: l.search,
 		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
-	case l.q.Open || l.q.Circulating || l.q.Task != "":
+	case l.q.Open || l.q.isCirculating() || l.q.Task != "":
 		s.Status = store.Open
 	case l.q.Ended:
 		s.Status = store.Ended
 	}
 	if l.q.Overdue {
 		s.Late = l.now
+	}
+	if l.q.Settled != "" && s.Changed.From.Before(l.settledFrom) {
+		s.Changed.From = l.settledFrom
 	}
 	if l.after != nil {
 		s.After = l.pageKey(*l.after, district)

@@ -73,7 +73,7 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	must(t, err)
 	_, err = clerk.Report(ctx, view.ReportQuery{})
 	must(t, err)
-	_, err = clerk.Within("").Overview(ctx)
+	_, err = clerk.Within("").Overview(ctx, engine.OverviewQuery{})
 	must(t, err)
 	return opened.Case
 }
@@ -159,7 +159,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 
 					s.Inject(storetest.Fault{})
 					time.Sleep(15 * time.Second)
-					if doc, err := c.Operator().Overview(ctx); err != nil || doc.Missing != nil || len(doc.Districts) != 4 {
+					if doc, err := c.Operator().Overview(ctx, engine.OverviewQuery{}); err != nil || doc.Missing != nil || len(doc.Districts) != 4 {
 						t.Errorf("when the police are back: %+v, %v", doc.Missing, err)
 					}
 					if n := len(c.rows("police")); n != 2 {
@@ -188,7 +188,7 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 		}
 		start = time.Now()
 	}
-	overview, err := c.Overview(ctx)
+	overview, err := c.Overview(ctx, engine.OverviewQuery{})
 	check(overview, overview.Missing, len(overview.Districts), err)
 	list, err := c.Cases(ctx, engine.Query{})
 	check(list, list.AsOf.Missing, len(list.AsOf.Positions), err)

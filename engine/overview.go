@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -15,42 +14,51 @@ import (
 
 // The lengths of the lists of an overview, as [view.City] states them.
 const (
-	maxCompared    = 4
-	maxHighlights  = 5
-	maxCirculating = 2
-	maxUnitPairs   = 7
-	maxTravelled   = 3
+	maxOverdue   = 10
+	maxTravelled = 3
 )
 
 // The most that an overview of the present reads.
 const (
 	maxRecounted     = 1000   // entries, of all logs whose summaries are behind
+	maxWatchedWards  = 4      // for their dossiers, which have no summaries
 	maxCensus        = 50_000 // rows
 	maxCensusJournal = 1000   // journals, in search of the most travelled cases
 )
 
-// Overview returns the figures of the client's ward, or of all on which the caller may report,
-// with a few cases to follow up or to praise.
+// OverviewQuery selects the content of an overview.
+type OverviewQuery struct {
+	// Period is the time whose results are counted. The default is the current month. A malformed
+	// one is an ErrInvalid.
+	Period view.Period
+	// Census adds what summaries do not tell. It reads the row of every case, so only the operator
+	// gets it, and only up to 50,000 cases.
+	Census bool
+}
+
+// Overview returns the figures of the client's ward, or of all on which the caller may report, with
+// whom to follow up and whom to praise. [Client.Cases] lists the cases behind each figure, except
+// the confidential ones that the caller may not see.
 //
 // The figures come from summaries, so their cost does not grow with the journals. If the summaries
 // of a long log are behind, City.Behind says by how much, and a timer that nobody has fired yet
 // makes a case overdue but does not move it. Short logs are counted exactly. So is the past, for
-// which every journal is read. What rests on recently changed cases may be a minute old.
-//
-// The operator also gets a census, of what summaries do not tell. It reads the row of every case,
-// and is left out if there are more than 50,000.
-func (c *Client) Overview(ctx context.Context) (view.City, error) {
+// which every journal is read. Among more than four wards, a result that is recorded for an earlier
+// month may count for this one, until its ward has its turn to be counted again.
+func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
 	ctx, q, err := c.beginQuery(ctx)
 	if err != nil {
 		return view.City{}, err
 	}
-	o := overview{call: q, recounted: map[string][]store.Count{}, lateSince: map[string]time.Time{}}
+	o := overview{
+		call: q, hasCensus: query.Census && c.isOperator, recounted: map[string][]store.Count{},
+		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
+	}
 	if o.wards, err = q.wardsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
-	// Dossiers have no summaries, so counting those of a whole city would take too long.
-	o.doc = view.City{Until: q.now, OmitsWatched: len(o.wards) > maxCompared}
-	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addCensus, o.addOverdue, o.addComparison} {
+	o.doc = view.City{Until: q.now, Period: query.Period, OmitsWatched: len(o.wards) > maxWatchedWards}
+	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addCensus, o.addOverdue} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
@@ -63,9 +71,11 @@ func (c *Client) Overview(ctx context.Context) (view.City, error) {
 type overview struct {
 	*call
 	doc       view.City
+	hasCensus bool
 	wards     []string
-	recounted map[string][]store.Count // the logs whose stored summaries are not used
-	lateSince map[string]time.Time     // by ward
+	recounted map[string][]store.Count      // the logs whose stored summaries are not used
+	described map[string]*describe.District // by ward
+	settled   map[string]view.Punctuality   // the results of all time, by ward
 }
 
 // catchUp recounts the logs that are short or past, unless their summaries are current. It notes
@@ -173,7 +183,10 @@ func (o *overview) addFigures(ctx context.Context) error {
 			return err
 		}
 		n := &o.doc.Districts[i]
-		*n, o.lateSince[ward] = d.Count(counts[ward])
+		*n = d.Count(counts[ward])
+		if o.described[ward], o.settled[ward] = d, n.Punctuality; i == 0 {
+			o.doc.Zone = d.Calendar().Zone()
+		}
 		if o.doc.Cases += n.Cases; o.doc.OmitsWatched {
 			continue
 		}
@@ -204,7 +217,7 @@ type routedCase struct {
 
 // addCensus adds what only the cases themselves tell, if the caller gets that.
 func (o *overview) addCensus(ctx context.Context) error {
-	if !o.client.isOperator || o.doc.Cases+o.doc.Behind > maxCensus {
+	if !o.hasCensus || o.doc.Cases+o.doc.Behind > maxCensus {
 		return nil
 	}
 	o.doc.Children, o.doc.States = new(0), []view.StateCount{}
@@ -274,115 +287,34 @@ func (o *overview) addOverdue(ctx context.Context) error {
 	return nil
 }
 
-// overdueItems returns all overdue cases for a census. Otherwise it returns those with the earliest
-// dues, from the wards that have been late longest.
+// overdueItems returns all overdue cases for a census, and those of a single ward that are due first.
 func (o *overview) overdueItems(ctx context.Context) (items []listItem, err error) {
-	q, wards := Query{Overdue: true, Open: true, Own: o.doc.OmitsWatched}, o.wards
+	q := Query{Overdue: true, Open: true, Own: o.doc.OmitsWatched}
 	if o.doc.States == nil {
-		q.Order, q.Limit, wards = ByDue, maxHighlights, nil
-		for i := range o.doc.Districts {
-			if n := &o.doc.Districts[i]; n.Overdue > 0 {
-				wards = append(wards, n.District)
-			}
-		}
-		slices.SortStableFunc(wards, func(a, b string) int { return describe.CompareTimes(o.lateSince[a], o.lateSince[b]) })
-		wards = firstN(wards, maxHighlights)
-	}
-	for _, ward := range wards {
-		if err := o.each(ctx, ward, q, func(item listItem) { items = append(items, item) }); err != nil {
-			return nil, err
+		if q.Order, q.Limit = ByDue, maxOverdue; len(o.wards) > 1 {
+			return nil, nil
 		}
 	}
-	if q.Limit > 0 {
-		slices.SortStableFunc(items, func(a, b listItem) int { return describe.CompareTimes(a.at, b.at) })
-		items = firstN(items, q.Limit)
+	for i := 0; err == nil && i < len(o.wards); i++ {
+		err = o.each(ctx, o.wards[i], q, func(item listItem) { items = append(items, item) })
 	}
-	return items, nil
+	return items, err
 }
 
-// addComparison adds the details of a few wards.
-func (o *overview) addComparison(ctx context.Context) error {
-	o.doc.Compared = o.wardsToCompare()
-	counts, err := o.countCases(ctx, o.doc.Compared, store.Grouping{Procedure: true}, o.recounted)
-	if err != nil {
-		return err
+// addLoop adds the worst loop of the ward with the most circulating cases.
+func (o *overview) addLoop(ctx context.Context) error {
+	if o.doc.Total().Circulating == 0 {
+		return nil
 	}
-	wards := make([]describe.ComparedWard, len(o.doc.Compared))
-	var circulating []store.Key
-	var early []describe.EarlyResult
-	for i, name := range o.doc.Compared {
-		w := &wards[i]
-		w.Counts = counts[name]
-		if w.District, err = o.district(ctx, name); err != nil {
-			return err
+	ward := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
+	var loops []view.Loop
+	err := o.each(ctx, ward, Query{Own: true, Circulating: true}, func(item listItem) {
+		if l := item.own.Loop(); l.Cases > 0 {
+			loops = describe.AddLoop(loops, l)
 		}
-		if w.Runs, err = o.runs(ctx, w.Organisation()); err != nil {
-			return err
-		}
-		if w.Activity, err = o.activity(ctx, name); err != nil {
-			return err
-		}
-		circulating, early = append(circulating, w.Activity.Circulating...), append(early, w.Activity.Early...)
-	}
-	o.doc.Procedures, o.doc.Pairs = describe.Progress(wards), firstN(describe.Pairs(wards), maxUnitPairs)
-	if circulating, err = withoutHidden(ctx, o.call, circulating, func(k *store.Key) store.Key { return *k }); err != nil {
-		return err
-	}
-	if early, err = withoutHidden(ctx, o.call, early, func(r *describe.EarlyResult) store.Key { return r.Key }); err != nil {
-		return err
-	}
-	if err := o.addCirculating(ctx, circulating); err != nil {
-		return err
-	}
-	return o.addEarly(ctx, early)
-}
-
-// wardsToCompare returns the caller's own ward, and the others. If they are too many, it takes
-// those with the most overdue cases.
-func (o *overview) wardsToCompare() []string {
-	counts := slices.Clone(o.doc.Districts)
-	if len(counts) > maxCompared {
-		slices.SortStableFunc(counts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Overdue, a.Overdue) })
-	}
-	wards := []string{}
-	for i := range counts {
-		if ward := counts[i].District; ward == o.client.who.District {
-			wards = slices.Insert(wards, 0, ward)
-		} else {
-			wards = append(wards, ward)
-		}
-	}
-	return firstN(wards, maxCompared)
-}
-
-func (o *overview) addCirculating(ctx context.Context, keys []store.Key) error {
-	keys = slices.DeleteFunc(keys, func(k store.Key) bool {
-		return slices.ContainsFunc(firstN(o.doc.Overdue, maxHighlights), func(c view.OverdueCase) bool { return c.ID == k.Case.String() })
 	})
-	o.doc.Circulating = []view.Highlight{}
-	for _, k := range firstN(keys, maxCirculating) {
-		d, err := o.readCase(ctx, k)
-		if err != nil {
-			return err
-		}
-		if !d.File.Ended() { // since the activity was read
-			o.doc.Circulating = append(o.doc.Circulating, d.Highlight())
-		}
-	}
-	return nil
-}
-
-func (o *overview) addEarly(ctx context.Context, results []describe.EarlyResult) error {
-	slices.SortStableFunc(results, func(a, b describe.EarlyResult) int { return cmp.Compare(b.Saved, a.Saved) })
-	o.doc.Early = []view.EarlyCase{}
-	for _, r := range firstN(results, maxHighlights) {
-		d, err := o.readCase(ctx, r.Key)
-		if err != nil {
-			return err
-		}
-		o.doc.Early = append(o.doc.Early, view.EarlyCase{Highlight: d.Highlight(), Settled: r.Settled, Deadline: r.Due})
-	}
-	return nil
+	o.doc.Loop = o.described[ward].WorstLoop(loops)
+	return err
 }
 
 func firstN[T any](s []T, n int) []T { return s[:min(n, len(s))] }

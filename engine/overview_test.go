@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -56,9 +55,10 @@ func (c *city) fillForOverview() overviewCases {
 	return ids
 }
 
+// overviewOf returns the overview of the year of monday.
 func overviewOf(t *testing.T, client *engine.Client) view.City {
 	t.Helper()
-	doc, err := client.Overview(t.Context())
+	doc, err := client.Overview(t.Context(), engine.OverviewQuery{Period: "2026", Census: true})
 	must(t, err)
 	return doc
 }
@@ -84,8 +84,30 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 	must(t, err)
 	due := report.Districts[0].Cases.Due
 	want.Settled, want.OnTime = due.Early+due.InTime+due.Late, due.Early+due.InTime
-	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Settled: true}) != want.Settled {
+	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Settled: "2026"}) != want.Settled {
 		t.Errorf("%s: %d cases, %d entries behind\n got %+v\nwant %+v", when, doc.Cases, doc.Behind, got, want)
+	}
+	results := func(q engine.Query) view.Punctuality {
+		onTime, late := q, q
+		onTime.OnTime, late.Late = true, true
+		if listed(onTime)+listed(late) != listed(q) {
+			t.Errorf("%s: %+v has cases that are neither on time nor late, or both", when, q)
+		}
+		return view.Punctuality{Settled: listed(q), OnTime: listed(onTime)}
+	}
+	var ofMonths, ofUnits view.Punctuality
+	for _, m := range doc.Trend {
+		if ofMonths = ofMonths.Plus(m.Punctuality); m.Punctuality != results(engine.Query{Settled: m.Month}) {
+			t.Errorf("%s: %+v is not what its list has", when, m)
+		}
+	}
+	for _, u := range doc.Units {
+		if ofUnits = ofUnits.Plus(u.Punctuality); u.Punctuality != results(engine.Query{Settled: "2026", SettledBy: u.Unit}) {
+			t.Errorf("%s: %+v is not what its list has", when, u)
+		}
+	}
+	if ofMonths != want.Punctuality || ofUnits != want.Punctuality || doc.Loop != nil && doc.Loop.Cases != listed(engine.Query{Between: doc.Loop.Units}) {
+		t.Errorf("%s: the months have %+v, the units %+v, and the loop %+v", when, ofMonths, ofUnits, doc.Loop)
 	}
 	return got
 }
@@ -139,8 +161,8 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		for _, d := range doc.Districts {
 			districts = append(districts, d.District)
 		}
-		hasCases := doc.Cases+doc.Entries+len(doc.Circulating)+len(doc.Early)+len(doc.Pairs)+len(doc.Procedures) > 0
-		if !slices.Equal(districts, x.want) || !slices.Equal(doc.Compared, x.want) || hasCases != slices.Contains(x.want, "ward") {
+		hasCases := doc.Cases+doc.Entries+len(doc.Units)+len(doc.Praised)+doc.Trend[5].Settled > 0 || doc.Loop != nil
+		if !slices.Equal(districts, x.want) || hasCases != slices.Contains(x.want, "ward") {
 			t.Errorf("want %v, got %+v", x.want, doc)
 		}
 		if text, err := json.Marshal(doc); err != nil || strings.Contains(string(text), "Trần Thị B") || strings.Contains(string(text), "a secret") {
@@ -148,58 +170,77 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		}
 	}
 	for _, client := range []*engine.Client{c.as("ward", "gam"), c.as("ward", "gam").Within(""), c.as("province", "khoa").Within("ward")} {
-		if _, err := client.Overview(t.Context()); !errors.Is(err, engine.ErrDenied) {
+		if _, err := client.Overview(t.Context(), engine.OverviewQuery{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("overview: %v", err)
 		}
 		if _, err := client.Cases(t.Context(), engine.Query{Between: [2]string{"desk", "office"}}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("between: %v", err)
 		}
 	}
-	if _, err := c.As(engine.Identity{}).Overview(t.Context()); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := c.As(engine.Identity{}).Overview(t.Context(), engine.OverviewQuery{}); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("nobody: %v", err)
 	}
 }
 
-func TestOverviewSinglesOutCases(t *testing.T) {
+func TestOverviewFindsTheLoopAndTheOverdueCases(t *testing.T) {
 	c := overviewCity(t)
-	an := c.as("ward", "an")
-	overviewOf(t, an) // what this caches must not outlast the cases that follow at the same instant
-	ids := c.fillForOverview()
+	ids, an := c.fillForOverview(), c.as("ward", "an")
+	want := view.Loop{District: "ward", Units: [2]string{"desk", "office"}, Titles: [2]string{"Desk", "Office"}, Cases: 1, Sent: 3, Returned: 3}
 	doc := overviewOf(t, an)
-	if len(doc.Circulating) != 1 || doc.Circulating[0].ID != ids.circling || !slices.Equal(doc.Circulating[0].Units, []string{"Desk", "Office"}) {
-		t.Errorf("circulating: %+v", doc.Circulating)
+	if want.DistrictTitle = doc.Districts[0].Title; deref(doc.Loop) != want { // the early case went there and back too, but in no loop
+		t.Errorf("loop: %+v", doc.Loop)
 	}
-	if len(doc.Early) != 1 || doc.Early[0].ID != ids.early || !doc.Early[0].Settled.Equal(monday.Add(2*time.Hour)) {
-		t.Errorf("early: %+v", doc.Early)
-	}
-	pair := view.UnitPair{District: "ward", Units: [2]string{"desk", "office"}, Titles: [2]string{"Desk", "Office"}, Handovers: 8, Detours: 3}
-	if !slices.Equal(doc.Pairs, []view.UnitPair{pair}) {
-		t.Errorf("pairs: %+v", doc.Pairs)
-	}
-	if found := c.cases("ward", engine.Query{Between: [2]string{"office", "desk"}}); len(found) != 2 ||
-		slices.ContainsFunc(found, func(l view.ListedCase) bool { return l.ID != ids.early && l.ID != ids.circling }) {
+	if found := c.cases("ward", engine.Query{Between: [2]string{"office", "desk"}}); len(found) != 1 || found[0].ID != ids.circling {
 		t.Errorf("between: %+v", found)
 	}
-	if p := doc.Procedures; len(p) != 1 || p[0].Title != "Permit" || p[0].Districts[0].OnTime != 1 || p[0].Districts[0].Margins[0] < 0.9 {
-		t.Errorf("procedures: %+v", p)
+	if found := c.cases("ward", engine.Query{Between: [2]string{"office", "other"}}); len(found) != 0 {
+		t.Errorf("between other units: %+v", found)
 	}
-
-	// The past neither uses what was cached for the present, nor replaces it.
-	if then := overviewOf(t, an.At(monday.Add(2*time.Hour-time.Second))); len(then.Early) != 0 || len(then.Circulating) != 1 {
-		t.Errorf("a second before the result: %+v", then)
-	}
-	if again := overviewOf(t, an); !reflect.DeepEqual(again, doc) {
-		t.Errorf("after a look at the past: %+v", again)
-	}
-
 	c.do(ids.circling, "pass", "an", monday.AddDate(0, 0, 1))
 	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 8)))
-	doc = overviewOf(t, an)
-	if len(doc.Early) != 0 || len(doc.Circulating) != 0 || len(doc.Overdue) != 2 {
-		t.Fatalf("after a week, the circulating case is among the overdue: %+v", doc)
+	if doc = overviewOf(t, an); len(doc.Overdue) != 2 {
+		t.Fatalf("after a week: %+v", doc)
 	}
 	if o := doc.Overdue[0]; o.ID != ids.idle || o.Limit != "visit" || !o.PassedAt.Equal(*o.StepDue) || o.LateMinutes <= doc.Overdue[1].LateMinutes {
 		t.Errorf("overdue longest: %+v", o)
+	}
+	c.do(ids.circling, "sign", "chi", monday.AddDate(0, 0, 8))
+	c.do(ids.circling, "give", "an", monday.AddDate(0, 0, 8))
+	if doc = overviewOf(t, an); doc.Loop != nil {
+		t.Errorf("the case has ended, but not its loop: %+v", doc.Loop)
+	}
+}
+
+// A result counts in the month in which it was settled, and a late one where the delay arose.
+func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
+	c := overviewCity(t)
+	quick, slow, slowest := c.open("").Case, c.open("").Case, c.open("").Case
+	c.do(slowest, "pass", "an", monday.Add(time.Minute))
+	c.do(quick, "pass", "an", monday.Add(time.Minute))
+	c.do(quick, "sign", "chi", monday.Add(time.Hour))
+	c.do(quick, "give", "an", monday.Add(5*time.Hour))
+	c.do(slow, "pass", "an", monday.AddDate(0, 0, 7)) // the desk overran its step, but the time runs out at the office
+	c.do(slow, "sign", "chi", monday.AddDate(0, 0, 8))
+	c.do(slowest, "sign", "chi", monday.AddDate(0, 0, 30))
+	must(t, c.Settle(t.Context()))
+	an := c.as("ward", "an")
+	for period, want := range map[view.Period]string{
+		"2026-03": "[{desk Desk {1 0}} {office Office {1 1}}], praised [office], trend until {2026-03 {2 1}}",
+		"":        "[{office Office {1 0}}], praised [], trend until {2026-04 {1 0}}",
+		"2026-Q1": "[{desk Desk {1 0}} {office Office {1 1}}], praised [office], trend until {2026-03 {2 1}}",
+		"2026":    "[{office Office {2 1}} {desk Desk {1 0}}], praised [office], trend until {2026-04 {1 0}}",
+	} {
+		doc, err := an.Overview(t.Context(), engine.OverviewQuery{Period: period})
+		must(t, err)
+		if got := fmt.Sprintf("%v, praised %v, trend until %v", doc.Units, doc.Praised, doc.Trend[5]); got != want {
+			t.Errorf("%q: %s", period, got)
+		}
+	}
+	checkFigures(t, "over two months", an)
+	for _, q := range []engine.Query{{Settled: "March"}, {Late: true}} {
+		if _, err := an.Cases(t.Context(), q); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%+v: %v", q, err)
+		}
 	}
 }
 
@@ -223,7 +264,7 @@ func TestOnlyTheOperatorGetsACensus(t *testing.T) {
 		t.Errorf("travelled: %+v", most)
 	}
 	doc = overviewOf(t, c.as("ward", "an"))
-	if text := doc.Text("en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "all  open  overdue") {
+	if text := doc.Text("en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 1 going in circles.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}
 }
@@ -255,14 +296,11 @@ func TestOverviewOfALongLog(t *testing.T) {
 
 	counter := &journalCounter{Store: c.store}
 	an := reopen(t, counter, nil).as("ward", "an")
-	for _, most := range []int{160, 5} { // the second time, the recent cases are cached
-		counter.journals = 0
-		doc := overviewOf(t, an)
-		if doc.Cases != cases || doc.Total().Overdue != cases || len(doc.Overdue) != 5 || doc.Behind != 1 || counter.journals > most {
-			t.Errorf("%+v, %d listed as overdue, %d entries behind, %d journals read", doc.Total(), len(doc.Overdue), doc.Behind, counter.journals)
-		}
-		if text := doc.Text("en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1095 more") {
-			t.Error(text)
-		}
+	doc := overviewOf(t, an)
+	if doc.Cases != cases || doc.Total().Overdue != cases || len(doc.Overdue) != 10 || doc.Behind != 1 || counter.journals > 10 {
+		t.Errorf("%+v, %d listed as overdue, %d entries behind, %d journals read", doc.Total(), len(doc.Overdue), doc.Behind, counter.journals)
+	}
+	if text := doc.Text("en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
+		t.Error(text)
 	}
 }

@@ -17,14 +17,11 @@ type Query struct {
 	// Text finds cases by a key, by a number or its end, by the beginning or end of the applicant's
 	// name without diacritics, or by an identity or telephone number. A case whose personal
 	// values the caller may not read is found only by its key or number. Mine selects the work of an
-	// officer, and overrides Text, IDs and Between.
+	// officer, and overrides Text and IDs.
 	Text string
 	Mine string
 	// IDs, unless nil, selects cases by id and watched dossiers by code. It overrides Text.
 	IDs []string
-	// Between selects the cases behind a [view.UnitPair] of [Client.Overview], by the ids of its
-	// units. It asks about one district, and overrides IDs and Text.
-	Between [2]string
 
 	// Procedure, State, Unit and Officer (who has claimed the case) are ids or names, as
 	// [Client.Resolve] takes them. An unknown one is an ErrInvalid, not a filter that matches
@@ -42,10 +39,18 @@ type Query struct {
 	Open, Ended bool
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
 	Overdue, Suspended bool
-	// Settled selects the applications that were settled under a time limit, and Circulating the
-	// open cases in which work came back, as [Client.Overview] counts them. Each costs one
-	// more read for each case of the page.
-	Settled, Circulating bool
+	// Settled selects the applications that were settled under a time limit in a period, as
+	// [Client.Overview] counts them. A malformed period is an ErrInvalid. SettledBy narrows them to
+	// those that count for a unit, by its id; OnTime and Late to those that met or missed their due.
+	// These three are an ErrInvalid without Settled.
+	Settled      view.Period
+	SettledBy    string
+	OnTime, Late bool
+	// Circulating selects the open cases in which work came back, and Between those of them that are
+	// behind a [view.Loop], by the ids of its units. Each of these and Settled costs one more read
+	// for each case of the page.
+	Circulating bool
+	Between     [2]string
 	// Watched selects the dossiers of official systems, and Own selects our own cases.
 	Watched, Own bool
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
@@ -117,13 +122,6 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	if next != "" {
 		doc.Next = &next
 	}
-	if query.isBetween() {
-		d, err := q.district(ctx, district)
-		if err != nil {
-			return view.Cases{}, err
-		}
-		doc.Between = [2]string{d.UnitTitle(query.Between[0]), d.UnitTitle(query.Between[1])}
-	}
 	doc.AsOf, err = q.asOf(ctx, district)
 	return doc, err
 }
@@ -134,8 +132,6 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 	if district = c.client.district; q.Mine != "" {
 		district, q.Mine, err = c.officerFor(ctx, OpWorkList, q.Mine)
 		c.actAs(q.Mine)
-	} else if q.isBetween() {
-		district, err = c.districtFor(ctx, OpCaseList)
 	} else if _, err = c.wardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
 		err = asInvalid(err)
@@ -197,29 +193,55 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	return err
 }
 
-func (q *Query) isBetween() bool { return q.Mine == "" && q.Between != [2]string{} }
+func (q *Query) isCirculating() bool { return q.Circulating || q.Between != [2]string{} }
+
+// parseSettled checks the filters of settled cases, and notes the months of their period.
+func (l *lister) parseSettled() error {
+	q := l.q
+	if q.Settled == "" && (q.SettledBy != "" || q.OnTime || q.Late) {
+		return newError(ErrInvalid, "lọc theo kết quả giải quyết thì cần nêu kỳ", "a filter on how cases were settled needs a period")
+	}
+	if q.Settled == "" {
+		return nil
+	}
+	first, last, err := parsePeriod(q.Settled)
+	l.firstMonth, l.lastMonth = view.MonthOf(first), view.MonthOf(last)
+	l.settledFrom = calendar.Offset(0).Zone().At(first-1, 0) // in any zone
+	return err
+}
+
+func (l *lister) matchesSettlement(x finding.Settlement) bool {
+	q, month := l.q, view.Period(x.Month)
+	return q.Settled == "" || !x.At.IsZero() && l.firstMonth <= month && month <= l.lastMonth &&
+		(q.SettledBy == "" || q.SettledBy == x.Unit) && (!q.OnTime || !x.IsLate) && (!q.Late || x.IsLate)
+}
 
 // matchesSummary applies the filters that the store cannot apply to a summary.
-func (q *Query) matchesSummary(s *store.Summary) bool {
-	return (!q.Settled || !s.Settled.IsZero()) && (!q.Circulating || describe.IsCirculating(s.Group()))
+func (l *lister) matchesSummary(s *store.Summary) bool {
+	x := finding.Settlement{At: s.Settled, IsLate: s.SettledLate}
+	x.Month, x.Unit = s.Group().Settlement()
+	return l.matchesSettlement(x) && (!l.q.isCirculating() || describe.IsCirculating(s.Group()))
 }
 
 // matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
 func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, error) {
-	if !l.q.Settled && !l.q.Circulating {
+	q, c := l.q, item.own
+	if q.Settled == "" && !q.isCirculating() {
 		return true, nil
 	}
-	if item.own == nil {
+	if c == nil {
 		return false, nil
 	}
-	if err := l.addJournal(ctx, item.own); err != nil {
+	if err := l.addJournal(ctx, c); err != nil {
 		return false, err
 	}
-	settled, _ := finding.SettledAt(item.own.History)
-	if l.q.Settled && !settled.IsZero() {
-		item.view.Settled = &settled
+	if q.Settled != "" {
+		x := finding.SettlementOf(c.History)
+		if item.view.Settled = &x.At; !l.matchesSettlement(x) {
+			return false, nil
+		}
 	}
-	return (!l.q.Settled || !settled.IsZero()) && (!l.q.Circulating || item.own.IsCirculating()), nil
+	return !q.isCirculating() || c.IsCirculating() && (q.Between == [2]string{} || describe.IsBetween(new(c.Loop()), q.Between)), nil
 }
 
 func (q *Query) matches(c *view.Case) bool {

@@ -61,11 +61,11 @@ func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
 func (c *call) checkSample(q *Query) error {
 	isSteerable := q.State+q.Outcome+q.Unit+q.Officer+string(q.WaitsFor) != "" || q.Due != Span{} || q.Changed != Span{} ||
-		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled || q.Circulating
+		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || q.isCirculating()
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
 		return newError(ErrInvalid, "chọn mẫu thì cần số hồ sơ và chuỗi gieo", "a sample needs a size and a seed")
-	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.isBetween() || q.Watched:
+	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.Watched:
 		return newError(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
 			"a sample has its own order and no pages, and is not drawn from a search or from watched dossiers")
 	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:

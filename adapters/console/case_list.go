@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/motcua/motcua/engine"
@@ -13,8 +14,11 @@ import (
 type listPage struct {
 	layout
 	Heading string // "" for search results
-	Rows    []caseRow
-	NextURL string // "" on the last page
+	// Total is the figure, whose cases may fill several pages. Hidden is how many of them a list of
+	// one page lacks.
+	Total, Hidden int
+	Rows          []caseRow
+	NextURL       string // "" on the last page
 	// ReassignURL is set on the list of an officer whom the user leads.
 	ReassignURL string
 }
@@ -46,33 +50,75 @@ func (req *request) search() error {
 // showCaseList lists the cases behind a figure on the overview or the desk.
 func (req *request) showCaseList() error {
 	params := req.r.URL.Query()
-	district, heading := params.Get("district"), req.say("Hồ sơ đang trễ", "Late cases")
-	q := engine.Query{Open: true, Overdue: true, Own: params.Has("own")}
-	switch officer := params.Get("officer"); {
-	case params.Has("settled"):
-		heading = req.say("Hồ sơ đã có kết quả", "Settled cases")
-		q = engine.Query{Settled: true, Own: true, Procedure: params.Get("settled"), Order: "-" + engine.ByChange}
-	case params.Has("circling"):
-		heading = req.say("Hồ sơ luân chuyển lòng vòng", "Cases going round in circles")
-		q = engine.Query{Circulating: true, Own: true}
-	case params.Get("between") != "":
-		district = cmp.Or(district, req.home.District)
-		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Order: "-" + engine.ByChange}
-	case officer != "":
-		district, heading = req.home.District, req.say("Hồ sơ của %s", "Cases held by %s", cmp.Or(req.home.Names[officer], officer))
-		q = engine.Query{Open: true, Officer: officer}
+	if officer := params.Get("officer"); officer != "" {
+		return req.showCasesOf(officer)
 	}
+	district, scope := params.Get("district"), params.Get("district")
+	if params.Has("own") { // only the overview of many wards leaves out watched dossiers
+		scope = ""
+	}
+	doc, err := req.overview(scope, params.Get("settled"))
+	if err != nil {
+		return err
+	}
+	q, heading, total := req.figureOf(&doc, params)
 	found, err := req.listCases(district, q)
 	if err != nil {
 		return err
 	}
-	if found.Between != [2]string{} {
-		heading = req.say("Giữa %s và %s", "Between %s and %s", found.Between[0], found.Between[1])
+	if district != "" && district != req.home.District {
+		heading += ", " + cmp.Or(doc.District(district).Title, district)
 	}
 	page := req.newListPage(district, &found)
 	page.layout, page.Heading = req.newLayout(heading, "/city"), heading
-	if q.Officer != "" && len(page.Rows) > 0 && req.leads(q.Officer) {
-		page.ReassignURL = reassignURL(q.Officer)
+	if page.Total = max(total, len(page.Rows)); found.Next == nil && !params.Has("after") {
+		page.Hidden = page.Total - len(page.Rows)
+	}
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// figureOf returns the query, the name and the value of the figure that a URL's parameters select.
+func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query, name string, value int) {
+	n := doc.Total()
+	if params.Has("own") && params.Get("district") != "" {
+		n = doc.District(params.Get("district"))
+	}
+	switch {
+	case params.Has("circling"):
+		return engine.Query{Circulating: true, Own: true}, req.say("Hồ sơ luân chuyển lòng vòng", "Cases going round in circles"), n.Circulating
+	case params.Get("between") != "":
+		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true}
+		if l := doc.Loop; l != nil && l.Units == q.Between {
+			return q, req.say("Lòng vòng giữa %s và %s", "Going round between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
+		}
+		return q, req.say("Lòng vòng giữa hai đơn vị", "Going round between two units"), 0
+	case !params.Has("settled"):
+		return engine.Query{Open: true, Overdue: true, Own: params.Has("own"), Order: engine.ByDue}, req.say("Hồ sơ đang trễ", "Late cases"), n.Overdue
+	}
+	q = engine.Query{Settled: doc.Period, SettledBy: params.Get("by"), Late: params.Has("late"), OnTime: params.Has("on-time"), Own: true, Order: engine.ByChange}
+	results, when := n.Punctuality, doc.Period.Title().In(req.lang)
+	if unit := doc.Unit(q.SettledBy); q.SettledBy != "" {
+		results, when = unit.Punctuality, when+", "+cmp.Or(unit.Title, q.SettledBy)
+	}
+	switch {
+	case q.Late:
+		return q, req.say("Giải quyết quá hạn trong %s", "Settled late in %s", when), results.Late()
+	case q.OnTime:
+		return q, req.say("Giải quyết đúng hạn trong %s", "Settled on time in %s", when), results.OnTime
+	}
+	return q, req.say("Giải quyết trong %s", "Settled in %s", when), results.Settled
+}
+
+// showCasesOf lists the open cases of an officer of the user's district.
+func (req *request) showCasesOf(officer string) error {
+	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer})
+	if err != nil {
+		return err
+	}
+	page := req.newListPage(req.home.District, &found)
+	page.Heading, page.Total = req.say("Hồ sơ của %s", "Cases held by %s", cmp.Or(req.home.Names[officer], officer)), len(page.Rows)
+	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
+		page.ReassignURL = reassignURL(officer)
 	}
 	return req.render(http.StatusOK, "case_list.html", page)
 }

@@ -1,98 +1,111 @@
 package console
 
 import (
+	"bytes"
 	"cmp"
-	"fmt"
-	"html/template"
 	"net/http"
 	"net/url"
-	"strings"
+	"slices"
+	"strconv"
+	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
 )
 
-// followUpRows is the length of the list of cases to follow up.
-const followUpRows = 5
-
-// cityPage is the overview of one or more districts: cases to follow up or praise,
-// progress by procedure, and the handovers between units.
+// cityPage is the overview of one ward or of several: the results of a period, whom to follow up
+// and whom to praise, the worst loop, and the trend.
 type cityPage struct {
 	layout
-	Total            view.DistrictCount
-	Behind           int  // entries that the figures do not include yet
-	OmitsWatched     bool // the figures leave out dossiers of official systems
-	FollowUp, Praise []highlight
-	Districts        []string // the titles of the columns
-	Rows             []progressRow
-	Pairs            []unitPair
-	Wall             bool // for a wall screen, which reloads the page
+	Doc     *view.City
+	Scope   string // the ward's name, or the number of wards
+	Chosen  string // the district that the URL names, or ""
+	Wall    bool   // for a wall screen, which reloads the page
+	Period  string
+	Periods []periodOption
+	Total   figureRow
+	// Circling are the cases in any loop, and InLoop those in the worst.
+	Circling, InLoop figure
+	WallURL          string
+
+	// For one ward.
+	Late  []lateRow
+	More  figure // the overdue cases that Late leaves out; its URL lists all
+	Units []figureRow
+	// For several.
+	FollowUp, Others []figureRow
+	Share            string // says how much of the lateness is in FollowUp
+
+	Praise []figureRow
+	Trend  []trendBar
 }
 
-// highlight is a case to follow up or to praise.
-type highlight struct {
-	URL        string
-	Thread     template.HTML
-	Unit, Text string
-	District   string // set only if several districts are shown
-	Badge      string
-}
-
-// progressRow compares one procedure across districts. Cells follow cityPage.Districts.
-type progressRow struct {
+type periodOption struct {
+	Value view.Period
 	Title string
-	Cells []progressCell
 }
 
-// progressCell is one procedure in one district. Strip shows recent cases; the figures
-// count all.
-type progressCell struct {
-	view.Punctuality
-	Strip template.HTML
-	URL   string // lists these cases; "" if the user may not
+// figure is a number of cases with the link to their list.
+type figure struct {
+	N         int
+	Text, URL string
 }
 
-// unitPair is two units that hand cases to each other.
-type unitPair struct {
-	view.UnitPair
-	DistrictTitle string // set only if several districts are shown
-	Drawing       template.HTML
-	URL           string // lists the cases
+// figureRow has the figures of a ward or a unit, or of all.
+type figureRow struct {
+	Title, URL, Slowest            string
+	Settled, OnTime, Late, Overdue figure
+	Rate                           string // the percentage on time; "" for few cases
+}
+
+// minForRate is the least number of cases of which a percentage is shown.
+const minForRate = 50
+
+// lateRow is an overdue case.
+type lateRow struct {
+	When, Title, URL, Where string
+	Move                    *moveButton // nil unless the user leads its holder
+}
+
+// trendBar is a month of the trend. The coordinates are those of the drawing in city.html.
+type trendBar struct {
+	figure
+	Month, Label  string
+	X, Y, Height  int
+	HasAnyResults bool
+}
+
+// overview returns the overview of a district, or of all that the user may see for "".
+func (req *request) overview(district, period string) (view.City, error) {
+	doc, err := req.client.Within(district).Overview(req.ctx(), engine.OverviewQuery{Period: view.Period(period)})
+	req.missing = doc.Missing
+	return doc, err
 }
 
 func (req *request) showCity() error {
-	city, err := req.client.Within("").Overview(req.ctx())
+	params := req.r.URL.Query()
+	doc, err := req.overview(params.Get("district"), params.Get("period"))
 	if err != nil {
 		return err
 	}
-	req.missing = city.Missing
+	b := cityBuilder{req, &doc, params.Get("district")}
+	total := doc.Total()
 	page := cityPage{
-		layout: req.newLayout(req.say("Điều hành", "Overview"), "/city"), Wall: req.r.URL.Query().Has("wall"),
-		Total: city.Total(), Behind: city.Behind, OmitsWatched: city.OmitsWatched, Rows: req.progressRows(&city),
+		layout: req.newLayout(req.say("Điều hành", "Overview"), "/city"), Doc: &doc, Chosen: b.district, Wall: params.Has("wall"),
+		Period: doc.Period.Title().In(req.lang), Periods: b.periods(), Trend: b.trend(),
+		Total: b.wardRow(b.district, &total), Circling: b.figure(total.Circulating, b.district, "circling", ""),
+		WallURL: buildURL("/city", url.Values{"district": {b.district}, "wall": {""}}),
 	}
-	for i := range city.Circulating {
-		page.FollowUp = append(page.FollowUp, req.circulatingRow(&city, &city.Circulating[i]))
+	if l := doc.Loop; l != nil {
+		page.InLoop = b.figure(l.Cases, l.District, "between", l.Units[0], "and", l.Units[1])
 	}
-	for i := range firstN(city.Overdue, followUpRows-len(page.FollowUp)) {
-		page.FollowUp = append(page.FollowUp, req.overdueRow(&city, &city.Overdue[i].Highlight))
-	}
-	for i := range city.Early {
-		page.Praise = append(page.Praise, req.earlyRow(&city, &city.Early[i]))
-	}
-	titles := map[string]string{}
-	for i := range city.Districts {
-		titles[city.Districts[i].District] = city.Districts[i].Title
-	}
-	for _, district := range city.Compared {
-		page.Districts = append(page.Districts, titles[district])
-	}
-	for _, p := range city.Pairs {
-		pair := unitPair{UnitPair: p, Drawing: drawHandovers(p.Handovers, p.Detours)}
-		pair.URL = buildURL("/cases", url.Values{"district": {p.District}, "between": {p.Units[0]}, "and": {p.Units[1]}})
-		if len(city.Districts) > 1 {
-			pair.DistrictTitle = titles[p.District]
-		}
-		page.Pairs = append(page.Pairs, pair)
+	if len(doc.Districts) != 1 {
+		b.addWards(&page)
+	} else if err := b.addUnitsAndCases(&page); err != nil {
+		return err
 	}
 	if page.Wall {
 		req.w.Header().Set("Refresh", "120")
@@ -100,111 +113,190 @@ func (req *request) showCity() error {
 	return req.render(http.StatusOK, "city.html", page)
 }
 
-// newHighlight starts the row of a case, with its thread on a time axis of its own.
-func newHighlight(city *view.City, c *view.Highlight) highlight {
-	from, until := c.Opened, city.Until
-	if c.Watched != nil && c.Due != nil && c.Due.Before(from) { // it was overdue before the first list that has it
-		from = *c.Due
+func (req *request) downloadCity() error {
+	params := req.r.URL.Query()
+	doc, err := req.overview(params.Get("district"), params.Get("period"))
+	var file bytes.Buffer
+	if err == nil {
+		err = doc.WriteExcel(&file, req.lang)
 	}
-	if c.Outcome != nil {
-		until = c.At
+	if err != nil {
+		return err
 	}
-	row := highlight{URL: caseURL(c.Number), Unit: deref(c.Holder).UnitTitle}
-	row.Thread = template.HTML(view.SpanAxis(c.Calendar, from, until, 230).Row(&c.Timeline, 30)) // package view escapes its text
-	// The header already names a single district.
-	if len(city.Districts) > 1 {
-		row.District = c.DistrictTitle
+	req.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.say("dieu-hanh-", "overview-")+string(doc.Period)+`.xlsx"`)
+	_, _ = req.w.Write(file.Bytes()) // a failed write means that the client has gone
+	return nil
+}
+
+// cityBuilder turns an overview into the parts of its page.
+type cityBuilder struct {
+	*request
+	doc      *view.City
+	district string // as the URL names it
+}
+
+// figure returns a number with the link to a list of a district's cases. filters are the names and
+// values of the parameters of showCaseList.
+func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
+	q := url.Values{}
+	if district != "" {
+		q.Set("district", district)
+	}
+	for pair := range slices.Chunk(filters, 2) {
+		q.Set(pair[0], pair[1])
+	}
+	return figure{N: n, Text: groupDigits(n, b.lang), URL: buildURL("/cases", q)}
+}
+
+// groupDigits formats a count: "48.210" in Vietnamese, "48,210" in English.
+func groupDigits(n int, lang i18n.Lang) string {
+	digits := strconv.Itoa(n)
+	for at := len(digits) - 3; at > 0; at -= 3 {
+		digits = digits[:at] + text(".", ",").In(lang) + digits[at:]
+	}
+	return digits
+}
+
+// resultRow returns the results of the period in a district, narrowed by filters.
+func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...string) figureRow {
+	filters = slices.Clip(append(filters, "settled", string(b.doc.Period)))
+	row := figureRow{
+		Settled: b.figure(p.Settled, district, filters...),
+		OnTime:  b.figure(p.OnTime, district, append(filters, "on-time", "")...),
+		Late:    b.figure(p.Late(), district, append(filters, "late", "")...),
+	}
+	if p.Settled >= minForRate {
+		row.Rate = view.FormatPoints(1000*p.OnTime/p.Settled, b.lang) + "%" // rounded down, so 100% means all
 	}
 	return row
 }
 
-func (req *request) circulatingRow(city *view.City, c *view.Highlight) highlight {
-	row := newHighlight(city, c)
-	row.Badge = req.say("luân chuyển lòng vòng", "going in circles")
-	row.Text = req.say("%s, đã qua %d đơn vị.", "%s, passed through %d units.", c.Title, len(c.Units))
+func (b *cityBuilder) wardRow(district string, n *view.DistrictCount) figureRow {
+	row := b.resultRow(n.Punctuality, district)
+	row.Title, row.Slowest = n.Title, n.Slowest
+	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
+	if row.Overdue = b.figure(n.Overdue, district); b.doc.OmitsWatched {
+		row.Overdue = b.figure(n.Overdue, district, "own", "")
+	}
 	return row
 }
 
-func (req *request) overdueRow(city *view.City, c *view.Highlight) highlight {
-	row := newHighlight(city, c)
-	row.Badge = req.say("quá hạn", "overdue") // by another limit than the one to work to
-	if due := c.DueAt(city.Until); !due.IsZero() && due.Before(city.Until) {
-		row.Badge = view.TimeLeft(c.Calendar, due, city.Until).In(req.lang)
+func (b *cityBuilder) unitRow(u view.UnitCount) figureRow {
+	row := b.resultRow(u.Punctuality, b.doc.Districts[0].District, "by", u.Unit)
+	row.Title = u.Title
+	return row
+}
+
+// addWards adds the rows of several wards. Offices without cases have none.
+func (b *cityBuilder) addWards(page *cityPage) {
+	late := 0
+	for _, id := range b.doc.FollowUp {
+		ward := b.doc.District(id)
+		page.FollowUp, late = append(page.FollowUp, b.wardRow(id, &ward)), late+ward.Late()
+	}
+	for _, id := range b.doc.Praised {
+		page.Praise = append(page.Praise, b.wardRow(id, new(b.doc.District(id))))
+	}
+	for i := range b.doc.Districts {
+		if ward := &b.doc.Districts[i]; ward.Cases+ward.Overdue > 0 && !slices.Contains(b.doc.FollowUp, ward.District) {
+			page.Others = append(page.Others, b.wardRow(ward.District, ward))
+		}
+	}
+	slices.SortStableFunc(page.Others, func(x, y figureRow) int { return compareTitles(x.Title, y.Title) })
+	page.Scope = b.say("%d xã, phường", "%d ward(s)", len(page.FollowUp)+len(page.Others))
+	if all := page.Total.Late; late > 0 && len(page.Others) > 0 {
+		page.Share = b.say("Chiếm %s trên %s hồ sơ quá hạn của cả kỳ.", "That is %s of the period's %s late results.", groupDigits(late, b.lang), all.Text)
+	}
+}
+
+// addUnitsAndCases adds the rows of a single ward. Except on a wall screen, its overdue cases have
+// their applicants and what the user can do.
+func (b *cityBuilder) addUnitsAndCases(page *cityPage) (err error) {
+	ward := &b.doc.Districts[0]
+	page.Scope, page.More = ward.Title, page.Total.Overdue
+	page.More.N -= len(b.doc.Overdue)
+	for _, u := range b.doc.Units {
+		page.Units = append(page.Units, b.unitRow(u))
+	}
+	for _, id := range b.doc.Praised {
+		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
+	}
+	q, listed := engine.Query{Applicants: true, Details: true}, view.Cases{}
+	for i := range b.doc.Overdue {
+		q.IDs = append(q.IDs, b.doc.Overdue[i].ID)
+	}
+	if q.IDs != nil && !page.Wall {
+		listed, err = b.client.Within(ward.District).Cases(b.ctx(), q)
+	}
+	for i := range b.doc.Overdue {
+		c, details := &b.doc.Overdue[i], view.ListedCase{}
+		if at := slices.IndexFunc(listed.Cases, func(l view.ListedCase) bool { return l.ID == c.ID }); at >= 0 {
+			details = listed.Cases[at]
+		}
+		page.Late = append(page.Late, b.lateRow(c, &details))
+	}
+	return err
+}
+
+func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lateRow {
+	holder := deref(c.Holder) // a list may name none
+	row := lateRow{
+		When: view.TimeLeft(c.Calendar, c.PassedAt, b.doc.Until).In(b.lang), URL: caseURL(c.Number),
+		Title: c.Heading() + ", " + cmp.Or(details.Applicant, deref(details.Watched).Applicant, watch.Number(c.Number)),
+		Where: holder.UnitTitle + ", " + cmp.Or(holder.OfficerName, b.say("chưa phân công", "not claimed")),
 	}
 	switch {
 	case c.Watched != nil:
-		row.Text = req.say("%s, theo danh sách của %s.", "%s, according to the lists from %s.", c.Title, c.Watched.System)
+		row.Where = b.say("%s, theo danh sách của %s", "%s, according to the lists from %s", cmp.Or(holder.UnitTitle, c.StateTitle), c.Watched.System)
 	case c.Inherited != nil:
-		row.Unit = c.Inherited.UnitTitle
-		row.Text = req.say("%s, nay ở %s: %s.", "%s, now with %s: %s.", deref(c.Duty), cmp.Or(c.Holder.OfficerName, c.Holder.UnitTitle), c.Inherited.Message)
-	case c.Holder.OfficerName != "":
-		row.Text = req.say("%s, %s đang xử lý.", "%s, held by %s.", deref(c.Duty), c.Holder.OfficerName)
-	default:
-		row.Text = req.say("%s, chưa phân công.", "%s, not claimed.", deref(c.Duty))
+		row.Where = cmp.Or(holder.OfficerName, holder.UnitTitle) + " " + c.Inherited.Message
+	}
+	if deref(findOption(details.Next, engine.AcceptAnswer)).Possible {
+		row.Move = &moveButton{Title: b.say("Đọc giải trình", "Read the answer"), FormURL: row.URL}
+	} else if deref(findOption(details.Next, engine.Remind)).Possible {
+		row.Move = &moveButton{Title: b.say("Đôn đốc", "Remind"), FormURL: formURL(c.Number, engine.Remind)}
 	}
 	return row
 }
 
-func (req *request) earlyRow(city *view.City, c *view.EarlyCase) highlight {
-	row := newHighlight(city, &c.Highlight)
-	row.Unit, row.Text = c.Units[0], c.Title+"."
-	if others := len(c.Units) - 1; others > 0 {
-		row.Text = req.say("%s, cùng %d đơn vị khác.", "%s, with %d other unit(s).", c.Title, others)
-	}
-	row.Badge = view.TimeSaved(c.Calendar, c.Settled, c.Deadline).In(req.lang)
-	return row
-}
-
-func (req *request) progressRows(city *view.City) []progressRow {
-	rows := make([]progressRow, len(city.Procedures))
-	for column, district := range city.Compared {
-		mayList := req.can(engine.OpCaseList, district)
-		for i, p := range city.Procedures {
-			cell := progressCell{Punctuality: p.Districts[column].Punctuality, Strip: drawMargins(p.Districts[column].Margins)}
-			if mayList {
-				cell.URL = buildURL("/cases", url.Values{"district": {district}, "settled": {p.Procedure}})
-			}
-			rows[i].Title, rows[i].Cells = p.Title, append(rows[i].Cells, cell)
+// periods returns the last twelve months, four quarters and two years, and the period shown.
+func (b *cityBuilder) periods() (options []periodOption) {
+	add := func(p view.Period) {
+		if !slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == p }) {
+			options = append(options, periodOption{p, view.Capitalise(p.Title().In(b.lang))})
 		}
 	}
-	return rows
+	year, month, _ := b.doc.Zone.DateOf(b.doc.Until).Civil()
+	for back := range time.Month(12) {
+		add(view.MonthOf(calendar.DateOf(year, month-back, 1)))
+	}
+	for back := range time.Month(4) {
+		add(view.QuarterOf(calendar.DateOf(year, month-3*back, 1)))
+	}
+	add(view.Period(strconv.Itoa(year)))
+	add(view.Period(strconv.Itoa(year - 1)))
+	add(b.doc.Period)
+	return options
 }
 
-// drawMargins draws one stroke for each case, placed by the share of its time limit that
-// was left: left of the line if it was early, right of it if it was late.
-func drawMargins(shares []float64) template.HTML {
-	const line = 102
-	var b strings.Builder
-	b.WriteString(`<svg class="strip" viewBox="0 0 134 18" width="134" height="18" preserveAspectRatio="none" aria-hidden="true"><path class="base" d="M0 9H134"/>`)
-	for _, s := range shares {
-		if s < 0 {
-			fmt.Fprintf(&b, `<path class="late" d="M%.0f 2v14"/>`, min(line+4-s*60, 132))
-			continue
-		}
-		fmt.Fprintf(&b, `<path d="M%.1f 3v12"/>`, line-2-min(s, 1)*98)
+// trend returns the bars of the late results, or nil if no month has results.
+func (b *cityBuilder) trend() (bars []trendBar) {
+	const base, tallest, pitch = 150, 116, 70
+	if !slices.ContainsFunc(b.doc.Trend, func(m view.MonthCount) bool { return m.Settled > 0 }) {
+		return nil
 	}
-	fmt.Fprintf(&b, `<path class="edge" d="M%d 0v18"/></svg>`, line)
-	return template.HTML(b.String())
-}
-
-// drawHandovers draws a zigzag with one stroke for each handover, red for the detours.
-func drawHandovers(handovers, detours int) template.HTML {
-	const most = 40
-	shown := min(handovers, most)
-	red := min(shown, (detours*shown+handovers-1)/handovers)
-	stroke := func(class string, from, to int) string {
-		d := fmt.Sprintf("M%d %d", 2+from*7, 2+from%2*12)
-		for i := from + 1; i <= to; i++ {
-			d += fmt.Sprintf("L%d %d", 2+i*7, 2+i%2*12)
-		}
-		return `<path class="` + class + `" d="` + d + `"/>`
+	most := max(1, slices.MaxFunc(b.doc.Trend, func(x, y view.MonthCount) int { return cmp.Compare(x.Late(), y.Late()) }).Late())
+	for i, m := range b.doc.Trend {
+		first, _, _ := m.Month.Dates()
+		_, month, _ := first.Civil()
+		height := max(2, tallest*m.Late()/most)
+		bars = append(bars, trendBar{
+			figure: b.figure(m.Late(), b.district, "settled", string(m.Month), "late", ""),
+			Month:  text("tháng "+strconv.Itoa(int(month)), month.String()[:3]).In(b.lang),
+			Label:  b.say("%d hồ sơ quá hạn, %s", "%d late result(s), %s", m.Late(), m.Month.Title().In(b.lang)),
+			X:      pitch*i + pitch/2, Y: base - height, Height: height, HasAnyResults: m.Settled > 0,
+		})
 	}
-	b := fmt.Sprintf(`<svg class="strip" viewBox="0 0 %d 16" width="%[1]d" height="16" aria-hidden="true">`, 4+shown*7)
-	if red < shown {
-		b += stroke("way", 0, shown-red)
-	}
-	if red > 0 {
-		b += stroke("late", shown-red, shown)
-	}
-	return template.HTML(b + "</svg>")
+	return bars
 }

@@ -46,7 +46,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	var clicks, want []string
 	for i, story := range [][]string{ // the page of each step, and what to press there
 		{"/", ".work .what a", "/cases/*", next, "/", next, "/procedures", other},
-		{"/city", ".ask a", "/cases/*", next, "/cases", next, "/", other},
+		{"/city", ".chase a", "/cases/*", next, "/cases", next, "/", other},
 		{"/audit", ".acts .act", "/audit", next, "/cases/*", `[href="?entry=1"]`, "/cases/*", other},
 		{"/procedures/*", `[href^="/editor?"]`, "/editor", `[formaction="/editor/walk"]`, "/editor/walk", `[formaction="/editor"]`, "/editor", other},
 	} {

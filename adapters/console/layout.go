@@ -54,8 +54,8 @@ var tabs = []struct {
 		"Mỗi sáng nạp danh sách xuất từ hệ thống chính thức. Hồ sơ vẫn xử lý ở đó; ở đây cho biết ai cần làm gì trước.",
 		"Each morning, load the list from the official system. Dossiers are still processed there; this page says who must do what first.")},
 	{"/city", text("Điều hành", "Overview"), text(
-		"Bên trái là hồ sơ cần đôn đốc hôm nay, bên phải là việc làm tốt; bấm vào một dòng để xem hồ sơ.",
-		"The left side shows what to follow up today, the right side what went well; click a row to open its case.")},
+		"Kết quả trong kỳ, nơi cần đôn đốc và nơi làm tốt; bấm vào một con số để xem các hồ sơ của nó.",
+		"The results of a period, whom to follow up and whom to praise; click a figure to see its cases.")},
 	{"/procedures", text("Thủ tục", "Procedures"), text(
 		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
 		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},

@@ -428,83 +428,6 @@ func TestPagesPutLatenessWhereItArose(t *testing.T) {
 	}
 }
 
-// The overview shows late and early cases side by side, and each figure links to its
-// cases.
-func TestCityAsksAndPraises(t *testing.T) {
-	p := newFixture(t)
-	p.expect(p.get("an", "/city"), 200, "Không hồ sơ nào đang trễ", "Chưa có kết quả sớm")
-	early, late, given := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở"), p.fileCase("Vũ Nam")
-	p.move(given, "an", "submit") // then its time limit runs
-	p.move(given, "an", "withdraw")
-	p.move(early, "an", "submit")
-	p.move(early, "chi", "send_back")
-	p.move(early, "an", "submit")
-	p.move(early, "chi", "sign")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.check(p.Settle(t.Context()))
-	page := p.get("an", "/city")
-	p.expect(page, 200, "1 hồ sơ đang trễ", "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "trễ 2 ngày", "sớm 5 ngày", `<a href="/cases?district=xa-a&settled=permit">1/1</a></td>`, "4 lượt", "1 chưa tiến thêm", "/cases/"+early, "/cases/"+late)
-	p.expect(p.get("an", "/"), 200, "<b class=\"late\">1 đã trễ</b>", "Có dấu hiệu cần giải trình")
-	if list := p.get("an", "/cases"); !strings.Contains(list.text, "Trần Thị Nở") || strings.Contains(list.text, "Lê Văn Tám") {
-		t.Error("the list has other cases than those that are late")
-	}
-	for _, figure := range []string{"/cases?settled", "/cases?district=xa-a&settled=permit"} {
-		if list := p.get("an", figure); !strings.Contains(list.text, "Lê Văn Tám") || strings.Contains(list.text, "Trần Thị Nở") || strings.Contains(list.text, "Vũ Nam") {
-			t.Errorf("%s has other cases than the one that was settled", figure)
-		}
-	}
-}
-
-// A case that goes back and forth is listed under the figure that counts it.
-func TestCityShowsWhatGoesRound(t *testing.T) {
-	p := newFixture(t)
-	round := p.fileCase("Lê Văn Tám")
-	for range 4 {
-		p.move(round, "an", "submit")
-		p.move(round, "chi", "send_back")
-	}
-	p.fileCase("Trần Thị Nở")
-	p.check(p.Settle(t.Context()))
-	p.expect(p.get("an", "/city"), 200, `<a href="/cases?circling">1 luân chuyển lòng vòng</a>`, `<b class="much">luân chuyển lòng vòng</b>`, "đã qua 2 đơn vị")
-	if list := p.get("an", "/cases?circling"); !strings.Contains(list.text, "Lê Văn Tám") || strings.Contains(list.text, "Trần Thị Nở") {
-		t.Error("the list has other cases than the one that goes round")
-	}
-}
-
-// Pairs of units with equal counts are listed in the same order on every request.
-func TestCityOrdersEqualPairsTheSameWay(t *testing.T) {
-	p := newFixture(t)
-	twoDesks := strings.Replace(wardFile, "roles: {desk: [mot-cua],",
-		"  tiep-dan: {title: Tiếp dân | Reception, level: commune, head: nga, officers: {nga: {name: Ngô Nga, roles: [desk]}}}\n"+
-			"roles: {desk: [mot-cua, tiep-dan],", 1)
-	p.load(twoDesks)
-	p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
-	for officer, unit := range map[string]string{"an": "mot-cua", "nga": "tiep-dan"} {
-		cmd := engine.Command{Actor: officer, Unit: unit, Values: map[string]string{"owner": "Lê Văn Tám"}}
-		opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: cmd})
-		p.check(err)
-		p.move(opened.Number, officer, "submit")
-		p.move(opened.Number, "chi", "send_back")
-	}
-	first := p.get("chi", "/city")
-	p.expect(first, 200, "và <b>Một cửa</b>", "và <b>Tiếp dân</b>")
-	for range 50 {
-		if again := p.get("chi", "/city"); again.text != first.text {
-			t.Fatal("the same request got another page")
-		}
-	}
-}
-
-// A refusal may be early, but nobody is praised for it.
-func TestCityPraisesNoRefusal(t *testing.T) {
-	p := newFixtureWith(t, strings.Replace(permit, "outcome: withdrawn", "outcome: refused", 1))
-	number := p.fileCase("Lê Văn Tám")
-	p.move(number, "an", "submit")
-	p.move(number, "an", "withdraw")
-	p.check(p.Settle(t.Context()))
-	p.expect(p.get("an", "/city"), 200, "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "Chưa có kết quả sớm")
-}
-
 // A move that hands over the result does not name it twice.
 func TestLedgerNamesTheResultOnce(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "sign: {title: Ký | Sign,", "sign: {title: Trả kết quả | Hand over, issues: result,", 1))
@@ -512,41 +435,6 @@ func TestLedgerNamesTheResultOnce(t *testing.T) {
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
 	p.expect(p.get("an", "/cases/"+number), 200, "<b>Trả kết quả</b></td>")
-}
-
-// With many districts, all are counted, the most overdue case is found wherever it is,
-// and the columns after the user's own go to the districts with the most late cases.
-func TestCityOfManyDistricts(t *testing.T) {
-	p := newFixture(t)
-	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n", "roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
-	late := map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1, "xa-h": 0}
-	for i, name := range []string{"xa-g", "xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-h"} { // the first opens the oldest case
-		p.load(strings.NewReplacer("xa-a", name, "Xã A | Ward A", "Xã "+name+" | Ward "+name, "roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`).Replace(wardFile))
-		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, min(i, 1))))
-		for range late[name] {
-			_, err := p.in(name).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}}})
-			p.check(err)
-		}
-	}
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.check(p.Settle(t.Context()))
-	page := p.get("dung", "/city")
-	p.expect(page, 200, "10 hồ sơ đang trễ", `<th scope="col">Xã A</th><th scope="col">Xã xa-e</th><th scope="col">Xã xa-c</th><th scope="col">Xã xa-f</th></tr>`)
-	const notCounted = "không tính hồ sơ của hệ thống chính thức"
-	p.expect(page, 200, notCounted, `href="/cases?own"`)
-	p.expect(p.get("dung", "/cases?own"), 200, "<b>10 hồ sơ</b>", ", Xã xa-e")
-	if strings.Contains(p.get("an", "/city").text, notCounted) {
-		t.Error("the overview of one district claims to leave out watched dossiers")
-	}
-	first, _, _ := strings.Cut(page.text[strings.Index(page.text, "<ol>"):], "</li>")
-	if !strings.Contains(first, "Xã xa-g. ") {
-		t.Errorf("what to ask about begins with %s", first)
-	}
-	p.expect(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
-	p.expect(p.get("dung", "/find?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
-	p.expect(p.get("an", "/find?q=van+tam"), 200, "Không tìm thấy")
-	p.expect(p.get("an", "/find?q=van+tam&district=xa-c"), http.StatusForbidden)
-	p.expect(p.get("an", "/audit?now=&district=xa-c"), http.StatusForbidden)
 }
 
 // The main path is the longest path to the result. Asking for missing papers is a
@@ -779,35 +667,6 @@ func BenchmarkDesk(b *testing.B) {
 	for b.Loop() {
 		p.get("an", "/")
 	}
-}
-
-// A figure equals the length of its paged list, watched dossiers included.
-func TestAFigureOpensAllItsCases(t *testing.T) {
-	p := newFixture(t)
-	for range 120 {
-		p.fileCase("Lê Văn Tám")
-	}
-	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "submit")
-	p.move(number, "chi", "send_back")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	today := calendar.DateOf(2026, time.November, 20)
-	p.check(p.watch("xa-a", "iGate", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
-		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: watch.Moment{Date: today - 9}},
-	}}}))
-	link := func(page, pattern string) string {
-		t.Helper()
-		found := regexp.MustCompile(pattern).FindStringSubmatch(page)
-		if found == nil {
-			t.Fatalf("no link like %s", pattern)
-		}
-		return html.UnescapeString(found[1])
-	}
-	city, first := p.get("chi", "/city"), p.get("chi", "/cases")
-	p.expect(city, 200, "122 hồ sơ đang trễ", "theo danh sách của iGate")
-	p.expect(first, 200, "<b>100 hồ sơ</b>")
-	p.expect(p.get("chi", link(first.text, `href="([^"]+)" rel="next"`)), 200, "<b>22 hồ sơ</b>")
-	p.expect(p.get("chi", link(city.text, `href="([^"]+between=[^"]+)"`)), 200, "<b>1 hồ sơ</b>", "Trần Thị Nở")
 }
 
 func TestReceptionWarnsOfAVersionThatNoLongerApplies(t *testing.T) {

@@ -74,6 +74,11 @@ type ListParams struct {
 	Ended        bool   `query:"ended" doc:"Only ended cases"`
 	Overdue      bool   `query:"overdue" doc:"Only cases in which an office is late"`
 	Suspended    bool   `query:"suspended" doc:"Only suspended cases"`
+	Circulating  bool   `query:"circulating" doc:"Only open cases in which work came back"`
+	Settled      string `query:"settled" maxLength:"7" doc:"Only applications settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
+	SettledBy    string `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
+	OnTime       bool   `query:"on_time" doc:"With settled: only cases settled on time"`
+	Late         bool   `query:"late" doc:"With settled: only cases settled late"`
 	Watched      bool   `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
 	DueFrom      string `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil     string `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
@@ -92,7 +97,8 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 	q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
-	q.Task = in.Task
+	q.Task, q.Circulating = in.Task, in.Circulating
+	q.Settled, q.SettledBy, q.OnTime, q.Late = view.Period(in.Settled), in.SettledBy, in.OnTime, in.Late
 	dates := engine.DateFilters{
 		DueFrom: in.DueFrom, DueUntil: in.DueUntil,
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,

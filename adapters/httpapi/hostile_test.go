@@ -54,7 +54,7 @@ var corruptions = []func(*rand.Rand, *request){
 		q.path, q.bad = q.path+"&"+url.QueryEscape(pick(r, junk))+"=1", true
 	},
 	func(r *rand.Rand, q *request) { // invalid parameter values
-		q.path += "&" + pick(r, []string{"at", "limit", "open", "version", "entry", "month", "from", "district", "clock", "after", "on"}) + "=" + url.QueryEscape(pick(r, junk))
+		q.path += "&" + pick(r, []string{"at", "limit", "open", "version", "entry", "month", "period", "settled", "from", "district", "clock", "after", "on"}) + "=" + url.QueryEscape(pick(r, junk))
 	},
 	func(r *rand.Rand, q *request) { // values of other types
 		var doc map[string]any
@@ -133,7 +133,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		{method: http.MethodPut, path: "/api/v1/password?", body: `{"current_password": "wrong", "new_password": "chín con trâu vàng", "code": "2"}`},
 		{method: http.MethodPost, path: "/api/v1/districts/xa-a/lists?", body: `{"system": "2", "lists": [{"day": "2026-11-16", "file": "2", "dossiers": [{"code": ""}]}]}`},
 	}
-	for _, path := range []string{"/districts", "/districts/xa-a", "/districts/xa-a/history", "/districts/xa-a/calendar", "/procedures/extract", "/cases", "/mine", "/find", "/products", "/reports/xa-a", "/coverage"} {
+	for _, path := range []string{"/districts", "/districts/xa-a", "/districts/xa-a/history", "/districts/xa-a/calendar", "/procedures/extract", "/cases", "/mine", "/find", "/products", "/reports/xa-a", "/overview", "/coverage"} {
 		sound = append(sound, request{method: http.MethodGet, path: "/api/v1" + path + "?"})
 	}
 	for _, path := range []string{"", "/due", "/values"} {

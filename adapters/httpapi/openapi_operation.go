@@ -50,8 +50,10 @@ var operationDescriptions = map[string]string{
 	"document-send": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
 	"document-get":  "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",
 
-	"mine":         "Takes the same filters and pages as the list of cases. `why` says of each case why it is the officer's.",
-	"find":         "Takes the same filters and pages as the list of cases. The applicant is named where the caller may read the name.",
+	"mine": "Takes the same filters and pages as the list of cases. `why` says of each case why it is the officer's.",
+	"find": "Takes the same filters and pages as the list of cases. The applicant is named where the caller may read the name.",
+	"overview": "It reads summaries, so it is quick for a whole city. The list of cases has the cases behind each figure: " +
+		"see its filters `settled`, `overdue` and `circulating`. For Excel, the same figures are at `/city/excel` among the pages.",
 	"report-cases": "It reads the journals, as a report does. For Excel, the same table is at `/audit/cases?format=csv` among the pages.",
 	"products":     "A piece of work is a case received or a step completed. Each is judged against the due of its step.",
 	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +

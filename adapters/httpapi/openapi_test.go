@@ -62,6 +62,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-audit", "chi", http.MethodGet, "/cases/xa-a-261116-0001/audit", ""},
 	{"seal-list", "an", http.MethodGet, "/seals", ""},
 	{"district-seal", "an", http.MethodGet, "/districts/xa-a/seal?since=1", ""},
+	{"overview", "an", http.MethodGet, "/overview", ""},
 	{"coverage", "an", http.MethodGet, "/coverage", ""},
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", ward("xa-a", "Nguyễn An")},
 	{"district-export", "chi", http.MethodGet, "/districts/xa-a/file", ""},

@@ -146,6 +146,8 @@ var operations = []operation{
 		text("Liên kết để một công chức tự đặt mật khẩu", "Create a link that lets an officer set a password")},
 
 	// report.go
+	{"overview", http.MethodGet, "/overview", engine.OpReport, handle((*call).showOverview),
+		text("Kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period, whom to follow up and whom to praise")},
 	{"report", http.MethodGet, "/reports/{district}", engine.OpReport, handle((*call).showReport),
 		text(
 			"Hồ sơ quá hạn, chậm luân chuyển; tỷ lệ đúng hạn; việc làm tốt",

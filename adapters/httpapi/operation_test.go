@@ -24,7 +24,6 @@ var notServed = map[string]string{
 	"Duplicates":   "the notice in the answer to an opening names them",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
 	"Morning":      "it is a page; a program has /cases?watched and /mine",
-	"Overview":     "it is the picture on one page; a program has /reports and /coverage",
 	"Prove":        "a proof rests on a witness's seal, which a server does not have",
 	"Resolve":      "it guesses what people mean, and a program says it",
 	"SetStaff":     "a program sends the district's file",

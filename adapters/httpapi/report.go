@@ -3,6 +3,7 @@ package httpapi
 import (
 	"strings"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -13,6 +14,14 @@ func (c *call) showProducts(in *struct {
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
 }) (doc view.Products, err error) {
 	return c.within(in.District).Products(c.ctx(), in.As, in.Month)
+}
+
+func (c *call) showOverview(in *struct {
+	AsOfParam
+	District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
+	Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
+}) (doc view.City, err error) {
+	return c.client.Within(in.District).Overview(c.ctx(), engine.OverviewQuery{Period: view.Period(in.Period)})
 }
 
 func (c *call) showReport(in *struct {

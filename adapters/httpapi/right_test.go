@@ -65,6 +65,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"case-watch":          {http.MethodPost, "/districts/{district}/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": []}]}`},
 	"list-show":           {http.MethodGet, "/districts/{district}/lists/{digest}", ""},
 	"feed":                {http.MethodGet, "/feed?district={district}", ""},
+	"overview":            {http.MethodGet, "/overview?district={district}", ""},
 	"report":              {http.MethodGet, "/reports/{district}", ""},
 	"report-cases":        {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
 	"district-audit":      {http.MethodGet, "/districts/{district}/audit", ""},

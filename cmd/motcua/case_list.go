@@ -124,6 +124,12 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "Show only ended cases")
 	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "Show only overdue cases")
 	p.Add(&f.Suspended, "--suspended", "chỉ hồ sơ tạm đình chỉ", "Show only suspended cases")
+	p.Add(&f.Circulating, "--circulating", "chỉ hồ sơ đang luân chuyển lòng vòng", "Show only open cases in which work came back")
+	p.Add((*string)(&f.Settled), "--settled PERIOD", "chỉ hồ sơ giải quyết trong kỳ này, như 2026-11, 2026-Q4 hoặc 2026",
+		"Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
+	p.Add(&f.SettledBy, "--settled-by UNIT", "với --settled: chỉ kết quả tính cho đơn vị có mã này", "With --settled, show only the results that count for the unit with this id")
+	p.Add(&f.OnTime, "--on-time", "với --settled: chỉ hồ sơ giải quyết đúng hạn", "With --settled, show only cases settled on time")
+	p.Add(&f.Late, "--late", "với --settled: chỉ hồ sơ giải quyết quá hạn", "With --settled, show only cases settled late")
 	p.Add(&f.Watched, "--watched", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
 		"Show only dossiers watched in official systems")
 	for _, of := range []struct {

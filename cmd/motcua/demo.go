@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -82,7 +83,7 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	if bar.Done(); err != nil {
 		return err
 	}
-	summary, err := town.Engine.Operator().In(d.Lang).Overview(ctx)
+	summary, err := town.Engine.Operator().In(d.Lang).Overview(ctx, engine.OverviewQuery{Census: true})
 	if err != nil {
 		return err
 	}

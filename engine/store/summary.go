@@ -26,7 +26,8 @@ type Summary struct {
 	Outcome   string // "" while open
 	Unit      string
 	Officer   string
-	// Month is the local month of the opening, such as "2026-03".
+	// Month is the local month of Settled, a space, and the unit for which the result counts, such as
+	// "2026-03 land". It is "" if Settled is zero.
 	Month string
 	// Opened and Changed are the instants of the first and the last entry.
 	Opened, Changed time.Time
@@ -172,6 +173,12 @@ type Group struct {
 	Procedure, Month, Unit string
 	Outcome                string
 	Found                  string
+}
+
+// Settlement returns the two parts of Month.
+func (g Group) Settlement() (month, unit string) {
+	month, unit, _ = strings.Cut(g.Month, " ")
+	return month, unit
 }
 
 // Count counts a district's cases in one group. Late counts open cases in which an office is late.

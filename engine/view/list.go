@@ -20,8 +20,6 @@ type Cases struct {
 	Sample *Sample `json:"sample,omitempty"`
 
 	IsWorklist bool `json:"-"` // the page lists one officer's work
-	// Between are the titles of the two units, if the query asks for the cases between them.
-	Between [2]string `json:"-"`
 }
 
 // ListedCase is a case in a list.

@@ -117,7 +117,7 @@ var placeholders = map[string]string{
 	"DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG", "FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC",
 	"FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY", "ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI",
 	"MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN", "OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "ORDER": "THỨ-TỰ",
-	"OTHER": "KHÁC", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PROCEDURE": "THỦ-TỤC", "QUERY": "TỪ-KHÓA", "ROLE": "VAI-TRÒ", "RULE": "CÁCH-TÍNH",
+	"OTHER": "KHÁC", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PERIOD": "KỲ", "PROCEDURE": "THỦ-TỤC", "QUERY": "TỪ-KHÓA", "ROLE": "VAI-TRÒ", "RULE": "CÁCH-TÍNH",
 	"SECRET": "KHÓA-BÍ-MẬT", "STATE": "TRẠNG-THÁI", "TASK": "TÁC-VỤ", "TEXT": "NỘI-DUNG", "TIME": "THỜI-ĐIỂM", "TO": "ĐẾN", "UNIT": "ĐƠN-VỊ",
 	"URL": "ĐỊA-CHỈ", "VALUE": "GIÁ-TRỊ", "VERSION": "PHIÊN-BẢN", "YEAR": "NĂM", "ZONE": "VÙNG-GIỜ",
 }

@@ -1,10 +1,12 @@
 package describe
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A return that the loop policy refused moved nothing.
@@ -26,5 +28,18 @@ func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
 		if got := IsCirculating(store.Group{Found: found}); got != want {
 			t.Errorf("%s: %v", found, got)
 		}
+	}
+}
+
+func TestWhoIsFollowedUpAndWhoIsPraised(t *testing.T) {
+	ward := func(id string, settled, late, overdue int) view.DistrictCount {
+		return view.DistrictCount{District: id, Cases: settled + overdue, Overdue: overdue, Punctuality: view.Punctuality{Settled: settled, OnTime: settled - late}}
+	}
+	doc := view.City{Districts: []view.DistrictCount{
+		ward("offices", 0, 0, 0), ward("good", 100, 1, 0), ward("hides", 100, 0, 9), ward("perfect", 50, 0, 0),
+		ward("slow", 100, 10, 0), ward("slower", 100, 10, 1), ward("slowest", 100, 12, 0),
+	}}
+	if SingleOut(&doc); fmt.Sprint(doc.FollowUp, doc.Praised) != "[slowest slower slow] [perfect good]" {
+		t.Error(doc.FollowUp, doc.Praised)
 	}
 }

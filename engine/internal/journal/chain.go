@@ -61,7 +61,7 @@ var columnTitles = map[string]i18n.Text{
 	"due_at":        {VI: "hạn xử lý", EN: "the due"},
 	"late_at":       {VI: "thời điểm bắt đầu quá hạn", EN: "the time from which it is overdue"},
 	"late":          {VI: "dấu «trễ hạn»", EN: "the mark «settled late»"},
-	"month":         {VI: "tháng tiếp nhận", EN: "the month of receipt"},
+	"month":         {VI: "tháng giải quyết", EN: "the month of settlement"},
 	"settled_at":    {VI: "thời điểm giải quyết xong", EN: "the time of settlement"},
 	"follows":       {VI: "hồ sơ trước đó", EN: "the previous case"},
 	"hash":          {VI: "dấu đối chiếu", EN: "the fingerprint"},

@@ -25,7 +25,7 @@ import (
 const (
 	// summaryEdition is the version of summaryOf and of the detectors that it calls. A
 	// program with a newer edition rebuilds all summaries, while work goes on.
-	summaryEdition = 3
+	summaryEdition = 4
 	// summaryPause is how long a running node lets entries accumulate, so that several
 	// changes of a case are summarised once.
 	summaryPause = 20 * time.Second
@@ -234,7 +234,9 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 		row.RefreshAt = now.Add(renewalInterval)
 	}
 	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
-	row.Settled, row.SettledLate = finding.SettledAt(h)
+	if x := finding.SettlementOf(h); !x.At.IsZero() {
+		row.Settled, row.SettledLate, row.Month = x.At, x.IsLate, x.Month+" "+x.Unit
+	}
 	if c.Pending != nil {
 		row.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + row.AwaitsAnswerFrom)
 	}
@@ -248,7 +250,7 @@ const AwaitsHead = "?"
 // baseSummary returns the part of a summary that needs no history.
 func baseSummary(state *register.State, m *procedure.Machine, c *casefile.Case, now time.Time) (store.Summary, error) {
 	row, err := record.Summary(m, c)
-	row.Edition, row.Month = editionOf(state), state.LatestCalendar().Local(c.Opened).Format("2006-01")
+	row.Edition = editionOf(state)
 	if !c.Ended() {
 		row.RefreshAt = now.Add(renewalInterval)
 	}

@@ -52,13 +52,17 @@ func (ca *caseAudit) auditSummary() error {
 			break
 		}
 	}
+	month, _ := got.Group().Settlement() // its unit rests on findings, which leave that is recorded later may refute
+	if !want.Settled.IsZero() {
+		want.Month = ca.state.LatestCalendar().Local(want.Settled).Format("2006-01")
+	}
 	for _, column := range []struct {
 		name      string
 		got, want any
 	}{
 		{"seq", got.Seq, want.Seq}, {"procedure", got.Procedure, want.Procedure}, {"state", got.State, want.State},
 		{"outcome", got.Outcome, want.Outcome}, {"unit", got.Unit, want.Unit}, {"officer", got.Officer, want.Officer},
-		{"month", got.Month, ca.state.LatestCalendar().Local(ca.c.Opened).Format("2006-01")}, {"last_at", got.Changed.UTC(), want.Changed.UTC()},
+		{"month", month, want.Month}, {"last_at", got.Changed.UTC(), want.Changed.UTC()},
 		{"due_at", got.Due.UTC(), want.Due.UTC()}, {"late_at", got.Late.UTC(), want.Late.UTC()},
 		{"settled_at", got.Settled.UTC(), want.Settled.UTC()}, {"late", got.SettledLate, want.SettledLate},
 	} {

@@ -183,13 +183,13 @@ func pastSummary(n int, edition int64) store.Summary {
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%8760+1000) * time.Hour)
 	r := store.Summary{
 		Case: uuid.UUID{6: 0x70, 8: 0x80}, Seq: int64(n%12) + 3, Edition: edition, Procedure: "bench", State: "done", Outcome: "done",
-		Month: opened.Format("2006-01"), Opened: opened, Changed: opened.Add(time.Duration(n%900) * time.Hour), SettledLate: n%9 == 0,
+		Opened: opened, Changed: opened.Add(time.Duration(n%900) * time.Hour), SettledLate: n%9 == 0,
 		Found: []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
 	}
 	if n%37 > 0 {
 		r.Procedure = fmt.Sprint("bench-", n%37)
 	}
-	r.Settled = r.Changed
+	r.Settled, r.Month = r.Changed, fmt.Sprint(r.Changed.Format("2006-01"), " unit-", n%37%8) // a procedure has its unit
 	binary.BigEndian.PutUint64(r.Case[8:], uint64(n)|1<<63)
 	return r
 }

@@ -1,0 +1,226 @@
+package console_test
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/adapters/console/browsertest"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+var (
+	figureLink = regexp.MustCompile(`<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
+	markup     = regexp.MustCompile(`<[^>]*>`)
+	listedCase = regexp.MustCompile(`<p class="when">`)
+	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
+)
+
+// followFigures opens every figure of an overview, and fails unless the heading and the rows of its
+// list have as many cases. It wants at least so many figures.
+func (act *fixture) followFigures(officer, address string, least int) {
+	act.t.Helper()
+	links := figureLink.FindAllStringSubmatch(act.get(officer, address).Body.String(), -1)
+	if len(links) < least {
+		act.t.Errorf("%s has only %d figures", address, len(links))
+	}
+	for _, link := range links {
+		words := markup.ReplaceAllString(link[2], "")
+		if strings.HasPrefix(words, "và ") { // the rest of a list that the headline opens too
+			continue
+		}
+		figure, rows := regexp.MustCompile(`\d+`).FindString(words), 0
+		for next := link; next != nil; {
+			list := act.get(officer, html.UnescapeString(next[1]))
+			act.expect(list, http.StatusOK, "<b>"+figure+" hồ sơ</b>")
+			rows, next = rows+len(listedCase.FindAllString(list.text, -1)), nextPage.FindStringSubmatch(list.text)
+		}
+		if fmt.Sprint(rows) != figure {
+			act.t.Errorf("%q opens %d cases at %s", words, rows, link[1])
+		}
+	}
+}
+
+// newBusyWard has, on 4 December, a late and a timely result of November, two timely ones of
+// December, an overdue case and one that goes round.
+func newBusyWard(t *testing.T) (p *fixture, overdue string) {
+	p = newFixture(t)
+	settle := func(signAfterDays int) {
+		number := p.fileCase("Lê Văn Tám")
+		p.move(number, "an", "submit")
+		now, err := p.Now(t.Context())
+		p.check(err)
+		p.check(p.Advance(t.Context(), now.AddDate(0, 0, signAfterDays)))
+		p.move(number, "chi", "sign")
+	}
+	settle(0)
+	overdue = p.fileCase("Trần Thị Nở")
+	settle(10)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 18)))
+	settle(0)
+	settle(0)
+	round := p.fileCase("Vũ Nam")
+	for range 4 {
+		p.move(round, "an", "submit")
+		p.move(round, "chi", "send_back")
+	}
+	p.check(p.Settle(t.Context()))
+	return p, overdue
+}
+
+func TestAWardsOverviewAnswers(t *testing.T) {
+	empty := newFixture(t).get("an", "/city")
+	if !strings.Contains(empty.text, "không hồ sơ nào đang trễ") || strings.Contains(empty.text, "<h2>") {
+		t.Errorf("without cases:\n%s", empty.text)
+	}
+	p, overdue := newBusyWard(t)
+	p.expect(p.get("an", "/city"), 200, "Trong tháng 12/2026", "<b>2 hồ sơ</b>", "<b>2 đúng hạn</b>", "1 hồ sơ đang trễ", "1 hồ sơ luân chuyển lòng vòng",
+		"Cấp giấy phép, Trần Thị Nở", "/cases/"+overdue+"?do="+engine.Remind, "<b>Một cửa</b><b>Lãnh đạo</b>", "chuyển sang 4 lượt", "trả lại 4 lượt",
+		"1 hồ sơ quá hạn, tháng 11/2026", "Biểu dương")
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "Trong quý IV/2026", "<b>4 hồ sơ</b>", "<b>3 đúng hạn</b>", "<li><b>Một cửa</b>")
+	for _, address := range []string{"/city", "/city?period=2026-11", "/city?period=2026"} {
+		p.followFigures("an", address, 9)
+	}
+	if wall := p.get("an", "/city?wall"); strings.Contains(wall.text, "Trần Thị Nở") || wall.Header().Get("Refresh") == "" {
+		t.Error("a wall screen names an applicant, or does not reload")
+	}
+	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
+		t.Error("somebody who leads nobody is offered to remind")
+	}
+	for _, address := range []string{"/city?period=11/2026", "/city/excel?period=2026-13", "/cases?settled=2026-Q5"} {
+		if page := p.get("an", address); page.Code/100 != 4 || !strings.Contains(page.text, "Không đọc được kỳ") {
+			t.Errorf("%s: %d", address, page.Code)
+		}
+	}
+}
+
+func TestTheOverviewOpensInExcel(t *testing.T) {
+	p, _ := newBusyWard(t)
+	p.load(strings.Replace(wardFile, "title: Lãnh đạo |", "title: =Lãnh <đạo> & |", 1))
+	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-11").Body)
+	p.check(err)
+	defer book.Close()
+	for name, want := range map[string][]string{
+		"Tổng hợp": {"Xã A", "Tháng 11/2026"}, "Theo đơn vị": {"=Lãnh <đạo> &", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+	} {
+		rows, err := book.GetRows(name)
+		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
+			t.Errorf("%s lacks %q: %q, %v", name, want, rows, err)
+		}
+	}
+	if formula, err := book.GetCellFormula("Theo đơn vị", "A2"); formula != "" || err != nil {
+		t.Errorf("a name became the formula %q: %v", formula, err)
+	}
+}
+
+// newTown has seven more wards, which dung audits. Each has as many overdue cases as overdue says.
+func newTown(t *testing.T, overdue map[string]int) *fixture {
+	p := newFixture(t)
+	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n",
+		"roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
+	for _, name := range townWards {
+		p.load(strings.NewReplacer("xa-a", name, "Xã A | Ward A", "Xã "+name+" | Ward "+name, "roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`).Replace(wardFile))
+		for range overdue[name] {
+			p.workIn(name)
+		}
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.check(p.Settle(t.Context()))
+	return p
+}
+
+var townWards = []string{"xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-g", "xa-h"}
+
+// workIn opens a case in a district and makes moves in it.
+func (act *fixture) workIn(district string, events ...string) {
+	act.t.Helper()
+	opened, err := act.in(district).OpenCase(act.t.Context(), engine.Opening{
+		Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}},
+	})
+	act.check(err)
+	for _, event := range events {
+		_, err = act.in(district).Do(act.t.Context(), opened.Number, engine.Command{Event: event, Actor: map[string]string{"submit": "an", "sign": "chi"}[event]})
+		act.check(err)
+	}
+}
+
+// The figures of many wards follow their lists, although not every ward is counted at every request.
+func TestCityOfManyDistricts(t *testing.T) {
+	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
+	const notCounted = "không tính hồ sơ của hệ thống chính thức"
+	page := p.get("dung", "/city")
+	p.expect(page, 200, "10 hồ sơ đang trễ", notCounted, "6 xã, phường", "3 xã, phường khác")
+	if worst := regexp.MustCompile(`Xã xa-.`).FindAllString(page.text, 3); !slices.Equal(worst, []string{"Xã xa-e", "Xã xa-c", "Xã xa-f"}) {
+		t.Errorf("the wards to follow up are %q", worst)
+	}
+	if strings.Contains(p.get("an", "/city").text, notCounted) {
+		t.Error("the overview of one district claims to leave out watched dossiers")
+	}
+	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ đang trễ", "Cần đôn đốc hôm nay")
+	p.expect(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.expect(p.get("dung", "/find?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
+	p.expect(p.get("an", "/find?q=van+tam"), 200, "Không tìm thấy")
+	for _, address := range []string{"/find?q=van+tam&", "/audit?now=&", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
+		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
+	}
+
+	for _, day := range []int{4, 21} { // in November, then in December
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, day).Add(time.Hour)))
+		for _, name := range townWards {
+			p.workIn(name, "submit", "sign")
+		}
+		p.check(p.Settle(t.Context()))
+		p.expect(p.get("dung", "/city"), 200, "<b>7 đúng hạn</b>", "Biểu dương")
+	}
+	p.expect(p.get("dung", "/city?period=2026-11"), 200, "<b>7 đúng hạn</b>")
+	p.followFigures("dung", "/city?period=2026", 20)
+}
+
+func TestAFigureOpensAllItsCases(t *testing.T) {
+	p := newFixture(t)
+	for range 120 {
+		p.fileCase("Lê Văn Tám")
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	today := calendar.DateOf(2026, time.November, 20)
+	p.check(p.watch("xa-a", "iGate", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
+		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: watch.Moment{Date: today - 9}},
+	}}}))
+	p.expect(p.get("chi", "/city"), 200, "121 hồ sơ đang trễ", "theo danh sách của iGate", "và 111 hồ sơ khác")
+	p.followFigures("chi", "/city", 1)
+}
+
+func TestTheOverviewInABrowser(t *testing.T) {
+	ward, _ := newBusyWard(t)
+	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
+	town.workIn("xa-d", "submit", "sign")
+	serve := func(p *fixture, officer string) string {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, officer)))
+		}))
+		t.Cleanup(server.Close)
+		return server.URL + "/city"
+	}
+	b := browsertest.Start(t)
+	b.Scripts(false)
+	b.Open(serve(ward, "an") + "?period=2026-Q4")
+	b.Submit("Xem")
+	b.Inspect("overview")
+	b.Submit("3 đúng hạn")
+	b.Expect("Giải quyết đúng hạn trong quý IV/2026: 3 hồ sơ")
+	b.Open(serve(town, "dung") + "?lang=en")
+	b.Inspect("overview-city")
+	b.Submit("Ward xa-c")
+	b.Expect("2 cases late")
+}

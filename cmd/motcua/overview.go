@@ -1,0 +1,47 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine"
+)
+
+func overviewCmd(a *app) *cobra.Command {
+	var q engine.OverviewQuery
+	var district, at string
+	format := "text"
+	c := &cobra.Command{
+		Use:   "overview",
+		Short: a.Say("Điều hành: kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period, whom to follow up and whom to praise"),
+		Long: a.Say(`In số liệu của trang Điều hành: một địa phương thì theo đơn vị, nhiều địa phương thì theo địa phương.
+Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.
+Xem hồ sơ của từng con số bằng case list với --settled, --overdue hoặc --circulating.`,
+			`Print the figures of the overview page: by unit for one district, and by district for several.
+A late result counts where the delay arose, and any other for the unit that worked on it longest.
+To see the cases behind a figure, use case list with --settled, --overdue or --circulating.`),
+		Example: "  motcua overview --db city.db\n  motcua overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
+		Args:    cobra.NoArgs,
+		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			doc, err := s.Overview(ctx, q)
+			switch {
+			case err != nil:
+				return err
+			case format == "xlsx":
+				return doc.WriteExcel(a.Out, a.Lang)
+			}
+			return a.Print(doc)
+		}),
+	}
+	f := a.Flags(c)
+	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
+	f.Add((*string)(&q.Period), "--period PERIOD", "tháng, quý hoặc năm, như 2026-11, 2026-Q4, 2026 (mặc định: tháng này)",
+		"Count this month, quarter or year, such as 2026-11, 2026-Q4 or 2026 (default: the current month)")
+	f.Choice(&format, "--format text|xlsx", "text, hoặc xlsx cho Excel", "Write text, or a workbook for Excel")
+	addAsOfFlag(f, &at)
+	return c
+}

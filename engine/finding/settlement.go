@@ -1,0 +1,65 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Settlement is how an application was settled under a time limit. It is zero for other cases.
+type Settlement struct {
+	// At and IsLate are the results of [SettledAt]. Month is the local month of At, such as "2026-03".
+	At     time.Time
+	IsLate bool
+	Month  string
+	// Unit is the one unit for which the result counts. A late result counts where the delay arose,
+	// and any other for the unit that worked on the case longest.
+	Unit string
+}
+
+// SettlementOf returns how a case was settled.
+func SettlementOf(h *history.History) (x Settlement) {
+	if x.At, x.IsLate = SettledAt(h); x.At.IsZero() {
+		return Settlement{}
+	}
+	s := search{History: h}
+	if x.Month = h.Calendar.Local(x.At).Format("2006-01"); x.IsLate {
+		x.Unit = s.delayingUnit()
+	}
+	if x.Unit == "" {
+		x.Unit = s.workingUnit()
+	}
+	return x
+}
+
+// delayingUnit returns the unit that overran its step by most before a clock first ran out. If none
+// did, it is the unit in which the time ran out. It is "" if no expiry is recorded.
+func (s *search) delayingUnit() string {
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		if !e.IsOverdue() || e.Deadline.Timer == procedure.VisitClock {
+			continue
+		}
+		if _, _, _, parties := s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due); len(parties) > 0 {
+			return parties[0].Unit
+		}
+		return e.Before.Holder.Unit
+	}
+	return ""
+}
+
+// workingUnit returns the unit that owed work for the longest working time before the case was
+// settled. Among equals it is the first to have had the case.
+func (s *search) workingUnit() string {
+	units, worked := []string{s.Entries[0].Holder.Unit}, map[string]time.Duration{}
+	for i := 1; i < len(s.Entries) && !s.Entries[i].EffectiveAt().After(s.Settled); i++ {
+		if e := &s.Entries[i]; isWorkOwed(e.Before) {
+			units = append(units, e.Before.Holder.Unit)
+			worked[e.Before.Holder.Unit] += s.Calendar.Between(s.Entries[i-1].EffectiveAt(), e.EffectiveAt())
+		}
+	}
+	return slices.MaxFunc(units, func(a, b string) int { return cmp.Compare(worked[a], worked[b]) })
+}

@@ -1,0 +1,105 @@
+package describe
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Result counts the applications that a unit settled in a month. It holds only ids and numbers, so
+// it may be kept for any caller in any language.
+type Result struct {
+	Month view.Period
+	Unit  string
+	view.Punctuality
+}
+
+// Results returns the results among counts that are grouped by month, and their sum.
+func Results(counts []store.Count) (results []Result, sum view.Punctuality) {
+	byGroup := map[string]Result{}
+	for i := range counts {
+		if n := &counts[i]; n.Settled > 0 {
+			month, unit := n.Settlement()
+			byGroup[n.Month] = Result{view.Period(month), unit, byGroup[n.Month].Plus(punctuality(n))}
+			sum = sum.Plus(punctuality(n))
+		}
+	}
+	return slices.Collect(maps.Values(byGroup)), sum
+}
+
+func punctuality(n *store.Count) view.Punctuality {
+	return view.Punctuality{Settled: int(n.Settled), OnTime: int(n.Settled - n.SettledLate)}
+}
+
+// Units adds up the results of the ward from one month to another, both included. It returns them
+// by unit, those with the most late ones first, and in total, which includes results without a unit.
+func (d *District) Units(results []Result, first, last view.Period) (units []view.UnitCount, sum view.Punctuality) {
+	byUnit := map[string]view.Punctuality{}
+	for _, r := range results {
+		if first <= r.Month && r.Month <= last {
+			byUnit[r.Unit], sum = byUnit[r.Unit].Plus(r.Punctuality), sum.Plus(r.Punctuality)
+		}
+	}
+	delete(byUnit, "")
+	units = []view.UnitCount{}
+	for unit, p := range byUnit {
+		units = append(units, view.UnitCount{Unit: unit, Title: d.wardUnitTitle(unit), Punctuality: p})
+	}
+	slices.SortFunc(units, func(a, b view.UnitCount) int {
+		return cmp.Or(cmp.Compare(b.Late(), a.Late()), cmp.Compare(b.Settled, a.Settled), cmp.Compare(a.Unit, b.Unit))
+	})
+	return units, sum
+}
+
+// wardUnitTitle is UnitTitle for a unit that may be of a district which the ward continues.
+func (d *District) wardUnitTitle(id string) string {
+	for i := 0; d.Unit(id) == nil && i < len(d.Continued); i++ {
+		if u := d.Continued[i].Timeline.Latest().Unit(id); u != nil {
+			return u.Title.In(d.Lang)
+		}
+	}
+	return d.UnitTitle(id)
+}
+
+// maxSingledOut is the most wards to follow up, and the most wards or units to praise.
+const maxSingledOut = 5
+
+// SingleOut sets whom an overview follows up and whom it praises, from its figures.
+func SingleOut(doc *view.City) {
+	doc.FollowUp = []string{}
+	candidates, total := map[string]view.Punctuality{}, doc.Total()
+	all := total.Punctuality
+	for _, u := range doc.Units {
+		candidates[u.Unit] = u.Punctuality
+	}
+	if len(doc.Districts) > 1 {
+		all.Settled += total.Overdue // a ward does not look better for leaving its late cases open
+		wards := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Overdue == 0 })
+		slices.SortStableFunc(wards, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
+		for i := range wards {
+			if w := &wards[i]; w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(wards)/2)) {
+				doc.FollowUp = append(doc.FollowUp, w.District)
+			} else {
+				candidates[w.District] = w.Plus(view.Punctuality{Settled: w.Overdue})
+			}
+		}
+	}
+	doc.Praised = praised(candidates, all)
+}
+
+// praised returns the ids of the best candidates among those without a late result, or with a
+// smaller share of them than all.
+func praised(candidates map[string]view.Punctuality, all view.Punctuality) []string {
+	byLateShare := func(a, b view.Punctuality) int { return cmp.Compare(a.Late()*b.Settled, b.Late()*a.Settled) }
+	maps.DeleteFunc(candidates, func(_ string, p view.Punctuality) bool {
+		return p.OnTime == 0 || p.Late() > 0 && byLateShare(p, all) >= 0
+	})
+	ids := slices.SortedFunc(maps.Keys(candidates), func(a, b string) int {
+		x, y := candidates[a], candidates[b]
+		return cmp.Or(byLateShare(x, y), cmp.Compare(y.Settled, x.Settled), cmp.Compare(a, b))
+	})
+	return nonNil(ids[:min(len(ids), maxSingledOut)])
+}

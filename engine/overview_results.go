@@ -1,0 +1,128 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Counting a ward by month reads thousands of stored counts, too many for every ward of a city at
+// every call. So the results are cached. A call counts maxRecountedWards of them again, among those
+// that have new results or are older than resultsTTL.
+const (
+	maxRecountedWards = 4
+	resultsTTL        = time.Hour
+)
+
+// trendMonths is the length of [view.City.Trend].
+const trendMonths = 6
+
+// wardResults are the results of a ward by month and unit, as of readAt. They are shared, and must
+// not be changed.
+type wardResults struct {
+	results []describe.Result
+	sum     view.Punctuality
+	readAt  time.Time
+}
+
+// parsePeriod returns the first and the last day of a period, or ErrInvalid.
+func parsePeriod(p view.Period) (first, last calendar.Date, err error) {
+	first, last, ok := p.Dates()
+	if !ok {
+		return 0, 0, newError(ErrInvalid, "không đọc được kỳ «"+string(p)+"»", "cannot read the period «"+string(p)+"»").
+			withHint("viết tháng như 2026-11, quý như 2026-Q4, năm như 2026", "write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
+	}
+	return first, last, nil
+}
+
+// addResults adds the results of the period, and the trend that leads up to it.
+func (o *overview) addResults(ctx context.Context) error {
+	today := o.doc.Zone.DateOf(o.now)
+	if o.doc.Period == "" {
+		o.doc.Period = view.MonthOf(today)
+	}
+	first, last, err := parsePeriod(o.doc.Period)
+	if err != nil {
+		return err
+	}
+	year, month, _ := min(last, today).Civil()
+	o.doc.Trend, o.doc.Units = make([]view.MonthCount, trendMonths), []view.UnitCount{}
+	for i := range o.doc.Trend {
+		o.doc.Trend[i].Month = view.MonthOf(calendar.DateOf(year, month-time.Month(trendMonths-1-i), 1))
+	}
+	results, err := o.resultsOfEach(ctx)
+	if err != nil {
+		return err
+	}
+	for i, ward := range o.wards {
+		n := &o.doc.Districts[i]
+		units, sum := o.described[ward].Units(results[ward], view.MonthOf(first), view.MonthOf(last))
+		if n.Punctuality = sum; len(units) > 0 && units[0].Late() > 0 {
+			n.Slowest = units[0].Title
+		}
+		if len(o.wards) == 1 {
+			o.doc.Units = units
+		}
+		for _, r := range results[ward] {
+			if at := slices.IndexFunc(o.doc.Trend, func(m view.MonthCount) bool { return m.Month == r.Month }); at >= 0 {
+				o.doc.Trend[at].Punctuality = o.doc.Trend[at].Plus(r.Punctuality)
+			}
+		}
+	}
+	describe.SingleOut(&o.doc)
+	return nil
+}
+
+// resultsOfEach returns the results of each ward. Where it uses the cache, it adds the results that
+// have come since to this month, without a unit.
+func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Result, error) {
+	all := map[string][]describe.Result{}
+	cached := map[string]*wardResults{}
+	var uncached, outdated []string
+	for _, ward := range o.wards {
+		r, since := o.cachedResults(ward)
+		if r == nil {
+			uncached = append(uncached, ward)
+			continue
+		}
+		if cached[ward], all[ward] = r, append(slices.Clip(r.results), since); since.Settled > 0 || o.now.Sub(r.readAt) > resultsTTL {
+			outdated = append(outdated, ward)
+		}
+	}
+	slices.SortStableFunc(outdated, func(a, b string) int { return cached[a].readAt.Compare(cached[b].readAt) })
+	wards := append(uncached, firstN(outdated, maxRecountedWards)...)
+	for some := range slices.Chunk(wards, maxRecountedWards) { // a read of many wards must not time out
+		counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
+		if err != nil {
+			return nil, err
+		}
+		for _, ward := range some {
+			r := &wardResults{readAt: o.now}
+			r.results, r.sum = describe.Results(counts[ward])
+			if all[ward] = r.results; o.present == nil {
+				o.results.Store(ward, r)
+			}
+		}
+	}
+	return all, nil
+}
+
+// cachedResults returns the cached results of a ward with those that have come since, or nil if
+// they must be counted.
+func (o *overview) cachedResults(ward string) (_ *wardResults, since describe.Result) {
+	found, ok := o.results.Load(ward)
+	if !ok || o.present != nil || len(o.wards) <= maxRecountedWards {
+		return nil, since
+	}
+	r, sum, cal := found.(*wardResults), o.settled[ward], o.described[ward].Calendar()
+	since.Month, since.Settled, since.OnTime = view.MonthOf(cal.DateOf(o.now)), sum.Settled-r.sum.Settled, sum.OnTime-r.sum.OnTime
+	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // or a result was undone
+		return nil, since
+	}
+	return r, since
+}

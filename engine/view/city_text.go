@@ -1,0 +1,193 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// The text lists at most maxOverdue cases, and gives each district a column only if there are
+// at most maxDistrictColumns.
+const (
+	maxOverdue         = 20
+	maxDistrictColumns = 4
+)
+
+// Text returns the results, the worst loop and the overdue cases with their holders. With a census, it
+// has the counts by outcome and by state, and the journals of the most travelled cases too.
+func (v City) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.WriteString(v.Missing.Text(lang))
+	if v.States != nil {
+		v.writeDistricts(&p)
+		v.writeStates(&p)
+		p.Line("")
+	}
+	v.writeResults(&p)
+	v.writeOverdue(&p)
+	if v.Travelled != nil {
+		p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most handovers:"))
+	}
+	for i, t := range v.Travelled {
+		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
+		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"),
+			p.Count(t.Handovers, "lần", "time", "times"),
+			p.Count(t.Returns, "lần", "time", "times"), p.Count(len(t.Journal), "mục nhật ký", "entry", "entries"))
+		p.writeJournal(t.Journal, t.Zone)
+	}
+	return p.String()
+}
+
+func (v *City) writeDistricts(p *Printer) {
+	p.Line("\n%s", p.Say("Hồ sơ theo địa phương:", "Cases by district:"))
+	sum := v.Total()
+	sum.Title = p.Say("cộng", "total")
+	rows := [][]string{{
+		"", p.Say("tất cả", "all"), p.Say("đang làm", "working"), p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended"),
+		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other"),
+	}}
+	for _, d := range v.Districts {
+		rows = append(rows, d.cells())
+	}
+	p.Table("  ", 1, append(rows, sum.cells())...)
+}
+
+func (n *DistrictCount) cells() []string {
+	counts := []int{n.Cases, deref(n.Working), deref(n.Waiting), deref(n.Suspended), n.Overdue, n.Done, n.Refused, n.Withdrawn, n.Other}
+	return append([]string{n.Title}, mapSlice(counts, FormatCount)...)
+}
+
+func (v *City) writeResults(p *Printer) {
+	sum := v.Total()
+	p.Line(p.Say("%s: giải quyết %s, %d đúng hạn.", "%s: %s settled, %d on time."), Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
+	p.Line(p.Say("Lúc này: %s đang trễ, %d luân chuyển lòng vòng.", "Now: %s overdue, %d going in circles."), p.Cases(sum.Overdue), sum.Circulating)
+	if v.Behind > 0 {
+		p.Line(p.Say("Chưa tính %s mới nhất.", "Not counted yet: the latest %s."), p.Count(v.Behind, "mục nhật ký", "entry", "entries"))
+	}
+	for _, s := range []sheet{v.placeSheet(p), v.trendSheet(p)} {
+		if len(s.rows) > 1 {
+			p.Line("")
+			p.Table("  ", 1, mapSlice(s.rows, func(row []any) []string { return mapSlice(row, func(cell any) string { return fmt.Sprint(cell) }) })...)
+		}
+	}
+	if len(v.FollowUp) > 0 {
+		p.Line(p.Say("\nCần đôn đốc: %s.", "\nTo follow up: %s."), joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title }))
+	}
+	if len(v.Praised) > 0 {
+		p.Line(p.Say("\nBiểu dương: %s.", "\nWell done: %s."), joinMapped(v.Praised, "; ", func(id string) string { return cmp.Or(v.Unit(id).Title, v.District(id).Title) }))
+	}
+	if l := v.Loop; l != nil {
+		p.Line(p.Say("\nLòng vòng nhiều nhất, ở %s: %s chuyển sang %s %s, bị trả lại %s, với %s.", "\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s."),
+			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Count(l.Sent, "lượt", "time", "times"), p.Count(l.Returned, "lượt", "time", "times"), p.Cases(l.Cases))
+	}
+}
+
+// WriteExcel writes an .xlsx workbook with three sheets: the totals, the results by unit or ward,
+// and the trend. It names the wards that it lacks. Errors are those of out.
+func (v City) WriteExcel(out io.Writer, lang i18n.Lang) error {
+	p, sum := &Printer{Lang: lang}, v.Total()
+	scope := p.Count(len(v.Districts), "địa phương", "district", "districts")
+	if len(v.Districts) == 1 {
+		scope = v.Districts[0].Title
+	}
+	totals := sheet{p.Say("Tổng hợp", "Totals"), [][]any{
+		{scope, Capitalise(v.Period.Title().In(lang))},
+		{p.Say("Giải quyết", "Settled"), sum.Settled}, {p.Say("Đúng hạn", "On time"), sum.OnTime}, {p.Say("Quá hạn", "Late"), sum.Late()},
+		{p.Say("Đang trễ", "Overdue now"), sum.Overdue}, {p.Say("Lòng vòng", "In circles"), sum.Circulating},
+		{p.Say("Số liệu lúc", "As of"), FormatTime(v.Until, v.Zone)},
+	}}
+	if len(v.Missing) > 0 {
+		totals.rows = append(totals.rows, []any{strings.TrimSpace(v.Missing.Text(lang))})
+	}
+	return writeWorkbook(out, totals, v.placeSheet(p), v.trendSheet(p))
+}
+
+func resultHeading(p *Printer, first string) []any {
+	return []any{first, p.Say("Giải quyết", "Settled"), p.Say("Đúng hạn", "On time"), p.Say("Quá hạn", "Late")}
+}
+
+func (n Punctuality) row(title string) []any { return []any{title, n.Settled, n.OnTime, n.Late()} }
+
+// placeSheet returns the results by unit for a single ward, and otherwise by ward.
+func (v *City) placeSheet(p *Printer) sheet {
+	if len(v.Districts) == 1 {
+		rows := mapSlice(v.Units, func(u UnitCount) []any { return u.row(u.Title) })
+		return sheet{p.Say("Theo đơn vị", "By unit"), slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
+	}
+	heading := append(resultHeading(p, p.Say("Địa phương", "District")),
+		p.Say("Đang trễ", "Overdue now"), p.Say("Lòng vòng", "In circles"), p.Say("Chậm nhất ở", "Slowest unit"))
+	rows := mapSlice(v.Districts, func(d DistrictCount) []any { return append(d.row(d.Title), d.Overdue, d.Circulating, d.Slowest) })
+	return sheet{p.Say("Theo địa phương", "By district"), slices.Insert(rows, 0, heading)}
+}
+
+func (v *City) trendSheet(p *Printer) sheet {
+	rows := mapSlice(v.Trend, func(m MonthCount) []any { return m.row(Capitalise(m.Month.Title().In(p.Lang))) })
+	return sheet{p.Say("Theo tháng", "By month"), slices.Insert(rows, 0, resultHeading(p, p.Say("Tháng", "Month")))}
+}
+
+// writeStates counts open cases by state, with a column per district if there are few.
+func (v *City) writeStates(p *Printer) {
+	p.Line("\n%s", p.Say("Hồ sơ đang giải quyết theo trạng thái:", "Open cases by state:"))
+	open := slices.DeleteFunc(slices.Clone(v.States), func(s StateCount) bool { return s.Outcome != nil })
+	slices.SortStableFunc(open, func(x, y StateCount) int {
+		return cmp.Or(cmp.Compare(x.Procedure, y.Procedure), cmp.Compare(x.State, y.State))
+	})
+	heads, wide := []string{"", ""}, len(v.Districts) <= maxDistrictColumns
+	for _, d := range v.Districts {
+		if wide {
+			heads = append(heads, d.Title)
+		}
+	}
+	rows := [][]string{append(heads, p.Say("cộng", "total"), p.Say("quá hạn", "overdue"))}
+	last := ""
+	for i := 0; i < len(open); {
+		cells := []string{truncate(open[i].ProcedureTitle, 40), truncate(open[i].Title, 40)}
+		if open[i].Procedure == last {
+			cells[0] = ""
+		}
+		last = open[i].Procedure
+		sum, overdue, state := 0, 0, open[i].State
+		for _, d := range v.Districts {
+			n := 0
+			if i < len(open) && open[i].Procedure == last && open[i].State == state && open[i].District == d.District {
+				n = open[i].Cases
+				overdue += open[i].Overdue
+				i++
+			}
+			sum += n
+			if wide {
+				cells = append(cells, FormatCount(n))
+			}
+		}
+		rows = append(rows, append(cells, FormatCount(sum), FormatCount(overdue)))
+	}
+	p.Table("  ", 2, rows...)
+}
+
+func (v *City) writeOverdue(p *Printer) {
+	if len(v.Overdue) == 0 {
+		return
+	}
+	total := max(v.Total().Overdue, len(v.Overdue)) // the figure may be behind the list
+	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, most overdue first (delay in working hours):"),
+		p.Cases(total))
+	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "time limit"),
+		p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
+		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
+	for _, l := range firstN(v.Overdue, maxOverdue) {
+		holder := deref(l.Holder) // a list may name none
+		officer := cmp.Or(holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), FormatDue(l.PassedAt, l.Zone),
+			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
+			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32) + textIf(l.Inherited != nil, "; "+deref(l.Inherited).Message)})
+	}
+	p.Table("  ", len(rows[0]), rows...)
+	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {
+		p.Line(p.Say("  và %d hồ sơ nữa", "  and %d more"), more)
+	}
+}

@@ -1,0 +1,62 @@
+package view
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Period is a month, a quarter or a year of local time: "2026-11", "2026-Q4" or "2026".
+type Period string
+
+var periodSyntax = regexp.MustCompile(`^([12][0-9]{3})(?:-(0[1-9]|1[0-2])|-Q([1-4]))?$`)
+
+// MonthOf returns the month of a date.
+func MonthOf(d calendar.Date) Period { return Period(d.String()[:len("2006-01")]) }
+
+// QuarterOf returns the quarter of a date.
+func QuarterOf(d calendar.Date) Period {
+	year, month, _ := d.Civil()
+	return Period(fmt.Sprintf("%d-Q%d", year, (month+2)/3))
+}
+
+// parse returns the year and the month or quarter. What the period does not name is 0, and so is
+// everything if it is malformed.
+func (p Period) parse() (year, month, quarter int) {
+	if m := periodSyntax.FindStringSubmatch(string(p)); m != nil {
+		year, _ = strconv.Atoi(m[1])
+		month, _ = strconv.Atoi(m[2])
+		quarter, _ = strconv.Atoi(m[3])
+	}
+	return year, month, quarter
+}
+
+// Dates returns the first and the last day of the period, or false if it is malformed.
+func (p Period) Dates() (first, last calendar.Date, ok bool) {
+	year, month, quarter := p.parse()
+	from, until := 1, 13
+	switch {
+	case year == 0:
+		return 0, 0, false
+	case month > 0:
+		from, until = month, month+1
+	case quarter > 0:
+		from, until = 3*quarter-2, 3*quarter+1
+	}
+	return calendar.DateOf(year, time.Month(from), 1), calendar.DateOf(year, time.Month(until), 1) - 1, true
+}
+
+// Title names the period within a sentence: "tháng 11/2026", "November 2026".
+func (p Period) Title() i18n.Text {
+	switch year, month, quarter := p.parse(); {
+	case month > 0:
+		return i18n.Text{VI: fmt.Sprintf("tháng %d/%d", month, year), EN: fmt.Sprintf("%s %d", time.Month(month), year)}
+	case quarter > 0:
+		return i18n.Text{VI: fmt.Sprintf("quý %s/%d", []string{"I", "II", "III", "IV"}[quarter-1], year), EN: fmt.Sprintf("Q%d %d", quarter, year)}
+	}
+	return i18n.Text{VI: "năm " + string(p), EN: string(p)}
+}
