@@ -55,12 +55,12 @@ var scenarios = []scenario{
 				"Bước nào làm được, hạn bao lâu là do thủ tục quy định. Mở một thủ tục để xem cả con đường.",
 				"The procedure sets the possible moves and their time limits. Open a procedure to see all its steps.")},
 		}},
-	{"leader", text("Năm phút của lãnh đạo", "A leader's five minutes"),
+	{"leader", text("Năm phút của chủ tịch phường", "A ward chair's five minutes"),
 		text("cần đôn đốc việc gì, biểu dương ai", "what to follow up, and who to praise"), officerWithRole("signer"),
 		[]scenarioStep{
 			{"/city", nil, text(
-				"Bên trái là hồ sơ cần đôn đốc hôm nay, bên phải là việc làm tốt. Bấm vào dòng đầu bên trái để biết hồ sơ nằm ở đâu.",
-				"The left side shows what to follow up today; the right side shows what went well. Click the first row on the left to see where that case is.")},
+				"Câu lớn là kết quả của tháng và việc của hôm nay. Dưới “Cần đôn đốc hôm nay”, bấm vào hồ sơ đầu tiên để biết nó nằm ở đâu.",
+				"The headline has the month's results and today's worries. Under “To follow up today”, click the first case to see where it is.")},
 			{"/cases/*", (*request).mostOverdueCaseURL, text(
 				"Câu lớn nói đơn vị nào phải làm gì. “Giờ làm việc, theo người giữ” cho thấy thời gian đã đi đâu.",
 				"The headline says which unit must do what. “Working time, by holder” shows where the time went.")},
@@ -70,6 +70,32 @@ var scenarios = []scenario{
 			{"/", nil, text(
 				"Đây là việc của chính lãnh đạo. “Ai đang giữ bao nhiêu” giúp phân công cho đều.",
 				"This is the leader's own work. “Workload” helps to share work evenly.")},
+		}},
+	{"city", text("Lãnh đạo thành phố nhìn các phường", "A city leader looks at the wards"),
+		text("nơi nào chậm, chậm ở đâu, nơi nào làm tốt", "which ward is slow, where, and which does well"), cityLeader,
+		[]scenarioStep{
+			{"/city", nil, text(
+				"Đây là cả thành phố. Con số nào cũng mở ra các hồ sơ của nó. Dưới “Cần đôn đốc”, bấm vào tên một nơi.",
+				"This is the whole city. Every figure opens its cases. Under “To follow up”, click the name of a ward.")},
+			{"/city?district", (*request).slowestWardURL, text(
+				"Đây là trang mà chủ tịch nơi ấy thấy. “Tải Excel” cho các số liệu của kỳ đã chọn.",
+				"This is the page that its chair sees. “Download for Excel” has the figures of the chosen period.")},
+			{"/coverage", nil, text(
+				"Mọi nơi nên có cùng các thủ tục, cùng một bản. Nơi nào còn thiếu hoặc còn dùng bản cũ thì trang này nêu tên.",
+				"All wards should run the same procedures in the same versions. This page names any that lacks one or lags behind.")},
+		}},
+	{"administrator", text("Một ngày của quản trị viên", "An administrator's day"),
+		text("người đến, người đi, ngày nghỉ đột xuất", "people who join or leave, and a sudden day off"), officerWithRole(organisation.Administrator),
+		[]scenarioStep{
+			{"/admin", nil, text(
+				"Cán bộ, ngày nghỉ và thủ tục của phường đều sửa ở đây, không cần viết tệp. Bước tiếp: đóng cửa một ngày vì bão.",
+				"The ward's staff, days off and procedures are all changed here, without a file. Next: close for a day because of a storm.")},
+			{"/admin/closure", nil, text(
+				"Điền ngày và lý do, rồi bấm “Xem trước”: trang kể những hồ sơ sẽ đổi hạn. Chưa xác nhận thì chưa ghi gì.",
+				"Fill in a day and a reason, then click “Preview”: the page lists the cases whose dates would move. Nothing is recorded until you confirm.")},
+			{"/history", nil, text(
+				"Mọi thay đổi đều được ghi lại: ai, lúc nào, đổi gì. Ai trong phường cũng xem được trang này.",
+				"Every change is recorded: who, when and what. Everybody in the ward can read this page.")},
 		}},
 	{"auditor", text("Mối nghi của người kiểm tra", "An auditor's suspicion"),
 		text("nhật ký có đúng quy tắc không, hồ sơ này đã qua tay ai", "whether the journal follows the rules, and who handled a case"),
@@ -104,6 +130,9 @@ var scenarios = []scenario{
 			{"/editor", (*request).editorURL, text(
 				"“Tải tệp về” giữ lại bản vừa viết. “Công bố” đưa nó vào danh mục chung, rồi hỏi áp dụng từ ngày nào, ở đâu.",
 				"“Download the file” saves your work. “Publish” adds it to the shared catalogue, and then asks from when and where it is in force.")},
+			{"/editor/annex", nil, text(
+				"Thủ tục mới thì không phải viết từ đầu: dán phụ lục của quyết định vào đây, rồi bấm “Đọc bảng”.",
+				"A new procedure need not be written from scratch: paste the annex of its decision here, then click “Read the tables”.")},
 		}},
 }
 
@@ -137,15 +166,15 @@ func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, er
 	}
 }
 
-// officerWithUrgentCase returns the officer who holds the case that is due first.
+// officerWithUrgentCase returns the officer who holds the citizen's application that is due first.
 func officerWithUrgentCase(ctx context.Context, client *engine.Client, d *view.District) (string, error) {
 	c, err := firstCase(ctx, client.Within(d.District), engine.Query{Open: true, Order: engine.ByDue}, needsOfficer)
 	return deref(deref(c.Holder).Officer), err
 }
 
-// needsOfficer reports whether a case is claimed and its officer has to act.
+// needsOfficer reports whether a case is a citizen's application, is claimed, and its officer has to act.
 func needsOfficer(c *view.Case) (bool, error) {
-	return deref(c.Holder).Officer != nil && c.WaitsFor == nil && !c.Suspended, nil
+	return c.Parent == nil && c.Subject == "" && deref(c.Holder).Officer != nil && c.WaitsFor == nil && !c.Suspended, nil
 }
 
 // officerWithRole returns a findOfficer function for a role, which is either built in or
@@ -170,6 +199,23 @@ func cityAdministrator(ctx context.Context, client *engine.Client, d *view.Distr
 		return "", nil
 	}
 	return officerWithRole(organisation.Administrator)(ctx, client, d)
+}
+
+// cityLeader returns the head of the leaders' unit of the sample city's offices.
+func cityLeader(_ context.Context, _ *engine.Client, d *view.District) (string, error) {
+	if i := slices.IndexFunc(d.Units, func(u view.Unit) bool { return u.ID == "uy-ban" }); i >= 0 && len(d.Procedures) == 0 {
+		return deref(d.Units[i].Head), nil
+	}
+	return "", nil
+}
+
+// slowestWardURL returns the URL of the overview of the first ward to follow up, or "".
+func (req *request) slowestWardURL() (string, error) {
+	doc, err := req.overview("", "")
+	if len(doc.FollowUp) == 0 {
+		return "", err
+	}
+	return buildURL("/city", url.Values{"district": {doc.FollowUp[0]}}), nil
 }
 
 // firstCase returns the first case of a query that fits, or the zero Case. It skips

@@ -47,8 +47,10 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	for i, story := range [][]string{ // the page of each step, and what to press there
 		{"/", ".work .what a", "/cases/*", next, "/", next, "/procedures", other},
 		{"/city", ".chase a", "/cases/*", next, "/cases", next, "/", other},
+		{"/city", ".figures th a", "/city", next, "/coverage", other},
+		{"/admin", `[href^="/admin/closure"]`, "/admin/closure", next, "/history", other},
 		{"/audit", ".acts .act", "/audit", next, "/cases/*", `[href="?entry=1"]`, "/cases/*", other},
-		{"/procedures/*", `[href^="/editor?"]`, "/editor", `[formaction="/editor/walk"]`, "/editor/walk", `[formaction="/editor"]`, "/editor", other},
+		{"/procedures/*", `[href^="/editor?"]`, "/editor", `[formaction="/editor/walk"]`, "/editor/walk", `[formaction="/editor"]`, "/editor", next, "/editor/annex", other},
 	} {
 		clicks, want = append(clicks, fmt.Sprintf(".stories form:nth-of-type(%d) button", i+1)), append(want, "/sign-in")
 		for n := 0; n < len(story); n += 2 {

@@ -381,7 +381,9 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	case c.Settled != nil:
 		r.Duty = b.say("Kết quả có từ %s, chưa đến nhận", "The result has been ready since %s", day(*c.Settled))
 	}
-	if due := c.DueAt(b.now); !due.IsZero() {
+	if due := c.DueAt(b.now); due.After(b.now.AddDate(0, 3, 0)) { // a result is kept for up to a year
+		r.Due = view.LongDate(b.cal.DueDate(due)).In(b.lang) + view.ProvisionalNote(view.IsProvisional(b.cal, due)).In(b.lang)
+	} else if !due.IsZero() {
 		r.Due = c.LongDue(b.cal, due).In(b.lang)
 	}
 	if c.Latest.Event == engine.Note && c.Latest.ReasonText != "" {

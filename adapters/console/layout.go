@@ -27,9 +27,10 @@ type layout struct {
 	OtherLanguageURL string // this page in the other language
 	Hold             string // says that the clock is in doubt
 	MayConfirmClock  bool
-	Epoch            string // says that work was lost lately, or that the district has moved away
-	Missing          string // names the districts that the page lacks
-	Demo             bool   // users have no passwords
+	Epoch            string    // says that work was lost lately, or that the district has moved away
+	Missing          string    // names the districts that the page lacks
+	Demo             bool      // users have no passwords
+	ClockBar         *clockBar // nil outside a demo
 }
 
 // navTab is a link in the navigation bar.
@@ -99,7 +100,7 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 // "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
-		Title: title, Demo: req.Demo, Scenario: req.currentHint(), Missing: req.missing.Text(req.lang),
+		Title: title, Demo: req.Demo, ClockBar: req.newClockBar(), Scenario: req.currentHint(), Missing: req.missing.Text(req.lang),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
 	if req.hold != nil {

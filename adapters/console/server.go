@@ -38,6 +38,8 @@ type Config struct {
 	BackUp func(context.Context) error
 	// Demo enables the guided [Scenarios].
 	Demo bool
+	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
+	DemoClock DemoClock
 	// Log receives a record for each page that fails, without personal data. If it is nil,
 	// nothing is logged.
 	Log *slog.Logger
@@ -113,6 +115,9 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if c.Demo {                                                                      // demo_scenario.go
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
 		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
+	}
+	if c.DemoClock != nil {
+		mux.Handle("POST /demo/clock", s.handle((*request).pauseDemo)) // demo_clock.go
 	}
 	s.mountAdmin(mux) // admin.go
 	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))

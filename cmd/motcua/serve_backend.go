@@ -40,11 +40,13 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	}
 	warnOfStandbys(ctx, st, log)
 	var eng *engine.Engine
+	var clock *server.DemoClock
 	stopCity := func() {}
 	notices, _ := s.Notices(site) // the settings have been checked
 	if s.Demo {
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
-		eng, stopCity, err = server.StartDemo(ctx, st, papers, log, bar.Set)
+		clock = &server.DemoClock{}
+		eng, stopCity, err = server.StartDemo(ctx, st, papers, clock, log, bar.Set)
 		bar.Done()
 	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Webhooks: s.WebhookSender(), Notices: notices}); err == nil {
 		err = s.checkPapers(ctx, eng, log)
@@ -54,6 +56,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 		return b, nil, err
 	}
 	b = s.newBackend(eng, st)
+	b.DemoClock = clock
 	b.Postgres, _ = st.(*postgres.Store)
 	if b.Version = thisBuild().Version; !s.Demo {
 		b.Folders = s.folders()

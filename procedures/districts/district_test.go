@@ -125,7 +125,7 @@ func TestWardsDelegateOnlyToTheCity(t *testing.T) {
 	for name, f := range files {
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 			foreign := slices.DeleteFunc(slices.Clone(bound(f, role)), func(unit string) bool { return !strings.Contains(unit, ":") })
-			if len(foreign) != 1 || !strings.HasPrefix(foreign[0], procedures.CityOffices+":") {
+			if len(foreign) == 0 || slices.ContainsFunc(foreign, func(unit string) bool { return !strings.HasPrefix(unit, procedures.CityOffices+":") }) {
 				t.Errorf("%s delegates the role %s to %v", name, role, foreign)
 			}
 		}

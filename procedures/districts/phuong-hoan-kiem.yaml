@@ -135,7 +135,7 @@ leave:
   - {officer: bach, from: "2026-11-30", to: "2026-12-11", substitute: cuong}
 roles:
   administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
-  auditor: ["thanh-pho:thanh-tra-thanh-pho"]
+  auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [trung-tam]
   civil_status: [ho-tich]
   verifier: [ho-tich]

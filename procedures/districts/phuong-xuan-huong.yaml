@@ -102,7 +102,7 @@ leave:
   - {officer: binh, from: "2026-12-01", to: "2026-12-05", substitute: an}
 roles:
   administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
-  auditor: ["thanh-pho:thanh-tra-thanh-pho"]
+  auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [mot-cua]
   civil_status: [tu-phap]
   verifier: [tu-phap]

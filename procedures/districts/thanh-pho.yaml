@@ -17,7 +17,12 @@ units:
     level: province
     head: khue
     officers: {khue: {name: Lý Minh Khuê, login: khue, roles: [auditor]}}
+  uy-ban:
+    title: Lãnh đạo Ủy ban nhân dân thành phố | Leaders of the city's People's Committee
+    level: province
+    head: thu-van
+    officers: {thu-van: {name: Trịnh Thu Vân, login: thu-van, roles: [auditor]}}
 roles:
   administrator: [kiem-soat-thu-tuc]
-  auditor: [thanh-tra-thanh-pho]
+  auditor: [thanh-tra-thanh-pho, uy-ban]
 procedures: {}

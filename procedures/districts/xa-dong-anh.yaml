@@ -90,7 +90,7 @@ leave:
   - {officer: phat, from: "2026-12-07", to: "2026-12-09", substitute: nhung}
 roles:
   administrator: [van-phong, "thanh-pho:kiem-soat-thu-tuc"]
-  auditor: ["thanh-pho:thanh-tra-thanh-pho"]
+  auditor: ["thanh-pho:thanh-tra-thanh-pho", "thanh-pho:uy-ban"]
   one_stop: [mot-cua]
   civil_status: [tu-phap]
   verifier: [tu-phap]

@@ -97,7 +97,7 @@ func (c *City) openCase(at site, actor string, f application, script func(*proce
 	for range maxAttempts {
 		c.fillCommand(&o.Command, at, at.Open, at.target(at.Open, ""))
 		maps.Copy(o.Values, f.values)
-		if c.Contact {
+		if c.Live {
 			for _, n := range at.Open.Contact {
 				o.Values[n.Name] = c.contact(n.Name)
 			}

@@ -51,8 +51,9 @@ type Config struct {
 	ControlRate int
 	// Daily is the average number of arrivals per district and working day. The default is 3.
 	Daily int
-	// Contact makes applicants give their address and telephone number for the receipt.
-	Contact bool
+	// Live makes the city one for visitors. Applicants give their address and telephone number, and two units keep
+	// sending cases back and forth. Only the visitors change the districts, and no change of theirs stops the city.
+	Live bool
 	// Progress, if set, is called with the number of days that have passed.
 	Progress func(day int)
 	// Pace, if set, is called before each event and may block to slow the simulation down. Its error ends the run.
@@ -110,6 +111,11 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.Live { // a district's history shows when it was set up
+		if err := c.Engine.Advance(ctx, Start.AddDate(0, 0, -3).Add(9*time.Hour)); err != nil {
+			return nil, err
+		}
+	}
 	parsed := make([]*organisation.File, len(files))
 	for i, f := range files {
 		d := source.District(f.Name, f.Text)
@@ -164,7 +170,12 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 		}
 		c.rng = shared
 		c.scheduleArrivals(d)
-		c.scheduleStaffChanges(d)
+		if !c.Live {
+			c.scheduleStaffChanges(d)
+		}
+	}
+	if c.Live {
+		c.scheduleQuarrel()
 	}
 	for day := range 7 * c.Weeks {
 		c.scheduleSweeps(day)
@@ -185,7 +196,9 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 		if c.err == nil && c.now.Sub(c.lastSweep) >= sweepInterval {
 			c.err = c.sweep()
 		}
-		if c.err == nil {
+		if c.err == nil && c.Live {
+			c.runLive(next.run)
+		} else if c.err == nil {
 			next.run()
 		}
 	}

@@ -31,6 +31,7 @@ func closeAhead(p *process) {
 // script unless the day is more than 20 days after the previous closure.
 func (p *process) declareClosure(day calendar.Date) {
 	c, d := p.city, p.district
+	p.require(!c.Live) // the district's file lacks what visitors have changed
 	p.require(len(d.cal.Hours(day)) > 0 && (d.lastClosure == 0 || day > d.lastClosure+20))
 	p.must(c.sweep())
 	late := c.overdueTimers(d)

@@ -66,6 +66,16 @@ var reasons = []string{
 	"Việc phức tạp, cần thêm thời gian", "Dự thảo chưa đạt", "Theo đề nghị của người nộp",
 }
 
+// texts are the values of the shipped procedures' fields that hold free text.
+var texts = map[string][]string{
+	"subject": {
+		"Báo cáo cải cách hành chính quý IV", "Rà soát hộ nghèo, hộ cận nghèo", "Kế hoạch chăm lo Tết", "Trả lời kiến nghị của cử tri",
+		"Kiểm tra trật tự vỉa hè", "Số hóa sổ hộ tịch cũ", "Góp ý dự thảo quy chế làm việc", "Thống kê nhà ở xuống cấp",
+	},
+	"business_name": {"Tạp hóa Minh Tâm", "Phở Gia Truyền", "Sửa xe Thành Công", "Tiệm may Thu Hà"},
+	"shop_name":     {"Tạp hóa Minh Tâm", "Cửa hàng Hương Quê"},
+}
+
 func (c *City) randomName() string {
 	return pick(c, surnames) + " " + pick(c, middleNames) + " " + pick(c, givenNames)
 }
@@ -76,8 +86,7 @@ func (c *City) newApplicant() string {
 	return fmt.Sprintf("%s, %012d", c.randomName(), c.applicants)
 }
 
-// contact returns a contact field of the latest applicant. It draws nothing, so Config.Contact does not change a
-// simulation.
+// contact returns a contact field of the latest applicant.
 func (c *City) contact(name string) string {
 	n := c.applicants
 	switch name {
@@ -110,6 +119,9 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 			return f.Values[0]
 		}
 		return pick(c, f.Values)
+	}
+	if list := texts[f.Name]; list != nil && !f.Personal {
+		return pick(c, list)
 	}
 	if !f.Personal {
 		return pick(c, d.units).Title.VI

@@ -115,8 +115,11 @@ func allowsReturns(at site) bool {
 }
 
 // canBounce reports whether a state that is not a review may return a case to another unit without limit.
-func (at site) canBounce(s *procedure.State) bool {
-	return !isReview(s) && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
+func (at site) canBounce(s *procedure.State) bool { return !isReview(s) && at.returnsToOtherUnit(s) }
+
+// returnsToOtherUnit reports whether a state may return a case to another unit without limit.
+func (at site) returnsToOtherUnit(s *procedure.State) bool {
+	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
 		return returnsCase(at, s, mv) && mv.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
 	})
 }

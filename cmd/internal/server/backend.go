@@ -21,6 +21,8 @@ type Backend struct {
 	Backup func(ctx context.Context, file string, options engine.BackupOptions) error
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
+	// DemoClock is the pace of a sample city, or nil.
+	DemoClock *DemoClock
 
 	// The rest is for metrics.
 	Version  string

@@ -7,38 +7,41 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
 )
 
 // DemoWarmUpDays is how long the sample city runs at full speed, until 09:00 on the next day.
 const DemoWarmUpDays = 11
 
-// After the warm-up a simulated minute takes a second, and nights are cut short.
 const (
 	demoDaily   = 24 // arrivals per district and day
 	demoWeeks   = 40
-	demoSpeedUp = 60
-	demoMaxWait = 2 * time.Second
 	demoSession = demoWeeks * 7 * 24 * time.Hour
 )
 
 // StartDemo builds a sample city in an empty store with a virtual clock, and returns after the warm-up, whose days it
-// reports to progress. The city then runs in the background until stop is called.
+// reports to progress. The city then runs in the background, at the pace of clock, until stop is called.
 func StartDemo(
-	ctx context.Context, st store.Store, papers store.Papers, log *slog.Logger, progress func(day int),
+	ctx context.Context, st store.Store, papers store.Papers, clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
 	files, err := city.SampleDistricts(3)
 	if err != nil {
 		return nil, nil, err
 	}
-	warm := make(chan struct{})
 	town, err := city.New(ctx, city.Config{
-		Store: st, Papers: papers, Seed: 1, Weeks: demoWeeks, Rate: city.DemoRate, Daily: demoDaily, Contact: true,
-		Pace: demoPace(progress, warm),
+		Store: st, Papers: papers, Seed: 1, Weeks: demoWeeks, Rate: city.DemoRate, Daily: demoDaily, Live: true,
 	}, files)
 	if err != nil {
 		return nil, nil, err
 	}
+	cal, err := town.Engine.Operator().Within(procedures.CityOffices).Calendar(ctx, "")
+	if err != nil {
+		return nil, nil, err
+	}
+	warm := make(chan struct{})
+	town.Pace = demoPace(town.Engine, clock, cal, progress, warm)
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() {
@@ -57,8 +60,8 @@ func StartDemo(
 	}
 }
 
-// demoPace runs the warm-up days at full speed and then closes warm. From then on it slows the simulation down.
-func demoPace(progress func(day int), warm chan<- struct{}) func(context.Context, time.Time) error {
+// demoPace runs the warm-up days at full speed, writes their summaries and closes warm. From then on it follows clock.
+func demoPace(eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{}) func(context.Context, time.Time) error {
 	morning := city.Start.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
 	var last time.Time
 	return func(ctx context.Context, at time.Time) error {
@@ -66,15 +69,14 @@ func demoPace(progress func(day int), warm chan<- struct{}) func(context.Context
 			progress(int(at.Sub(city.Start) / (24 * time.Hour)))
 			return ctx.Err()
 		}
+		from := calendar.Later(last, morning)
 		if last.IsZero() {
-			last = at
+			if err := eng.Settle(ctx); err != nil {
+				return err
+			}
 			close(warm)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(min(at.Sub(last)/demoSpeedUp, demoMaxWait)):
-		}
 		last = at
-		return ctx.Err()
+		return clock.wait(ctx, cal, from, at, eng.Advance)
 	}
 }

@@ -61,9 +61,13 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if settings.https != nil {
 		root = settings.https.root
 	}
+	var clock console.DemoClock
+	if b.DemoClock != nil {
+		clock = b.DemoClock
+	}
 	pages, err := console.New(b.Engine, console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, Systems: settings.Systems,
-		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, Log: log,
+		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Log: log,
 	})
 	if err != nil {
 		return nil, err

@@ -1,0 +1,43 @@
+package city_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine"
+)
+
+// A live city has a loop to show, and goes on after a visitor has stopped a ward's procedures.
+func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
+	files, err := city.SampleDistricts(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	town, err := city.New(t.Context(), city.Config{Store: memory.New(memory.Config{Virtual: true}), Seed: 1, Weeks: 1, Live: true}, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ward, stopped := town.Engine.Operator().Within("phuong-hoan-kiem"), -1
+	town.Pace = func(ctx context.Context, at time.Time) error {
+		if stopped >= 0 || at.Before(city.Start.AddDate(0, 0, 3)) {
+			return nil
+		}
+		stopped = 0
+		d, err := ward.District(ctx)
+		for _, p := range d.Procedures {
+			if _, err := ward.Adopt(ctx, engine.Adoption{Procedure: p.Procedure, Withdraw: true}); err == nil { // others open some
+				stopped++
+			}
+		}
+		return err
+	}
+	if _, err := town.Run(t.Context()); err != nil || stopped < 10 {
+		t.Fatalf("after %d procedures were stopped: %v", stopped, err)
+	}
+	if doc, err := ward.Overview(t.Context(), engine.OverviewQuery{}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
+		t.Errorf("loop %+v: %v", doc.Loop, err)
+	}
+}
