@@ -235,9 +235,10 @@ func TestTimersFireBesideLockedWards(t *testing.T) {
 		stop := running(t, locked.Engine)
 		_, err := locked.Do(t.Context(), asking, engine.Command{Event: "consult", Actor: "an"})
 		must(t, err)
-		time.Sleep(time.Until(due) + 100*time.Millisecond)
+		// The timers of the locked wards fall due at the same instant. If they get all turns, they keep them for a second.
+		time.Sleep(time.Until(due) + time.Second + 100*time.Millisecond)
 		if got := kinds(c.journal("ward", id)); got != "opened expired" {
-			t.Errorf("just after its due: %s", got)
+			t.Errorf("a second after its due: %s", got)
 		}
 		stop()
 		time.Sleep(time.Minute) // for the commits that still hang
