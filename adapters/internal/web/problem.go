@@ -75,6 +75,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeAtMost):      {http.StatusConflict, text("Đã làm đủ số lần", "The move has reached its limit")},
 	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, text("Nội dung của bước chưa đúng", "The move's inputs are missing or invalid")},
 	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, text("Ngày đã qua", "The date has passed")},
+	string(casefile.CodeNotMigrated): {http.StatusConflict, text("Hồ sơ không chuyển được sang phiên bản khác", "The case cannot move to the other version")},
 	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, text("Không gia hạn được", "The time limit cannot be extended")},
 	string(casefile.CodeGuard):       {http.StatusConflict, text("Điều kiện chưa đúng", "A condition is not met")},
 	string(casefile.CodeGuardError):  {http.StatusConflict, text("Không tính được điều kiện", "A condition cannot be evaluated")},
