@@ -139,6 +139,7 @@ func TestTranslate(t *testing.T) {
 		{Seq: 3, Attrs: text("concept:name", "Pass", "step", "2", "when", "2026-03-02T10:00:00Z", "phase", "start")},
 		{Seq: 4, Attrs: text("concept:name", "Nap", "when", "noon")},
 	}}
+	m.zone = new(m.Offset.Zone())
 	translator := newTranslator(m, permitMachine(t))
 	got := translator.Translate(trace)
 	want := []observedEvent{

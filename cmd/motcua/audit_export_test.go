@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -192,6 +193,7 @@ func testExportKeysAreDefined(t *testing.T, db string) {
 	// The city's commands come through no door, and it need not state an earlier receipt.
 	wantOutput(t, 0, "", "case", "open", "certified-copy", "--district", "phuong-hoan-kiem", "--as", "diep", "--db", db,
 		"--set", "requester=A", "--set", "copies=1", "--on-paper", "original", "--on-paper", "copy", "--received", "2026-01-05T09:00", "--reason", "on paper")
+	openThroughAService(t, db)
 	log := string(export(t, db, "city.xes"))
 	if declared := fmt.Sprintf("<extension name=%q prefix=%q uri=%q/>", extension.Name, extension.Prefix, extension.URI); !strings.Contains(log, declared) {
 		t.Errorf("the log does not declare %s", declared)
@@ -203,4 +205,22 @@ func testExportKeysAreDefined(t *testing.T, db string) {
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(want)), slices.Sorted(maps.Keys(got))); diff != "" {
 		t.Errorf("defined, met: %s", strings.TrimSpace(diff))
 	}
+}
+
+// openThroughAService opens a case in the demo's city as a program does for an officer.
+func openThroughAService(t *testing.T, db string) {
+	st, err := sqlite.Open(t.Context(), sqlite.Config{Path: db})
+	must(t, err)
+	defer st.Close()
+	eng, err := openEngine(t.Context(), engine.Config{Store: st})
+	must(t, err)
+	portal := &engine.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true}
+	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{
+		Procedure: "certified-copy",
+		Command: engine.Command{
+			Values:    map[string]string{"requester": "B", "copies": "1"},
+			Documents: map[string]string{"original": engine.OnPaper, "copy": engine.OnPaper},
+		},
+	})
+	must(t, err)
 }
