@@ -151,8 +151,8 @@ type UnmatchedName struct {
 func (w WatchedDistrict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers tracked from official systems"))
-	for _, l := range w.Lists {
-		if l.Effect != ListAdded || len(l.Warnings) > 0 {
+	for i, l := range w.Lists {
+		if l.Effect != ListAdded || len(l.Warnings) > 0 || i == len(w.Lists)-1 {
 			p.Line("  %s", strings.Join(append([]string{l.Text(lang)}, l.Warnings...), " "))
 		}
 	}
