@@ -136,7 +136,7 @@ func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 		return form
 	}
 	all := confirm(jurist, page, url.Values{})
-	for who, status := range map[string]int{"": 303, "an": 403, "chi": 403, "nobody": 403, "khoa": 200} {
+	for who, status := range map[string]int{"": 303, "an": 403, "chi": 403, "nobody": 403, "khoa": 403} { // it is only published
 		p.expect(p.get(who, page), status)
 		p.expect(p.post(who, page, all), status)
 	}
@@ -149,8 +149,9 @@ func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 	p.expect(p.post(jurist, page, url.Values{"on": {"2026-01-01"}}), http.StatusUnprocessableEntity, "đã qua", `value="2026-01-01"`)
 	expectVersions("111")
 
+	p.post(jurist, page, confirm(jurist, page, url.Values{"district": {"xa-2", "xa-3"}}))
 	p.expect(p.post("khoa", page, confirm("khoa", page, url.Values{"district": {"xa-2"}})), 200, "Đã ghi cho <b>1 địa phương")
-	expectVersions("211")
+	expectVersions("222")
 	p.expect(p.post(jurist, page, confirm(jurist, page, url.Values{})), 200, "Đã ghi cho <b>3 địa phương")
 	p.expect(p.get("khoa", page+"&undo=withdraw"), http.StatusForbidden)
 	p.post(jurist, page+"&undo=withdraw", confirm(jurist, page+"&undo=withdraw", url.Values{"district": {"xa-3"}}))
@@ -187,4 +188,18 @@ func TestAnAnnexIsPublishedAtOnce(t *testing.T) {
 	}
 	p.expect(p.post(jurist, address, form), 200, "Đã công bố <b>3 thủ tục")
 	p.expect(p.get(jurist, "/procedures/cap-phep-chat-ha-cay-xanh-1-002693-3"), 200, "Quyết định 12/QĐ-UBND")
+}
+
+// Drafts and links start from the version in force, not from a later one that is only published.
+func TestPagesBuildOnTheVersionInForce(t *testing.T) {
+	p := newProvince(t, 1)
+	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
+	_, err := p.Operator().Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
+	p.check(err)
+	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với bản 1")
+	annex := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1) + untimedTable
+	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}}), 200, "procedure: permit\nversion: 7\n", "bản 1 đã công bố")
+	if page := p.get(jurist, "/procedures/permit"); page.Code != 200 || strings.Contains(page.text, "60 ngày") {
+		t.Error(page.text)
+	}
 }

@@ -76,7 +76,7 @@ func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
 			continue
 		}
 		if is := to.State(was.Name); is == nil || is.Owner != was.Owner || canAvoid(to, d.c.State, is) && !canAvoid(d.m, d.c.State, was) {
-			return i18n.Textf("hồ sơ còn phải qua bước «%s», mà phiên bản mới bỏ, cho đi vòng hoặc giao cho người khác",
+			return i18n.Textf("hồ sơ còn phải qua bước «%s», mà phiên bản mới bỏ, cho phép bỏ qua hoặc giao cho người khác",
 				"the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
 		}
 	}
