@@ -240,6 +240,9 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 		if must(t, err); doc.Progress.Why != why || public.Why != why || len(doc.Documents) != 2 {
 			t.Errorf("%s: they read %q, by the receipt %q, and have %+v", decision, doc.Progress.Why, public.Why, doc.Documents)
 		}
+		if text := doc.Text(i18n.EN); !strings.Contains(text, why) || strings.Contains(text, "between us") {
+			t.Errorf("%s, in words:\n%s", decision, text)
+		}
 		letter, err := pat.Paper(ctx, opened.Case, "letter")
 		must(t, err)
 		must(t, letter.Close())

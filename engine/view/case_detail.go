@@ -180,6 +180,9 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 	if v.Key != "" {
 		rows = append(rows, []string{p.Say("Mã tham chiếu:", "Key:"), v.Key})
 	}
+	if v.Progress != nil && v.Progress.Why != "" {
+		rows = append(rows, []string{p.Say("Lý do:", "Reason:"), v.Progress.Why})
+	}
 	if v.Applicant != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}
