@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"crypto/rand"
-	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -26,21 +25,26 @@ type setup struct {
 	*change
 	page  setupPage
 	staff []staffMember
-	link  string
+	// link and attempt are those of [access.Setup].
+	link, attempt string
+	isListOnly    bool
 }
 
 type setupPage struct {
 	layout
-	Notice          *banner
-	Action, Attempt string
-	Ward, Pasted    *input
-	Staff           []staffMember
-	Skipped         []string // pasted rows that were not understood
-	Procedures      *input
+	Notice       *banner
+	Action       string
+	Ward, Pasted *input
+	Staff        []staffMember
+	Skipped      []string // pasted rows that were not understood
+	Procedures   *input
 	// Common are the procedures that are shown at once, and Rest the folded ones.
 	Common, Rest  []view.Choice
 	Roles         []*input
 	Administrator *input
+	Warnings      []string // they have been shown, so they hold up no further Finish
+	// ListWard and ListUser are what was typed beside a list.
+	ListWard, ListUser string
 }
 
 // staffMember is a row of the staff list, with what the set-up has made of it.
@@ -59,40 +63,45 @@ const setupCalendar = "vietnam"
 // setUp shows the form of the first run. Once that is complete, it creates the ward and leads its
 // administrator on to choose a password.
 func (req *request) setUp() error {
-	link := req.r.URL.Query().Get("link")
-	client, denied := req.Access.AuthenticateSetup(req.ctx(), link)
-	mayBeRepeated := errors.Is(denied, engine.ErrUnauthenticated) && req.r.Header.Get("Content-Type") == "application/x-www-form-urlencoded"
-	if denied != nil && !mayBeRepeated {
-		return denied
-	}
-	form, err := req.newInputs()
+	q := req.r.URL.Query()
+	s := &setup{link: q.Get("link"), attempt: cmp.Or(q.Get("attempt"), rand.Text()), isListOnly: q.Has("list")}
+	s.change = &change{inputs: inputs{language: req.lang}, administration: &administration{request: req, file: &organisation.File{Calendar: setupCalendar}}}
+	client, err := req.Access.AuthenticateSetup(req.ctx(), s.link)
 	if err != nil {
+		if invitation := req.Access.SetupInvitation(req.ctx(), s.link, s.attempt); invitation != "" { // the second half of a double click
+			return s.leadToPassword(invitation)
+		}
 		return err
 	}
-	s := &setup{link: link, change: &change{inputs: form, administration: &administration{request: req, file: &organisation.File{Calendar: setupCalendar}}}}
+	s.client = client.In(req.lang)
 	s.page = setupPage{
-		layout: req.newPublicLayout(req.say("Thiết lập", "Set up")), Action: req.r.URL.RequestURI(),
-		Attempt: cmp.Or(s.posted.Get("attempt"), rand.Text()),
+		layout: req.newPublicLayout(req.say("Thiết lập", "Set up")), Action: buildURL("/setup", url.Values{"link": {s.link}, "attempt": {s.attempt}}),
+	}
+	var refused error
+	if s.isListOnly && req.r.Method == http.MethodPost {
+		if refused = s.watchOnly(); !isRefusal(refused) {
+			return refused
+		}
+	} else if s.inputs, err = req.newInputs(); err != nil {
+		return err
 	}
 	s.askWard()
-	if denied != nil { // the second half of a double click gets the answer of the first
-		return s.create("", "/admin/invitation")
-	}
 	s.askStaff()
 	administrator := s.askAdministrator()
-	s.client = client.In(req.lang)
 	if err := s.askProcedures(); err != nil {
 		return err
 	}
-	s.remarkOnStaff()
-	status := http.StatusOK
+	s.completeStaff()
 	if !s.posted.Has("finish") {
 		s.forgiveGaps()
-	} else if err := s.finish(administrator); !isRefusal(err) {
-		return err
-	} else {
-		_, status = web.Classify(err)
-		s.page.Notice = s.refusal(err)
+	} else if refused = s.finish(administrator); !isRefusal(refused) {
+		return refused
+	}
+	status := http.StatusOK
+	if refused != nil {
+		_, status = web.Classify(refused)
+		s.page.Notice = s.refusal(refused)
+		s.page.Notice.Lines = append(s.page.Notice.Lines, s.page.Warnings...)
 	}
 	return req.render(status, "setup.html", s.page)
 }
@@ -229,8 +238,8 @@ func (s *setup) askProcedures() error {
 	return nil
 }
 
-// remarkOnStaff says in each row of the staff what the user should check.
-func (s *setup) remarkOnStaff() {
+// completeStaff lets those without a role sign in too, and says in each row what the user should check.
+func (s *setup) completeStaff() {
 	s.district.Names = map[string]string{}
 	for i := range s.staff {
 		m, remarks := &s.staff[i], []string(nil)
@@ -241,8 +250,10 @@ func (s *setup) remarkOnStaff() {
 		if slices.ContainsFunc(s.staff, func(o staffMember) bool { return o.Name == m.Name && o.Login != m.Login }) {
 			remarks = append(remarks, s.say("trùng tên: nếu là một người, hãy bỏ một dòng", "namesake: if it is one person, remove a row"))
 		}
-		if len(s.page.Roles) > 0 && !slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(m.Login) }) {
-			remarks = append(remarks, s.say("chưa có vai trò nên chưa có phiếu mời", "no role yet, so no invitation"))
+		if !slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(m.Login) }) {
+			if s.file.SetPost(m.unit, m.Login, []string{organisation.ListReader}); len(s.page.Roles) > 0 {
+				remarks = append(remarks, s.say("chưa có việc trong thủ tục nào; chỉ xem", "has no part in any procedure; only reads"))
+			}
 		}
 		m.Remark = strings.Join(remarks, "; ")
 	}
@@ -266,17 +277,40 @@ func (s *setup) finish(administrator string) error {
 		return badRequest(nil, "chưa ghi gì: hãy xem lại danh sách và ai làm việc gì, rồi bấm Hoàn tất lần nữa",
 			"nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}
-	return s.create(administrator, "/admin/invitation")
-}
-
-// create loads the file, and sends the administrator to choose a password and then on to next.
-func (s *setup) create(administrator, next string) error {
-	invitation, err := s.Access.SetUp(s.ctx(), access.Setup{
-		Link: s.link, Attempt: s.page.Attempt, File: engine.File{Name: "setup", Text: source.FormatDistrict(s.file)},
-		Administrator: engine.Identity{District: s.file.District, Officer: administrator},
-	})
+	tried, err := s.client.LoadDistrict(s.ctx(), s.districtFile(), engine.LoadOptions{DryRun: true})
 	if err != nil {
 		return err
+	}
+	for _, warning := range tried.Districts[0].Cautions {
+		s.page.Warnings = append(s.page.Warnings, s.inWords(warning))
+	}
+	if slices.ContainsFunc(s.page.Warnings, func(w string) bool { return !slices.Contains(s.posted["warned"], w) }) {
+		return badRequest(nil, "chưa ghi gì: hãy sửa những điều này, hoặc bấm Hoàn tất lần nữa để giữ nguyên",
+			"nothing is recorded yet: mend this, or press Finish again to leave it as it is")
+	}
+	invitation, err := s.create(administrator)
+	if err != nil {
+		return err
+	}
+	return s.leadToPassword(invitation)
+}
+
+func (s *setup) districtFile() engine.File {
+	return engine.File{Name: "setup", Text: source.FormatDistrict(s.file)}
+}
+
+// create loads the file, and returns the administrator's invitation.
+func (s *setup) create(administrator string) (string, error) {
+	return s.Access.SetUp(s.ctx(), access.Setup{
+		Link: s.link, Attempt: s.attempt, File: s.districtFile(), Administrator: engine.Identity{District: s.file.District, Officer: administrator},
+	})
+}
+
+// leadToPassword sends the administrator to choose a password, and from there to their next task.
+func (s *setup) leadToPassword(invitation string) error {
+	next := "/admin/invitation"
+	if s.isListOnly {
+		next = "/lists"
 	}
 	return s.redirect(buildURL("/password", url.Values{"invitation": {invitation}, "next": {next}}))
 }

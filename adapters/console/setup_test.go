@@ -1,8 +1,13 @@
 package console_test
 
 import (
+	"bytes"
+	"errors"
 	"html"
+	"io"
+	"mime/multipart"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"slices"
@@ -73,15 +78,15 @@ func TestAWardIsSetUp(t *testing.T) {
 		"role.lead": {"phong-van-hoa-xa-hoi"}, "role.supporter": {"van-phong-hdnd-va-ubnd"},
 	}))
 	act.expect(page, http.StatusUnprocessableEntity, "hãy xem lại danh sách và ai làm việc gì")
-	form := filledIn(page, finish)
+	form, otherTab := filledIn(page, finish), address
+	address = html.UnescapeString(regexp.MustCompile(`action="([^"]+)"`).FindStringSubmatch(page.Body.String())[1])
 	done := act.post("", address, form)
 	act.expect(done, http.StatusSeeOther)
 	if to := done.Header().Get("Location"); !strings.HasPrefix(to, "/password?invitation=phuong-an-hoa.") || act.post("", address, form).Header().Get("Location") != to {
 		t.Errorf("the set-up leads to %q, or a double click elsewhere", to)
 	}
-	form.Set("attempt", "that of another tab")
-	act.expect(act.post("", address, form), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
-	act.expect(act.get("", address), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
+	act.expect(act.post("", otherTab, form), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
+	act.expect(act.get("", otherTab), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
 
 	exported, err := act.in("phuong-an-hoa").DistrictFile(t.Context())
 	act.check(err)
@@ -97,6 +102,40 @@ func TestAWardIsSetUp(t *testing.T) {
 	if slips := act.post(administrator, "/admin/invitation", nil); strings.Count(slips.Body.String(), "/password?invitation=") != 10 {
 		t.Errorf("not everybody else has a slip:\n%s", slips.text)
 	}
+}
+
+// One person cannot both submit and sign. The ward is told so, and may go on.
+func TestTheSetupWarnsOnce(t *testing.T) {
+	act, address := newSetup(t)
+	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\nĐỗ Thị My"}, "procedures": {"certified-copy"}})
+	const only = "van-phong halt"
+	page = act.post("", address, filledIn(page, url.Values{"finish": {"1"}, "administrator": {only}, "role.one_stop": {only}, "role.signer": {only}, "role.clerk": {only}}))
+	act.expect(page, http.StatusUnprocessableEntity, "để giữ nguyên", "Lê Thu Hà", "chỉ xem")
+	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
+	act.expect(act.post("xa-a:halt", "/admin/invitation", nil), http.StatusOK, "Đỗ Thị My")
+}
+
+func TestAListAloneSetsAWardUp(t *testing.T) {
+	act, address := newSetup(t)
+	drop := func(list, ward string) response {
+		var body bytes.Buffer
+		form := multipart.NewWriter(&body)
+		file, err := form.CreateFormFile("lists", "2026-11-16.csv")
+		act.check(err)
+		_, err = io.WriteString(file, list)
+		act.check(errors.Join(err, form.WriteField("ward", ward), form.WriteField("name", "Lê Thu Hà"), form.Close()))
+		r := httptest.NewRequest(http.MethodPost, address+"&list", &body)
+		r.Header.Set("Content-Type", form.FormDataContentType())
+		return act.send("", r)
+	}
+	const list = "Mã hồ sơ;Trạng thái;Hẹn trả\nA-261101-0001;Đang xử lý;12/11/2026\n"
+	act.expect(drop("not a list", "Xã A"), http.StatusUnprocessableEntity, "2026-11-16.csv", `value="Xã A"`)
+	act.expect(drop(list, ""), http.StatusUnprocessableEntity, "không ghi tên xã, phường")
+	if done := drop(list, "Xã A"); !strings.HasSuffix(done.Header().Get("Location"), "next=%2Flists") {
+		t.Fatalf("status %d:\n%s", done.Code, done.text)
+	}
+	act.expect(act.get("xa-a:halt", "/lists"), http.StatusOK, "261101-0001")
+	act.expect(drop(list, "Xã B"), http.StatusUnauthorized)
 }
 
 func TestTheSetupNeedsItsLink(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -83,9 +84,7 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 	defer a.settingUp.Unlock()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout) // a district without an invitation is locked
 	defer cancel()
-	random := sha256.Sum256([]byte(s.Link + " " + s.Attempt))
-	invitation = secretOf(invitationKind, s.Administrator.District, random)
-	if _, err := a.authenticate(ctx, invitationKind, invitation); err == nil {
+	if invitation = a.SetupInvitation(ctx, s.Link, s.Attempt); invitation != "" {
 		return invitation, nil
 	}
 	if _, err := a.AuthenticateSetup(ctx, s.Link); err != nil { // a stranger claims nothing
@@ -104,12 +103,29 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 	if _, err := operator.Within(who.District).LoadDistrict(ctx, s.File, engine.LoadOptions{By: who.Officer}); err != nil {
 		return "", err
 	}
-	if _, _, err := a.issueWith(ctx, invitationKind, grant{district: who.District, Officer: who.Officer, By: who}, invitationLife, random); err != nil {
+	g := grant{district: who.District, Officer: who.Officer, By: who}
+	if invitation, _, err = a.issueWith(ctx, invitationKind, g, invitationLife, setupRandom(s.Link, s.Attempt)); err != nil {
 		return "", err
 	}
 	_ = a.deleteGrants(ctx, setupKind, setupDistrict, func(*grant) bool { return true }) // they no longer work in any case
 	return invitation, nil
 }
+
+// SetupInvitation returns the invitation that [Access.SetUp] has made for an attempt, or "" if there is none
+// or it has been used.
+func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
+	wards, _ := a.engine.Wards(ctx) // none if it fails
+	if len(wards) != 1 {
+		return ""
+	}
+	secret := secretOf(invitationKind, slices.Collect(maps.Keys(wards))[0], setupRandom(link, attempt))
+	if _, err := a.authenticate(ctx, invitationKind, secret); err != nil {
+		return ""
+	}
+	return secret
+}
+
+func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
 
 // claimSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
 // claim before it reads the others', so of two at least one sees the other and gives way.

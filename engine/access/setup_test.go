@@ -54,7 +54,7 @@ func TestASetupLinkWorksOnce(t *testing.T) {
 	o.wantSetup(faulty, engine.ErrInvalid)
 
 	invitation := otherNode.wantSetup(setupOf(link, "xa-a"), nil)
-	if again := o.wantSetup(setupOf(link, "xa-a"), nil); again != invitation {
+	if again := otherNode.wantSetup(setupOf(link, "xa-a"), nil); again != invitation {
 		t.Error("a double click loses the invitation")
 	}
 	otherTab := setupOf(link, "xa-a")
