@@ -47,6 +47,9 @@ func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
 
 // serveOnClick is `motcua serve` for somebody who has no shell. The window also takes dragged lists, and stays open after an error.
 func (a *app) serveOnClick(ctx context.Context) error {
+	if self, err := os.Executable(); err == nil && !filepath.IsAbs(a.DB) && !cli.IsPostgres(a.DB) {
+		a.DB = filepath.Join(filepath.Dir(self), a.DB) // Finder starts a program in the home folder
+	}
 	prompted := make(chan error, 1)
 	prompt := sync.OnceFunc(func() { go func() { prompted <- a.promptForFiles() }() })
 	s := &serve{app: a, onClickedStart: prompt}

@@ -53,14 +53,13 @@ func (s *serve) announce(started map[string]string, setupLink string) {
 		lines = append(lines, s.Say("Lần đầu, mỗi máy cài chứng thư ở ", "Each first installs the certificate from ")+"http"+strings.TrimPrefix(others, "https")+"/trust")
 	}
 	if path := "/setup?link=" + setupLink; setupLink != "" {
-		if page += path; others != "" && !s.HasDesktop() && s.onClickedStart == nil && others != started["url"] {
-			path = "\n  " + others + path
-		} else {
-			path = ""
-		}
+		page += path
 		started["setup_url"] = page
 		lines = append(lines, "", s.Say("Chưa có xã, phường nào. Hãy thiết lập ở đây; đường dẫn chỉ dùng một lần, trong ba ngày:",
-			"There is no ward yet. Set it up here; the link works once, within three days:"), "  "+page+path)
+			"There is no ward yet. Set it up here; the link works once, within three days:"), "  "+page)
+		if others != "" && others+path != page && !s.HasDesktop() {
+			lines = append(lines, s.Say("hoặc từ máy khác:", "or from another machine:"), "  "+others+path)
+		}
 	}
 	if s.onClickedStart != nil {
 		lines = append(lines, "", s.Say("Hãy để cửa sổ này mở: đóng lại thì motcua dừng.", "Keep this window open: closing it stops motcua."))
