@@ -24,7 +24,14 @@ type neededRole struct {
 	procedure.Named
 	procedures  []string // their titles
 	needsPerson bool
+	// isSupervised is set if a head approves its work, who must therefore not have it.
+	isSupervised bool
+	// needsTwo is set if it holds a case at a step that whoever made an earlier one may not make.
+	needsTwo bool
 }
+
+// headSuffix makes the name of the role that approves the work of another, as in "police_head".
+const headSuffix = "_head"
 
 func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) {
 	for _, d := range list {
@@ -38,6 +45,10 @@ func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) 
 				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
 			})
 			roles[i].procedures, roles[i].needsPerson = append(roles[i].procedures, d.Title.In(c.lang)), roles[i].needsPerson || owns || !receives
+			roles[i].needsTwo = roles[i].needsTwo || slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
+				return s.Owner == role.Name && slices.ContainsFunc(s.Moves, func(m procedure.MoveDef) bool { return len(m.NotBy) > 0 })
+			})
+			roles[i].isSupervised = roles[i].isSupervised || slices.ContainsFunc(d.Roles, func(r procedure.Named) bool { return r.Name == role.Name+headSuffix })
 		}
 	}
 	return roles
@@ -54,12 +65,6 @@ var outsideTitle = text("Cơ quan bên ngoài", "Outside bodies")
 func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
 	outside := view.Choice{Value: outsideUnit, Title: outsideTitle.In(c.lang)}
 	units, posts := c.units(outsideUnit), c.posts()
-	var wholeUnits []view.Choice
-	for _, u := range units {
-		if n := len(c.file.Unit(u.Value).Officers); n > 1 {
-			wholeUnits = append(wholeUnits, view.Choice{Value: u.Value, Title: c.say("%s: cả %d người", "%s: all %d", u.Title, n)})
-		}
-	}
 	var ofOutside []neededRole
 	for _, role := range c.neededRoles(list) {
 		bound := c.boundTo(role.Name)
@@ -71,7 +76,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		}
 		label, choices := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang)), units
 		if role.needsPerson {
-			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), slices.Concat(wholeUnits, posts)
+			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), slices.Concat(c.wholeUnits(role), posts)
 		}
 		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside)).hint(c.someOf(role.procedures))
 		if answer := in.required().Value(); answer == outsideUnit {
@@ -80,7 +85,21 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			c.giveRole(role, answer)
 		}
 	}
-	c.fillOutside(ofOutside, posts, suggest)
+	c.fillOutside(ofOutside, suggest)
+}
+
+// wholeUnits returns the units that have several officers, as choices for a role.
+func (c *change) wholeUnits(role neededRole) (choices []view.Choice) {
+	for _, choice := range c.units(outsideUnit) {
+		switch u := c.file.Unit(choice.Value); {
+		case len(u.Officers) < 2:
+		case role.isSupervised && u.ListsOfficer(u.Head):
+			choices = append(choices, view.Choice{Value: u.ID, Title: c.say("%s, trừ người đứng đầu", "%s, without its head", choice.Title)})
+		default:
+			choices = append(choices, view.Choice{Value: u.ID, Title: c.say("%s: cả %d người", "%s: all %d", choice.Title, len(u.Officers))})
+		}
+	}
+	return choices
 }
 
 // posts returns each officer with their unit. Namesakes are told apart by their logins.
@@ -107,32 +126,48 @@ func (c *change) posts() (posts []view.Choice) {
 // giveRole records an answer of fillRoles.
 func (c *change) giveRole(role neededRole, answer string) {
 	unit, officer, isPerson := strings.Cut(answer, " ")
-	for _, o := range c.file.Unit(unit).Officers {
-		if role.needsPerson && (!isPerson || o.ID == officer) && !slices.Contains(o.Roles, role.Name) {
+	u := c.file.Unit(unit)
+	for _, o := range u.Officers {
+		isMeant := o.ID == officer || !isPerson && !(role.isSupervised && o.ID == u.Head)
+		if role.needsPerson && isMeant && !slices.Contains(o.Roles, role.Name) {
 			c.file.SetPost(unit, o.ID, append(slices.Clone(o.Roles), role.Name))
 		}
 	}
 	c.file.Bind(role.Name, unit)
 }
 
-// fillOutside gives roles to the outside unit. If that has nobody yet, it asks who enters its answers.
-func (c *change) fillOutside(roles []neededRole, posts []view.Choice, suggest func(neededRole) string) {
+// fillOutside gives roles to the outside unit, and asks for as many officers as it lacks for them.
+func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string) {
 	if roles == nil {
 		return
 	}
 	if c.file.Unit(outsideUnit) == nil {
 		c.file.Units = append(c.file.Units, organisation.Unit{ID: outsideUnit, Title: outsideTitle})
 	}
-	if len(c.file.Unit(outsideUnit).Officers) == 0 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
-		in := c.choose("role."+outsideUnit, c.say("Ai ghi lại trả lời của cơ quan bên ngoài?", "Who enters the answers of outside bodies?"),
-			suggest(neededRole{Named: procedure.Named{Name: outsideUnit}}), "", posts)
-		in.hint(c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.",
-			"They answer by letter. The wait is charged to none of your offices.")).required()
-		if _, officer, ok := strings.Cut(in.Value(), " "); ok {
-			c.file.SetPost(outsideUnit, officer, nil)
+	u := c.file.Unit(outsideUnit)
+	has := len(u.Officers)
+	ask := func(name, label, hint string) {
+		others := slices.DeleteFunc(c.posts(), func(post view.Choice) bool { return u.ListsOfficer(officerOf(post.Value)) })
+		in := c.choose("role."+name, label, suggest(neededRole{Named: procedure.Named{Name: name}}), "", others).hint(hint).required()
+		if in.Value() != "" {
+			c.file.SetPost(outsideUnit, officerOf(in.Value()), nil)
 		}
+	}
+	if has < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
+		ask(outsideUnit, c.say("Ai ghi lại trả lời của cơ quan bên ngoài?", "Who enters the answers of outside bodies?"),
+			c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.", "They answer by letter. The wait is charged to none of your offices."))
+	}
+	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
+		ask(outsideUnit+headSuffix, c.say("Ai nữa cũng làm việc ấy?", "Who else does that?"),
+			c.say("Có bước phải do người thứ hai ghi.", "Some steps must be entered by a second person."))
 	}
 	for _, role := range roles {
 		c.giveRole(role, outsideUnit)
 	}
+}
+
+// officerOf returns the officer of one of [change.posts].
+func officerOf(post string) string {
+	_, officer, _ := strings.Cut(post, " ")
+	return officer
 }

@@ -282,7 +282,9 @@ func (s *setup) finish(administrator string) error {
 		return err
 	}
 	for _, warning := range tried.Districts[0].Cautions {
-		s.page.Warnings = append(s.page.Warnings, s.inWords(warning))
+		if warning = s.inWords(warning); !slices.Contains(s.page.Warnings, warning) {
+			s.page.Warnings = append(s.page.Warnings, warning)
+		}
 	}
 	if slices.ContainsFunc(s.page.Warnings, func(w string) bool { return !slices.Contains(s.posted["warned"], w) }) {
 		return badRequest(nil, "chưa ghi gì: hãy sửa những điều này, hoặc bấm Hoàn tất lần nữa để giữ nguyên",

@@ -9,11 +9,12 @@ import (
 )
 
 // usualHolders says who usually has the roles of the shipped procedures. Each pattern is tried on the folded
-// posts of the staff, then on their units. A role that ends in _head goes to the head of the unit of its stem.
+// units of the staff, then on their posts. A role that ends in _head goes to the head of the unit of its stem.
 var usualHolders = map[string][]string{
 	"one_stop":      {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
 	"reception":     {"tiepcongdan", "vanphong|office"},
 	"clerk":         {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
+	outsideUnit:     {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"}, // who enters their answers
 	"office":        {"vanphong|office"},
 	"civil_status":  {"hotich|tuphap|civil|justice", "vanphong|office"},
 	"economy":       {"kinhte|econom"},
@@ -36,15 +37,7 @@ var outsideRoles = []string{"elsewhere", "verifier", "consulted", "fire_police",
 
 // suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
 func (s *setup) suggest(role neededRole) string {
-	if role.Name == outsideUnit {
-		for _, name := range []string{"clerk", "one_stop"} {
-			if found := s.usuallyHolding(name); found != nil {
-				return found[0].post()
-			}
-		}
-		return ""
-	}
-	stem, isHead := strings.CutSuffix(role.Name, "_head")
+	stem, isHead := strings.CutSuffix(role.Name, headSuffix)
 	found := s.usuallyHolding(stem)
 	switch {
 	case found == nil && slices.Contains(outsideRoles, stem):
@@ -58,6 +51,8 @@ func (s *setup) suggest(role neededRole) string {
 		return unit.ID + " " + unit.Head
 	case isHead:
 		return ""
+	case stem == outsideUnit: // the last is rarely the head
+		return found[len(found)-1].post()
 	case !role.needsPerson || len(found) > 1 && found[1].unit == unit.ID:
 		return unit.ID
 	}
@@ -68,7 +63,7 @@ func (s *setup) suggest(role neededRole) string {
 func (s *setup) usuallyHolding(role string) (found []staffMember) {
 	for _, pattern := range usualHolders[role] {
 		matches := regexp.MustCompile(pattern).MatchString
-		for _, field := range []func(staffMember) string{func(m staffMember) string { return m.Post }, func(m staffMember) string { return m.Unit }} {
+		for _, field := range []func(staffMember) string{func(m staffMember) string { return m.Unit }, func(m staffMember) string { return m.Post }} {
 			for _, m := range s.staff {
 				if matches(i18n.Fold(field(m))) {
 					found = append(found, m)

@@ -81,7 +81,9 @@ func TestAWardIsSetUp(t *testing.T) {
 	form, otherTab := filledIn(page, finish), address
 	address = html.UnescapeString(regexp.MustCompile(`action="([^"]+)"`).FindStringSubmatch(page.Body.String())[1])
 	done := act.post("", address, form)
-	act.expect(done, http.StatusSeeOther)
+	if done.Code != http.StatusSeeOther {
+		t.Fatalf("status %d:\n%.3000s", done.Code, done.text)
+	}
 	if to := done.Header().Get("Location"); !strings.HasPrefix(to, "/password?invitation=phuong-an-hoa.") || act.post("", address, form).Header().Get("Location") != to {
 		t.Errorf("the set-up leads to %q, or a double click elsewhere", to)
 	}
@@ -92,7 +94,7 @@ func TestAWardIsSetUp(t *testing.T) {
 	act.check(err)
 	f := source.District("", []byte(exported.File)).File
 	outside := f.Unit("outside")
-	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(outside.OfficersInRole("verifier"), []string{"lanmt"}) ||
+	if len(f.Procedures) != len(procedures.Names()) || outside.Parent != "" || !slices.Equal(slices.Sorted(slices.Values(outside.OfficersInRole("verifier"))), []string{"khoatv", "lanmt"}) ||
 		f.Unit("committee").Head != "anhnd" || !slices.Equal(f.Unit("lanh-dao-ubnd").OfficersInRole("decider"), []string{"anhnd"}) {
 		t.Errorf("the ward is\n%s", exported.File)
 	}
