@@ -10,6 +10,7 @@
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
 #   ./test.sh alerts   the rules for Prometheus, checked and tested by promtool
+#   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  a release for this machine, with its archive, package and image
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
@@ -72,12 +73,13 @@ postgres() {
   need pgbouncer pgbouncer || skip "the tests through a pooler: pgbouncer is not installed, and may not be installed by this user"
 }
 
-# server installs the clients that the tests of the server use: curl, jq and a browser.
+# server installs what the tests of the server use: curl, jq, a browser and a certificate authority.
 server() {
   if ! need curl curl || ! need jq jq; then
     skip "the README's tour over HTTP: curl or jq is not installed, and may not be installed by this user"
   fi
   has chromium-browser || has google-chrome || need chromium chromium || skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
+  need pebble pebble || skip "certificates by ACME: Pebble is not installed, and may not be installed by this user"
   node_modules axe-core@4.14.1 || skip "whether pages are accessible: axe-core cannot be installed with npm"
 }
 
@@ -284,6 +286,11 @@ release() {
   done
 }
 
+otel() {
+  say "OpenTelemetry"
+  go -C engine/examples/otel test -count=1 ./...
+}
+
 go_install() {
   say "go install"
   go mod download
@@ -309,7 +316,7 @@ case "${1:-}" in
   "") everything ;;
   race) race_all ;;
   install) go_install ;;
-  bucket | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"
