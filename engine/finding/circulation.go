@@ -275,7 +275,7 @@ type passThrough struct{ within, of calendar.Limit }
 
 func (d passThrough) find(s *search) {
 	h := chain(s.Holds[history.Units])
-	for end := 1; end < len(h); end++ {
+	for end := s.firstHandover(h); end < len(h); end++ {
 		e, last, c := s.entryOf(&h[end]), &h[end-1], s.entryOf(&h[end]).Before
 		if e.Kind != casefile.Moved || e.Route != history.Designed || !e.ByOfficer() || !isWorkOwed(c) ||
 			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {

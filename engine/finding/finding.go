@@ -97,6 +97,16 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 // that the procedure designs in count too. The additional findings are marked Designed,
 // and the others stay the same.
 func Find(r Register, h *History, designed bool) []Finding {
+	return find(r, h, designed, false)
+}
+
+// FindLatest is a faster [Find] for callers that want the findings whose Seq is the last entry. It may
+// leave out the indicators that have no such finding, which changes no [ID] of the others.
+func FindLatest(r Register, h *History) []Finding {
+	return find(r, h, false, !h.Case.Ended()) // praise for an ending depends on all other findings
+}
+
+func find(r Register, h *History, designed, onlyLatest bool) []Finding {
 	if len(h.Entries) == 0 {
 		return nil
 	}
@@ -111,7 +121,9 @@ func Find(r Register, h *History, designed bool) []Finding {
 	s := search{History: h, designed: designed, framework: f}
 	for i := range f.cases {
 		s.indicator, s.first = f.cases[i].indicator, len(s.found)
-		f.cases[i].detector.find(&s)
+		if d := f.cases[i].detector; !onlyLatest || s.findsAtLast(d) {
+			d.find(&s)
+		}
 	}
 	slices.SortStableFunc(s.found, func(a, b Finding) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq)) })
 	return s.found

@@ -40,17 +40,16 @@ type rally struct {
 func (d pingPong) find(s *search) {
 	var rallies [2][]rally // by handover: without and with designed rounds
 	s.eachHandover(d.level, func(h chain, all bool) (f Finding, found bool) {
-		known := &rallies[0]
+		last := d.newRally(s, h, all)
+		if last.count == 0 {
+			return f, false
+		}
+		known, end := &rallies[0], len(h)-1
 		if all {
 			known = &rallies[1]
 		}
-		for len(*known) < len(h) {
+		for len(*known) < end {
 			*known = append(*known, d.newRally(s, h[:len(*known)+1], all))
-		}
-		end := len(h) - 1
-		last := (*known)[end]
-		if last.count == 0 {
-			return f, false
 		}
 		returner, sender := &h[end-1], &h[end]
 		if last.sentOut {

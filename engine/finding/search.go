@@ -22,6 +22,26 @@ type search struct {
 
 	found []Finding
 	first int // the index in found where the current indicator's findings begin
+	// skip is the number of entries that a detector need not report. Most ignore it.
+	skip int64
+}
+
+// findsAtLast reports whether a detector has a finding whose Seq is the last entry.
+func (s *search) findsAtLast(d caseDetector) bool {
+	s.skip = int64(len(s.Entries)) - 1
+	d.find(s)
+	has := slices.ContainsFunc(s.found[s.first:], func(f Finding) bool { return f.Seq > s.skip })
+	s.found, s.skip = s.found[:s.first], 0
+	return has
+}
+
+// firstHandover returns the index of the first hold after the opening one that is not skipped.
+func (s *search) firstHandover(h chain) int {
+	i := len(h)
+	for i > 1 && h[i-1].Seq > s.skip {
+		i--
+	}
+	return i
 }
 
 // report adds a finding that is proven by e, and cites e. To defaults to the instant at
@@ -241,7 +261,7 @@ func (s *search) unitsBefore(before int64) chain {
 // designed rounds and look finds nothing, it is called again with all set.
 func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f Finding, found bool)) {
 	h := chain(s.Holds[l])
-	for end := 1; end < len(h); end++ {
+	for end := s.firstHandover(h); end < len(h); end++ {
 		f, found := look(h[:end+1], false)
 		if !found && s.designed {
 			f, found = look(h[:end+1], true)

@@ -22,7 +22,11 @@ type span struct {
 // and for the last span if the case is open.
 func (s *search) eachSpan(isBoundary func(*history.Entry) bool, look func(x span)) {
 	var x span
-	for i := range s.Entries {
+	first := max(0, int(s.skip)-1)
+	for first > 0 && !isBoundary(&s.Entries[first]) {
+		first--
+	}
+	for i := first; i < len(s.Entries); i++ {
 		if e := &s.Entries[i]; isBoundary(e) {
 			if x.from != nil {
 				x.to, x.end, x.state = e, e.At, e.Before

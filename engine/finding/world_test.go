@@ -50,6 +50,9 @@ func (w *world) Organisation() *organisation.Timeline { return w.org }
 func (w *world) findings() []finding.Finding {
 	w.t.Helper()
 	h, err := history.Of(w, w.machine, w.entries, w.now)
+	if err == nil && len(w.entries) <= 30 {
+		err = checkLatest(w, w.machine, w.entries, finding.FindLatest)
+	}
 	if err != nil {
 		w.t.Fatal(err)
 	}

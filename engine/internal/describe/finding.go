@@ -28,7 +28,7 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 	found := c.Found()
 	docs, answers := make([]view.Finding, len(found)), finding.AnswerEntries(c.History)
 	for i := range found {
-		docs[i] = c.foundAt(i)
+		docs[i] = c.foundAt(found, i)
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
 	}
 	return docs
@@ -36,19 +36,20 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 
 // Proved describes the findings whose evidence ends with the last entry. They have no answers yet.
 func (c *Case) Proved() (docs []view.Finding) {
-	for i, f := range c.Found() {
-		if f.Seq == c.File.Seq {
-			docs = append(docs, c.foundAt(i))
+	found := finding.FindLatest(c.Register, c.History)
+	for i := range found {
+		if found[i].Seq == c.File.Seq {
+			docs = append(docs, c.foundAt(found, i))
 		}
 	}
 	return docs
 }
 
-// foundAt describes one of Found, without its answers.
-func (c *Case) foundAt(i int) view.Finding {
-	f := &c.Found()[i]
+// foundAt describes one of the findings of the case, without its answers.
+func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
+	f := &found[i]
 	doc := c.finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
-	doc.ID = finding.ID(c.Found(), i)
+	doc.ID = finding.ID(found, i)
 	return doc
 }
 

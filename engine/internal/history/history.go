@@ -65,15 +65,24 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 	if h.Versions = append(h.Versions, former...); len(former) > 0 {
 		h.Machine = former[0]
 	}
+	if err := h.Continue(entries, until); err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+// Continue appends the next entries of the journal and settles, as [Of] does. An earlier
+// [History.Settle] must have added nothing. After an error the history is unusable.
+func (h *History) Continue(entries []casefile.Entry, until time.Time) error {
 	for i := range entries {
 		if entries[i].At.After(until) {
 			break
 		}
 		if err := h.Append(&entries[i]); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return h, h.Settle(until)
+	return h.Settle(until)
 }
 
 // New returns an empty history, for callers that read a log with the interleaved
