@@ -97,7 +97,7 @@ func (e *Engine) subscribe(s *node.Subscription) (err error) {
 
 // eventOf describes a delivered entry with its case as it was then, so that a repeat says the same.
 // Without names, officers appear by their ids.
-func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames bool) (view.Event, error) {
+func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames bool) (event view.Event, err error) {
 	ctx, q, err := e.Operator().begin(ctx)
 	if err != nil {
 		return view.Event{}, err
@@ -111,23 +111,23 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	if err != nil {
 		return view.Event{}, err
 	}
-	former, m := j.Versions[:len(j.Versions)-1], j.Versions[len(j.Versions)-1]
-	h, err := history.Of(district.Register, m, j.Entries, entry.At, former...)
-	if err != nil {
-		return view.Event{}, wrap(err)
-	}
 	if !withNames {
 		district.Names = &describe.Names{District: district.Names.District}
 	}
-	d := &describe.Case{District: district, File: h.Case, Machine: m, Number: j.Number, Now: entry.At, Entries: j.Entries, History: h}
-	if err := q.addProcedure(ctx, d); err != nil {
-		return view.Event{}, err
-	}
-	event := d.Event(entry, delivery.Position)
-	// After a restore another entry may get the same sequence number, but not the same hash.
-	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
-	event.Findings, event.BeyondCalendar = d.Proved(), h.Case.BeyondCalendar()
-	return event, nil
+	err = j.WithHistory(district.Register, func(h *history.History) error {
+		d := &describe.Case{District: district, File: h.Case, Machine: h.Machine, Number: j.Number, Now: entry.At, Entries: j.Entries, History: h}
+		if err := q.addProcedure(ctx, d); err != nil {
+			return err
+		}
+		event = d.Event(entry, delivery.Position)
+		// After a restore another entry may get the same sequence number, but not the same hash.
+		event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
+		event.Findings, event.BeyondCalendar = d.Proved(), h.Case.BeyondCalendar()
+		x := &event.Entry // the handler may change what it gets, and the entry is cached
+		x.Lacks, x.Slips, x.Cites = slices.Clone(x.Lacks), slices.Clone(x.Slips), slices.Clone(x.Cites)
+		return nil
+	})
+	return event, wrap(err)
 }
 
 // callHandler calls a handler of the program, which may panic or never return. It reports the call to

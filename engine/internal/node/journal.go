@@ -4,16 +4,19 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// journalGeneration is how many entries a generation of a journalCache holds. At about 1.5 KB an entry, the
-// two generations take about 12 MB.
+// journalGeneration is how many entries a generation of a journalCache holds. At about 1.5 KB an entry, and
+// as much again for its history, the two generations take at most 25 MB.
 const journalGeneration = 4096
 
 // Journal is the beginning of a case's journal. Its entries are shared, and must not be changed.
@@ -22,6 +25,29 @@ type Journal struct {
 	// Versions are those to which the entries pin the case, in order. There is at least one.
 	Versions []*procedure.Machine
 	Number   string
+
+	// kept is the history that was built last from the beginning of the same journal, unless it is in use.
+	kept *atomic.Pointer[history.History]
+}
+
+// WithHistory calls use with the history of the journal until its last entry. use must neither change nor keep
+// it, because the next entry of the case continues it. Its errors are those of history.Of and of use.
+func (j Journal) WithHistory(r *register.State, use func(*history.History) error) (err error) {
+	former, m := j.Versions[:len(j.Versions)-1], j.Versions[len(j.Versions)-1]
+	until := j.Entries[len(j.Entries)-1].At
+	h := j.kept.Swap(nil)
+	if h != nil && h.Register == history.Register(r) && len(h.Versions) == len(j.Versions) && len(h.Entries) <= len(j.Entries) {
+		err = h.Continue(j.Entries[len(h.Entries):], until)
+	} else {
+		h, err = history.Of(r, m, j.Entries, until, former...)
+	}
+	if err != nil {
+		return err
+	}
+	if err = use(h); len(h.Entries) == len(j.Entries) && !h.Case.Ended() {
+		j.kept.Store(h)
+	}
+	return err
 }
 
 // JournalUpTo returns the journal of a delivery's case, which ends with the delivered entry. In a context from
@@ -71,7 +97,7 @@ func (n *Node) readJournalUpTo(ctx context.Context, k store.Key, last *casefile.
 			return j, err
 		}
 	}
-	j.Number = row.Number.String()
+	j.Number, j.kept = row.Number.String(), new(atomic.Pointer[history.History])
 	return j, nil
 }
 
