@@ -248,17 +248,28 @@ func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
 	c := virtualCity(t)
 	first, second := c.subscribe("first", nil), c.subscribe("second", nil)
 	reopen(t, c.store, nil).subscribe("late", nil)
+	uncached := &inbox{}
+	deliverUncached := func() {
+		fresh := reopen(t, c.store, nil)
+		must(t, errors.Join(fresh.On(t.Context(), "uncached", uncached.handle), fresh.Settle(t.Context())))
+	}
+	deliverUncached()
 	id := c.open("").Case
 	for i, move := range []string{"pass", engine.TakeBack, "consult"} {
+		deliverUncached()
 		c.do(id, move, "an", monday.Add(time.Duration(i)*time.Minute))
 	}
+	deliverUncached()
 	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 20)))
+	deliverUncached()
 	c = reopen(t, c.store, nil)
 	late := c.subscribe("late", nil)
 	must(t, c.Settle(t.Context()))
 	all := kinds(c.journal("ward", id))
-	if want := late.want(t, id, all); !reflect.DeepEqual(first.want(t, id, all), want) || !reflect.DeepEqual(second.want(t, id, all), want) {
-		t.Errorf("%+v\n%+v\n%+v", first.events, second.events, want)
+	for _, b := range []*inbox{first, second, late} {
+		if got, want := b.want(t, id, all), uncached.want(t, id, all); !reflect.DeepEqual(got, want) {
+			t.Errorf("%+v\n%+v", got, want)
+		}
 	}
 }
 
@@ -410,6 +421,50 @@ func TestNoEventIsLostBetweenTwoEngines(t *testing.T) {
 		fmt.Fprintln(&lines, e.Case, e.Entry.Seq, e.ID)
 	}
 	must(t, checkReceipts(lines.String(), map[string]int64{id: 3}))
+}
+
+// lateNotes is a store that reports a write of notes as failed while isSlow is set, and carries it out later.
+type lateNotes struct {
+	store.Store
+	isSlow bool
+	arrive func() error
+}
+
+func (s *lateNotes) PutNotes(ctx context.Context, district string, notes []store.Note) error {
+	if !s.isSlow {
+		return s.Store.PutNotes(ctx, district, notes)
+	}
+	s.arrive = func() error { return s.Store.PutNotes(context.WithoutCancel(ctx), district, notes) }
+	return store.ErrUnavailable
+}
+
+// One engine ends a parking, but its write arrives only after another has passed a new entry of the case.
+func TestNoEventIsLostToALateWrite(t *testing.T) {
+	ctx, s := t.Context(), &lateNotes{Store: virtualCity(t).store}
+	isDown := true
+	b := &inbox{accept: func(context.Context, view.Event) error {
+		if isDown {
+			return errors.New("down")
+		}
+		return nil
+	}}
+	first, second := reopen(t, s, nil), reopen(t, s.Store, nil)
+	must(t, errors.Join(first.On(ctx, "mail", b.handle), second.On(ctx, "mail", b.handle)))
+	id := first.open("").Case
+	must(t, errors.Join(first.Settle(ctx), reopen(t, s.Store, nil).Retry(ctx, "mail")))
+	isDown, s.isSlow = false, true
+	if err := first.Settle(ctx); !errors.Is(err, engine.ErrUnavailable) {
+		t.Fatal(err)
+	}
+	isDown = true
+	second.do(id, "pass", "an", monday)
+	must(t, errors.Join(second.Settle(ctx), s.arrive()))
+	isDown = false
+	must(t, second.Retry(ctx, "mail"))
+	b.want(t, id, "opened opened moved")
+	if p := second.parked(); len(p) > 0 {
+		t.Errorf("parked: %+v", p)
+	}
 }
 
 // cursorCounter counts the calls that a store gets about single districts' cursors, notes and logs.

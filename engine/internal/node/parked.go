@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// ParkedKind is the kind of the notes about parked cases. A note's name is that of the subscription,
-	// a space and the case. Without a case, the note is the subscription's latest request to retry.
+	// ParkedKind is the kind of the notes about parked cases. A note's name is the subscription, the case
+	// and the session that wrote it, with spaces between. The subscription alone names its latest request to retry.
 	ParkedKind = "parked"
 	// A parked case waits firstBackOff, and twice as long after each further failure, up to maxBackOff.
 	firstBackOff = 5 * time.Second
@@ -28,6 +28,9 @@ const (
 
 // Parked is a case whose entry Seq a subscription has failed to handle. The note is stored before the
 // cursor passes the entry. The case's later entries wait, and a retry reads them from its journal.
+//
+// The store may carry out a write long after its session has lost the claim. So a session passes entries
+// only under a note of its own, which no earlier session can replace or erase.
 type Parked struct {
 	Subscription string    `json:"-"`
 	District     string    `json:"-"`
@@ -43,11 +46,12 @@ type Parked struct {
 	// Request is the latest request to retry that the last attempt knew.
 	Request string `json:",omitempty"`
 
+	notes    []string // their names; several after a late write
 	isQueued bool
 }
 
-// DecodeParked returns the parked cases that notes of ParkedKind hold. If a retry was requested after
-// the last attempt, Next is Since.
+// DecodeParked returns the parked cases that sorted notes of ParkedKind hold. Of several notes about a case, the
+// one with the earliest entry counts. If a retry was requested after the last attempt, Next is Since.
 func DecodeParked(notes []store.Note) (all []Parked, err error) {
 	type key struct{ district, subscription string }
 	requests := map[key]string{}
@@ -57,12 +61,20 @@ func DecodeParked(notes []store.Note) (all []Parked, err error) {
 			requests[key{note.District, name}] = string(note.Value)
 			continue
 		}
-		row := Parked{Subscription: name, District: note.District}
+		id, _, _ = strings.Cut(id, " ")
+		row := Parked{Subscription: name, District: note.District, notes: []string{note.Name}}
 		if row.Case, err = uuid.Parse(id); err == nil {
 			err = json.Unmarshal(note.Value, &row)
 		}
 		if err != nil {
 			return nil, note.Unreadable(err)
+		}
+		if i := len(all) - 1; i >= 0 && all[i].District == row.District && all[i].Subscription == name && all[i].Case == row.Case {
+			before := all[i]
+			if before.Seq < row.Seq {
+				row = before
+			}
+			all, row.notes = all[:i], append(before.notes, note.Name)
 		}
 		all = append(all, row)
 	}
@@ -74,9 +86,14 @@ func DecodeParked(notes []store.Note) (all []Parked, err error) {
 	return all, nil
 }
 
-// Erasure returns the note that erases a parked case.
-func (p *Parked) Erasure() store.Note {
-	return store.Note{Kind: ParkedKind, Name: p.Subscription + " " + p.Case.String()}
+// erasures returns the notes that erase those of a parked case, except one.
+func (p *Parked) erasures(except string) (all []store.Note) {
+	for _, name := range p.notes {
+		if name != except {
+			all = append(all, store.Note{Kind: ParkedKind, Name: name})
+		}
+	}
+	return all
 }
 
 // RequestRetry makes the parked cases of a subscription in a district due. It leaves their notes alone,
@@ -194,7 +211,7 @@ func (p *session) retry(ctx context.Context, row Parked) error {
 			return err
 		}
 	}
-	if err := p.store.PutNotes(ctx, p.district, []store.Note{row.Erasure()}); err != nil {
+	if err := p.store.PutNotes(ctx, p.district, row.erasures("")); err != nil {
 		return err
 	}
 	p.mu.Lock()
@@ -209,7 +226,7 @@ func (p *session) retry(ctx context.Context, row Parked) error {
 // parked so far, or zero.
 func (p *session) attempt(ctx context.Context, rec store.Record, row Parked) (ok bool, err error) {
 	if row.Seq != rec.Seq {
-		row = Parked{Subscription: p.sub.Name, District: p.district, Case: rec.Case, Seq: rec.Seq}
+		row = Parked{Subscription: p.sub.Name, District: p.district, Case: rec.Case, Seq: rec.Seq, notes: row.notes}
 	}
 	row.Request = p.latestRequest()
 	p.handled.Store(true)
@@ -240,18 +257,32 @@ func (p *session) park(ctx context.Context, row Parked, failure error) error {
 		row.ErrorVI = cut(known.Text().VI)
 	}
 	row.Next = now.Add(min(firstBackOff<<min(row.Attempts-1, 16), maxBackOff))
-	note := row.Erasure()
-	if note.Value, err = json.Marshal(row); err == nil {
-		err = p.store.PutNotes(ctx, p.district, []store.Note{note})
-	}
-	if err != nil {
+	if err := p.putParked(ctx, row); err != nil {
 		return err
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.parked[row.Case] = row; row.Request != p.request { // a retry was requested during the attempt
+	if row.Request != p.latestRequest() { // a retry was requested during the attempt
 		p.retryBy(now)
 	}
 	p.retryBy(row.Next)
+	return nil
+}
+
+// noteName returns the name of this session's note about a case.
+func (p *session) noteName(id uuid.UUID) string { return p.sub.Name + " " + id.String() + " " + p.id }
+
+// putParked stores a parked case in a note of this session, and erases its other notes.
+func (p *session) putParked(ctx context.Context, row Parked) error {
+	value, err := json.Marshal(row)
+	if err != nil {
+		return err
+	}
+	name := p.noteName(row.Case)
+	if err := p.store.PutNotes(ctx, p.district, append(row.erasures(name), store.Note{Kind: ParkedKind, Name: name, Value: value})); err != nil {
+		return err
+	}
+	row.notes = []string{name}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.parked[row.Case] = row
 	return nil
 }

@@ -220,6 +220,7 @@ type progress struct {
 	done    int64          // nothing is left to handle up to this position
 	saved   int64          // the stored cursor
 	own     map[int64]span // this node's commits after done, by their first position
+	ownEnd  int64          // the last position of the furthest of them
 }
 
 // span is the part of a log that one commit appended.
@@ -238,7 +239,7 @@ func (p *progress) addOwn(first int64, s span) {
 	if p.own == nil || len(p.own) == maxOwnSpans {
 		p.own = map[int64]span{}
 	}
-	p.own[first] = s
+	p.own[first], p.ownEnd = s, max(p.ownEnd, s.last)
 	p.skipEmptySpans()
 }
 
@@ -252,6 +253,14 @@ func (p *progress) ownAfter(position int64) (records []store.Record, last int64)
 		records, last = append(records, s.records...), s.last
 	}
 	return records, last
+}
+
+// hasGap reports whether own commits reach end, but not in an unbroken run after a position.
+func (p *progress) hasGap(position, end int64) bool {
+	_, last := p.ownAfter(position)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return last < end && p.ownEnd >= end
 }
 
 // advanceTo records that nothing is left to handle up to a position.

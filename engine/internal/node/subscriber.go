@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -98,6 +99,7 @@ func (s *subscriber) hasWork(now time.Time) bool {
 type session struct {
 	*subscriber
 	node     *Node
+	id       string // random
 	claim    claim
 	stop     context.CancelCauseFunc
 	handlers sync.WaitGroup
@@ -132,7 +134,7 @@ func (n *Node) follow(ctx context.Context, s *subscriber, started func(), linger
 	}
 	ctx, done := n.untilForgotten(ctx)
 	defer done()
-	p := &session{subscriber: s, node: n, queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{}}
+	p := &session{subscriber: s, node: n, id: randomID(), queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{}}
 	if ok, err := p.prepare(ctx, started); !ok {
 		return false, err
 	}
@@ -269,13 +271,21 @@ func (p *session) noteReached() int64 {
 	return reached
 }
 
+// gapPatience is how long a session waits before it reads the log to close a gap between this node's commits.
+// Those of one batch are handed over in any order, so most gaps close by themselves.
+const gapPatience = time.Millisecond
+
 // dispatch queues the records of the log and the retries that are due, until there are no more. With
 // lingers it goes on until it has been idle for a while, so that a busy log needs no new claims.
 func (p *session) dispatch(ctx context.Context, started func(), lingers bool) error {
 	idle := time.NewTicker(p.node.Lease / claimRenewals)
 	defer idle.Stop()
 	for notedAt, readAtTick := p.read, int64(-1); ctx.Err() == nil; {
-		for rec, err := range p.unread(ctx, p.observe(0)) {
+		end := p.observe(0)
+		if lingers && p.progress.hasGap(p.read, end) {
+			sleep(ctx, gapPatience)
+		}
+		for rec, err := range p.unread(ctx, end) {
 			if err != nil || ctx.Err() != nil {
 				return err
 			}
@@ -365,6 +375,8 @@ func (p *session) take(ctx context.Context, t turn) error {
 	switch {
 	case isParked && (t.isRetry || p.sub.ReadsPresent):
 		return p.retry(ctx, row)
+	case isParked && !slices.Contains(row.notes, p.noteName(t.Case)):
+		return p.putParked(ctx, row)
 	case isParked || isHandled || t.isRetry: // a retry reads the entry from the journal
 		return nil
 	}
