@@ -43,7 +43,7 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
 		return view.Coverage{}, err
 	}
-	withdrawals, err := q.withdrawals(ctx)
+	withdrawals, err := c.engine.withdrawals(ctx)
 	if err != nil {
 		return view.Coverage{}, err
 	}
