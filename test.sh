@@ -79,6 +79,7 @@ server() {
     skip "the README's tour over HTTP: curl or jq is not installed, and may not be installed by this user"
   fi
   has chromium-browser || has google-chrome || need chromium chromium || skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
+  need certutil libnss3-tools || skip "a ward's set-up in a browser: certutil is not installed, and may not be installed by this user"
   need pebble pebble || skip "certificates by ACME: Pebble is not installed, and may not be installed by this user"
   node_modules axe-core@4.14.1 || skip "whether pages are accessible: axe-core cannot be installed with npm"
 }
