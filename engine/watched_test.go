@@ -108,7 +108,7 @@ func TestTheOrderOfListsChangesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if diff := cmp.Diff(want, c.watched(), cmpopts.IgnoreTypes(&calendar.Calendar{}), cmpopts.EquateComparable(calendar.Zone{})); diff != "" || len(want) != 4 {
+		if diff := cmp.Diff(want, c.watched(), cmpopts.IgnoreTypes(&calendar.Calendar{})); diff != "" || len(want) != 4 {
 			t.Errorf("%d dossiers (-at once +in parts):\n%s", len(want), diff)
 		}
 	}

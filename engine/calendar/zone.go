@@ -1,6 +1,7 @@
 package calendar
 
 import (
+	"slices"
 	"sort"
 	"time"
 )
@@ -13,6 +14,14 @@ import (
 type Zone struct {
 	offset Offset // before the first change
 	named  *namedZone
+}
+
+// Equal reports whether two zones have the same name, offset and changes.
+func (z Zone) Equal(other Zone) bool {
+	if z.named == nil || other.named == nil {
+		return z == other
+	}
+	return z.offset == other.offset && z.named.name == other.named.name && slices.Equal(z.named.changes, other.named.changes)
 }
 
 type namedZone struct {
