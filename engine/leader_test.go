@@ -112,7 +112,7 @@ func TestALeaderReadsAndEachLookIsLogged(t *testing.T) {
 		if reads := doc.Journal[seq-1].ReasonText != ""; reads != want.reads || doc.IsReadable != want.reads {
 			t.Errorf("%s reads the answer: %v", officer, reads)
 		}
-		if isLogged := strings.Contains(l.logged.String(), "who=ward/"+officer+` channel="" case=`+l.id); isLogged != want.reads ||
+		if isLogged := strings.Contains(l.logged.String(), "who=ward/"+officer+" channel=sign-in case="+l.id); isLogged != want.reads ||
 			strings.Contains(l.logged.String(), "leader=true") != want.isLeader {
 			t.Errorf("the look of %s left the log %q", officer, &l.logged)
 		}

@@ -215,7 +215,7 @@ func openThroughAService(t *testing.T, db string) {
 	eng, err := openEngine(t.Context(), engine.Config{Store: st})
 	must(t, err)
 	portal := &engine.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true}
-	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{
+	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "em", Service: portal}).OpenCase(t.Context(), engine.Opening{
 		Procedure: "certified-copy",
 		Command: engine.Command{
 			Values:    map[string]string{"requester": "B", "copies": "1"},
