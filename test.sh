@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # The tests of motcua. Works on a fresh Debian machine with Go, git and bash.
 #
-#   ./test.sh          gofmt, vet, staticcheck, all tests, and the most concurrent ones again under -race
-#   ./test.sh race     all packages with goroutines under -race
+#   ./test.sh          gofmt, vet, staticcheck, and all tests but those that only a word below runs
+#   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
-#   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME)
+#   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME), and planted bugs
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
@@ -112,13 +112,6 @@ memory() {
   fi
 } 2>/dev/null
 
-# race prints -race where the race detector can run, which needs a C compiler.
-race() {
-  if need gcc build-essential >&2; then
-    printf -- '-race'
-  fi
-}
-
 # holding PATTERN prints the packages with tests whose names match it.
 holding() {
   git grep --untracked -lE "^func Test[A-Za-z0-9_]*($1)" -- '*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|'
@@ -150,50 +143,49 @@ lint() {
 
 everything() {
   export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
-  local flags packages log status=0
+  local packages log status=0
+  go build ./... >/dev/null 2>&1 & # while the tools are installed
   postgres
   [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "Citus: the SQL has changed since it last passed there; run ./test.sh citus before a release"
   server
   diagrams
   linter
-  flags=$(race)
   memory
   say "go build"
-  go build ./...
+  wait $! || go build ./...
   # The first tests depend on timing, so they run one package at a time. They often wait, and
   # work of the lowest priority uses that time.
   log=$(mktemp)
   (
     renice -n 19 -p "$BASHPID" >/dev/null || true
     lint
-    [ -z "$flags" ] || CGO_ENABLED=1 go build -race "${racing[@]}"
   ) >"$log" 2>&1 &
   say "go test: crash rounds, many nodes"
   mapfile -t packages < <(holding "$alone")
-  go test -vet=off -count=1 -timeout 18m -p 1 -run "$alone" "${packages[@]}" || status=1
+  go test -vet=off -count=1 -timeout 18m -p 1 -run "$alone" -skip 'NodesNotice|NodesTakeOver' "${packages[@]}" || status=1
   wait $! || status=1
   cat "$log"
   rm "$log"
   [ "$status" = 0 ] || return 1
   say "go test"
   # The longest packages first, so that none is left alone at the end.
-  go test -vet=off -count=1 -timeout 18m -skip "$alone" ./adapters/postgres ./cmd/motcua ./engine ./...
-  if [ -z "$flags" ]; then
+  go test -vet=off -count=1 -timeout 18m -skip "$alone" ./cmd/motcua ./engine ./adapters/console ./adapters/postgres ./...
+}
+alone='Crash|Kill|Nodes'
+
+race() {
+  local packages=(./engine ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
+  if ! need gcc build-essential; then
     skip "the race detector: there is no C compiler, and none may be installed by this user"
     return
   fi
-  say "go test -race"
-  CGO_ENABLED=1 go test -race -vet=off -count=1 -timeout 18m -run 'AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store' -skip "$alone|CallFails" "${racing[@]}"
-}
-alone='Crash|Kill|Nodes'
-racing=(./engine ./engine/procedure ./adapters/memory)
-
-race_all() {
-  local packages
   postgres
-  race >/dev/null
-  mapfile -t packages < <(concurrent)
-  CGO_ENABLED=1 go test -race -count=1 -timeout 60m -skip "$alone|Alloc|StoreCallFails" "${packages[@]}"
+  if [ "${MOTCUA_RACE:-}" = all ]; then
+    mapfile -t packages < <(concurrent)
+    tests=.
+  fi
+  say "go test -race"
+  CGO_ENABLED=1 go test -race -vet=off -count=1 -timeout 60m -run "$tests" -skip "$alone|Alloc|CallFails" "${packages[@]}"
 }
 
 crash() {
@@ -315,9 +307,8 @@ bench() {
 
 case "${1:-}" in
   "") everything ;;
-  race) race_all ;;
   install) go_install ;;
-  bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  race | bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"
