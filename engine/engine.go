@@ -116,15 +116,61 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 // Advance moves a virtual clock to an instant, records the district files that are planned
 // up to then, and settles everything that is due by then. Handlers get what was committed before
 // the clock moves, and what fell due after it has.
+//
+// On the way it stops whenever a parked case is to be tried again, and settles what is due then.
+// After 100 stops, each leg is at least twice as long as the last, so that a handler that always
+// fails does not make a long jump slow.
+//
 // It leaves summaries to Settle or Run; until then, queries compute what the summaries
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	_, handlerErr := e.settleSubscriptions(ctx)
+	_, err := e.settleSubscriptions(ctx)
+	if err == nil && e.virtual {
+		err = e.advanceThroughRetries(ctx, to)
+	}
+	return errors.Join(err, e.jump(ctx, to))
+}
+
+// exactRetryStops is how often one Advance stops at the very instant of a retry.
+const exactRetryStops = 100
+
+// advanceThroughRetries moves a virtual clock from one retry to the next, while they are before end.
+func (e *Engine) advanceThroughRetries(ctx context.Context, end time.Time) error {
+	var minLeg time.Duration
+	for stops := 1; ; stops++ {
+		parked, err := e.ownParked(ctx)
+		if err != nil || len(parked) == 0 {
+			return err
+		}
+		now, err := e.Now(ctx)
+		if err != nil {
+			return err
+		}
+		leg := end.Sub(now)
+		for _, p := range parked {
+			if wait := p.NextTry.Sub(now); wait > 0 { // one that is due already is another engine's work
+				leg = min(leg, max(wait, minLeg))
+			}
+		}
+		if leg == end.Sub(now) {
+			return nil
+		}
+		if err := e.jump(ctx, now.Add(leg)); err != nil {
+			return err
+		}
+		if stops >= exactRetryStops {
+			minLeg = 2 * leg
+		}
+	}
+}
+
+// jump moves a virtual clock straight to an instant, and settles what is due by then.
+func (e *Engine) jump(ctx context.Context, to time.Time) error {
 	_, planErr := e.applyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return wrap(err)
 	}
-	return errors.Join(handlerErr, planErr, e.settle(ctx, math.MaxInt64))
+	return errors.Join(planErr, e.settle(ctx, math.MaxInt64))
 }
 
 // Run does the background work of all districts until ctx ends. It fires timers, opens and
@@ -333,7 +379,8 @@ type Config struct {
 	// clock is ignored, and the engine never holds.
 	Skew time.Duration
 	// Log receives the failures that no caller sees, such as those of Run, and a record of each
-	// look at personal values: who, through which channel, at which case. It gets no personal data.
+	// look at personal values: who, through which channel, at which case. The engine gives it no personal
+	// data, but a handler's error is logged as it is.
 	// If it is nil, they are discarded.
 	Log *slog.Logger
 	// OnEpoch, if set, is called for each epoch that this engine begins, perhaps concurrently. It must

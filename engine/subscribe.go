@@ -50,7 +50,8 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 // If the handler returns an error, panics or outlasts Config.HandlerTimeout, the case is parked: its
 // event is tried again after 5 seconds, then twice as long each time up to an hour, and is never
 // dropped. Its later events wait, and no other case does. [Engine.Health] lists parked cases and
-// [Engine.Retry] tries them at once. The error is stored and logged, so keep personal data out of it.
+// [Engine.Retry] tries them at once. The error's text is stored, and goes as it is to Config.Log and
+// Health.Parked, so it must hold no personal data.
 //
 // A faulty name is an ErrInvalid, and one that this engine has already an ErrConflict.
 func (e *Engine) On(ctx context.Context, name string, h func(context.Context, view.Event) error) error {

@@ -99,7 +99,7 @@ func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 	c.do(id, "verify", "an", monday)
 	c.do(id, engine.Claim, "binh", monday)
 	must(t, c.Retry(ctx, "registry"))
-	must(t, c.Advance(ctx, monday.Add(time.Hour)))
+	must(t, c.Advance(ctx, monday.Add(2*time.Hour)))
 	runs := len(ids)
 	must(t, c.Advance(ctx, monday.Add(3*time.Hour)))
 	v := c.caseOf("ward", id)
@@ -113,6 +113,38 @@ func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 		t.Errorf("%d runs in time; task ids %q", runs, ids)
 	}
 	c.checkAudit()
+}
+
+func TestAdvanceStopsAtEachRetry(t *testing.T) {
+	c, ctx := taskCity(t), t.Context()
+	var calls []time.Duration
+	must(t, c.Work(ctx, "registry", func(ctx context.Context, _ view.CaseDetail) (engine.Command, error) {
+		now, err := c.Now(ctx)
+		if calls = append(calls, now.Sub(monday).Round(time.Second)); len(calls) < 3 {
+			err = errors.New("down")
+		}
+		return found, err
+	}))
+	id := c.open("").Case
+	c.do(id, "verify", "an", monday)
+	must(t, c.Advance(ctx, monday.Add(3*time.Hour))) // past the limit of the step
+	if v := c.caseOf("ward", id); v.Values["size"] != "7" || !slices.Equal(calls, []time.Duration{0, 5 * time.Second, 15 * time.Second}) {
+		t.Errorf("the values are %v after calls at %v", v.Values, calls)
+	}
+	c.checkAudit()
+}
+
+func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
+	c, calls, end := virtualCity(t), 0, monday.AddDate(1, 0, 0)
+	c.subscribe("mail", func(context.Context, view.Event) error {
+		calls++
+		return errors.New("down")
+	})
+	c.open("")
+	must(t, c.Advance(t.Context(), end))
+	if now, err := c.Now(t.Context()); err != nil || now.Before(end) || calls < 100 || calls > 120 {
+		t.Errorf("at %s after %d calls: %v", now, calls, err)
+	}
 }
 
 func TestAProgramIsOvertaken(t *testing.T) {
