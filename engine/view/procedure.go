@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -171,11 +173,29 @@ type Branch struct {
 	when i18n.Text // When as text
 }
 
+// feeInDong matches the English text that a fee gets if the file gives only a number.
+var feeInDong = regexp.MustCompile(`^([0-9,]+) VND$`)
+
+// shownFee returns a procedure's fee. A number has no unit unless the procedure is written in Vietnamese.
+// The machine keeps the unit, because the hash of its wording is in journals.
+func shownFee(m *procedure.Machine) i18n.Text {
+	match := feeInDong.FindStringSubmatch(m.Fee.EN)
+	if match == nil || !m.Fee.HasVietnamese() || m.Title.HasVietnamese() {
+		return m.Fee
+	}
+	for _, s := range m.States {
+		if s.Title.HasVietnamese() || s.Duty.HasVietnamese() {
+			return m.Fee
+		}
+	}
+	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
+}
+
 // NewProcedure returns the document of a compiled procedure. d supplies the order of the file.
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code,
-		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(m.Fee), Confidential: m.Confidential,
+		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(shownFee(m)), Confidential: m.Confidential,
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
 		Open: newMove(m, m.Open), Machine: m, Definition: d,
