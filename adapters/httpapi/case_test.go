@@ -124,6 +124,24 @@ func TestACaseIsOpenedAndNamedByItsKey(t *testing.T) {
 	}
 }
 
+func TestARefusedFormSaysWhereToCorrectIt(t *testing.T) {
+	w := newFixture(t)
+	for _, c := range []struct{ form, place, says string }{
+		{`"values": {"requester": "Minh", "copeis": "2"}`, "body.values", "«copies»"},
+		{`"values": {"requester": "Minh", "copies": "copeis"}`, "body.values.copies", ""},
+		{`"values": {"requester": "Minh"}`, "body.values.copies", ""},
+		{`"values": {"requester": "Minh", "copies": "2", "reason": "copeis"}`, "body.values.reason", ""},
+		{`"values": {"requester": "Minh", "copies": "2"}, "documents": {"declaratoin": "on_paper"}`, "body.documents", "«declaration»"},
+	} {
+		var p struct{ Code, Place, Detail string }
+		a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", `+c.form+`}`).expect(http.StatusUnprocessableEntity, &p)
+		isEchoed := strings.Contains(a.Body.String(), "copeis") || strings.Contains(a.Body.String(), "declaratoin")
+		if p.Code != "needs" || p.Place != c.place || !strings.Contains(p.Detail, c.says) || isEchoed {
+			t.Errorf("%s: %s", c.form, a.Body)
+		}
+	}
+}
+
 func TestAnOfficerMayHaveAnyID(t *testing.T) {
 	w := newFixture(t)
 	ids := []string{"Alice.Smith+planning@council.gov.uk", "an/x", "DOMAIN\\bình?#%", strings.Repeat("x", 128)}

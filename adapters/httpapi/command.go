@@ -16,7 +16,7 @@ type Form struct {
 	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /documents returned, several ids in order with commas between them, or on_paper for a document that was received on paper" example:"{\"original\": \"…\"}"`
 	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
 	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Further papers requested from the applicant, each in free words; the case calls them item-1, item-2 and so on"`
-	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new last day, such as 2026-04-30" example:"{\"visit\": \"2 working days\"}"`
+	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new last day, such as 2026-04-30. A limit that is left out gets the most that the move allows" example:"{\"visit\": \"2 working days\"}"`
 	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
 	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
 	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for exclude_officer: who is excluded"`

@@ -68,7 +68,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("EntryKind", "What an entry of a journal records.", "casefile.Kind"),
 		ofType("FieldKind", "What a field of a form asks for.", "casefile.FieldKind"),
 		ofType("FieldNeed", "Whether a field of a form must be filled in.", "casefile.FieldNeed"),
-		ofType("FieldType", "The type of a value. Money is a whole number of VND.", "procedure.Type", "view.FormField.Type", "view.ProcedureField.Type"),
+		ofType("FieldType", "The type of a value. Money is a whole amount; in Viet Nam, of VND.", "procedure.Type", "view.FormField.Type", "view.ProcedureField.Type"),
 		ofType("IssuedDocument", "A kind of document that a move produces.", "procedure.IssuedDocument", "view.Move.Issues", "view.Branch.Issues"),
 		ofType("Measured", "How far journals can show a kind of conduct.", "indicator.Measured"),
 		ofType("NotTakenReason", "Why an automatic move was not taken.", "casefile.NotTakenReason", "view.DeadlineEvent.Reason"),

@@ -127,10 +127,37 @@ func (c *call) safePlace(place string) string {
 	return safe
 }
 
-// redactRefusal removes the caller's input from a refusal and returns the place of that
-// input.
+// formPlace returns where a form has the input that a refusal is about, and isSent. If the form lacks it,
+// that is where it belongs. The place is "" unless the procedure declares the name.
+func (c *call) formPlace(r *view.RefusalDetail) (place string, isSent bool) {
+	isAboutInput := r.Code == casefile.CodeNeeds || r.Code == casefile.CodePastDate || r.Code == casefile.CodeClock
+	if !isAboutInput || len(r.Names) == 0 || r.Machine == nil || len(c.bodyTexts) == 0 || c.safePlace("body.values") != "body.values" {
+		return "", false
+	}
+	name, m := r.Names[0], r.Machine
+	for _, member := range []string{"values", "documents", "amounts"} {
+		place := "body." + member + "." + name
+		if isDeclared(m, name) && slices.Contains(c.bodyTexts, inputText{place: place, text: name}) {
+			return place, true
+		}
+	}
+	switch {
+	case m.Field(name) != nil || name == engine.Reason:
+		return "body.values." + name, false
+	case m.Document(name) != nil:
+		return "body.documents." + name, false
+	case name == procedure.NeedLacks:
+		return "body.lacks", false
+	}
+	return "", false
+}
+
+// redactRefusal removes the caller's input from a refusal and returns the place to correct.
 func (c *call) redactRefusal(r *view.RefusalDetail) (place string) {
 	r.Reason, place = c.redact(r.Reason, r.Machine)
+	if inForm, isSent := c.formPlace(r); isSent || place == "" {
+		place = inForm
+	}
 	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {
 		_, isInput := c.findInput(name)
 		return isInput && !isDeclared(r.Machine, name)

@@ -122,7 +122,12 @@ func (d *decider) copyInput(e *Entry) error {
 			continue
 		}
 		f := d.m.Field(in.Name)
-		if f == nil || findDatum(e.Data, in.Name) != nil || d.waive&WaiveNeeds == 0 && d.isForParent(in.Name) {
+		switch {
+		case f == nil:
+			return d.refuse(CodeNeeds, textNoField(d.m, in.Name), in.Name)
+		case findDatum(e.Data, in.Name) != nil:
+			return d.refuse(CodeNeeds, textGivenTwice(f.Title), in.Name)
+		case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
 			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
 		}
 		datum, ok := parseInput(f, in)
@@ -135,7 +140,12 @@ func (d *decider) copyInput(e *Entry) error {
 		e.Data = upsert(e.Data, datum.Name, datum, nameOfDatum)
 	}
 	for _, doc := range d.cmd.Documents {
-		if d.m.Document(doc.Name) == nil && !d.c.hasItem(doc.Name) || doc.Commitment.IsZero() || findDocument(e.Documents, doc.Name) != nil {
+		switch {
+		case d.m.Document(doc.Name) == nil && !d.c.hasItem(doc.Name):
+			return d.refuse(CodeNeeds, textNoDocument(d.m, doc.Name), doc.Name)
+		case findDocument(e.Documents, doc.Name) != nil:
+			return d.refuse(CodeNeeds, textGivenTwice(d.titleOf(doc.Name)), doc.Name)
+		case doc.Commitment.IsZero():
 			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(doc.Name)), doc.Name)
 		}
 		e.Documents = upsert(e.Documents, doc.Name, doc, nameOfDocument)
@@ -145,7 +155,7 @@ func (d *decider) copyInput(e *Entry) error {
 	}
 	for _, name := range d.cmd.Lacks {
 		if d.m.Document(name) == nil && !d.c.hasItem(name) && findDocument(e.Items, name) == nil {
-			return d.refuse(CodeNeeds, textNoDocument(name), name)
+			return d.refuse(CodeNeeds, textNoDocument(d.m, name), name)
 		}
 	}
 	e.Lacks = append(e.Lacks, d.cmd.Lacks...)

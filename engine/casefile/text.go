@@ -193,7 +193,29 @@ func (d *decider) textMissing(names []string) i18n.Text {
 }
 
 func textNotNeeded(what i18n.Text) i18n.Text {
-	return i18n.Textf("bước này không nhận «%s», hoặc nêu hai lần", "this move does not accept «%s», or it was given twice", what)
+	return i18n.Textf("bước này không nhận «%s»", "this move does not accept «%s»", what)
+}
+
+func textGivenTwice(what i18n.Text) i18n.Text {
+	return i18n.Textf("«%s» được nêu hai lần", "«%s» was given twice", what)
+}
+
+func textNoField(m *procedure.Machine, name string) i18n.Text {
+	known := []string{procedure.NeedReason}
+	for _, f := range m.Fields {
+		known = append(known, f.Name)
+	}
+	return withNearest(i18n.Textf("thủ tục không có trường «%s»", "the procedure has no field «%s»", name), name, known)
+}
+
+// withNearest adds to a reason the known name of which name is most likely a typo, if there is one.
+func withNearest(reason i18n.Text, name string, known []string) i18n.Text {
+	known = slices.DeleteFunc(known, func(k string) bool { return len(name) > 2*len(k) || !i18n.IsNear(name, k) })
+	if len(known) == 0 {
+		return reason
+	}
+	nearest := slices.MinFunc(known, func(a, b string) int { return i18n.Distance(name, a) - i18n.Distance(name, b) })
+	return i18n.Textf("%s; gần nhất: «%s»", "%s; nearest: «%s»", reason, nearest)
 }
 
 func textIllTyped(f *procedure.Field) i18n.Text {
@@ -212,8 +234,12 @@ func textUnreadable(f *procedure.Field) i18n.Text {
 	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, f.Type.TypedText())
 }
 
-func textNoDocument(name string) i18n.Text {
-	return i18n.Textf("thủ tục không có giấy tờ «%s»", "the procedure has no document «%s»", name)
+func textNoDocument(m *procedure.Machine, name string) i18n.Text {
+	var known []string
+	for _, doc := range m.Documents {
+		known = append(known, doc.Name)
+	}
+	return withNearest(i18n.Textf("thủ tục không có giấy tờ «%s»", "the procedure has no document «%s»", name), name, known)
 }
 
 func textPastDate(what i18n.Text) i18n.Text {
