@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 
@@ -41,6 +42,21 @@ func procedureSchemaCmd(a *app) *cobra.Command {
 	}
 }
 
+// findProcedure is [session.findVersion] for a verb that needs no database, so one that cannot be read counts as none.
+func (a *app) findProcedure(ctx context.Context, arg string) (view.Procedure, error) {
+	if !isPath(arg) {
+		if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
+			defer s.close()
+			return s.findVersion(ctx, arg)
+		}
+	}
+	r, err := readProcedure(arg)
+	if err != nil {
+		return view.Procedure{}, err
+	}
+	return view.NewProcedure(r.machine, r.definition), nil
+}
+
 func procedureShowCmd(a *app) *cobra.Command {
 	expanded := false
 	c := &cobra.Command{
@@ -48,16 +64,16 @@ func procedureShowCmd(a *app) *cobra.Command {
 		Short:   a.Say("Xem một thủ tục", "Show a procedure"),
 		Example: "  motcua procedure show birth-registration",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			r, err := readProcedure(args[0])
+		RunE: func(c *cobra.Command, args []string) error {
+			p, err := a.findProcedure(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
 			if expanded {
-				text := string(source.Format(r.definition))
-				return a.PrintEither(map[string]string{"procedure": r.machine.Name, "expanded": text}, text)
+				text := string(source.Format(p.Definition))
+				return a.PrintEither(map[string]string{"procedure": p.Machine.Name, "expanded": text}, text)
 			}
-			return a.Print(view.NewProcedure(r.machine, r.definition))
+			return a.Print(p)
 		},
 	}
 	a.Flags(c).Add(&expanded, "--expanded", "in tệp ở dạng đầy đủ, với mọi điều mà mẫu thêm vào", "Print the file in the long form, with all that its template adds")
@@ -71,21 +87,21 @@ func procedureGraphCmd(a *app) *cobra.Command {
 		Short:   a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure as a diagram"),
 		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			r, err := readProcedure(args[0])
+		RunE: func(c *cobra.Command, args []string) error {
+			p, err := a.findProcedure(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
 			var picture string
 			switch format {
 			case "dot":
-				picture = r.machine.DOT(a.Lang)
+				picture = p.Machine.DOT(a.Lang)
 			case "bpmn":
-				picture = bpmn.Draw(r.machine, r.definition, a.Lang)
+				picture = bpmn.Draw(p.Machine, p.Definition, a.Lang)
 			default:
-				picture = r.machine.Mermaid(a.Lang)
+				picture = p.Machine.Mermaid(a.Lang)
 			}
-			return a.PrintEither(map[string]string{"procedure": r.machine.Name, "format": format, "graph": picture}, picture)
+			return a.PrintEither(map[string]string{"procedure": p.Machine.Name, "format": format, "graph": picture}, picture)
 		},
 	}
 	a.Flags(c).Choice(&format, "--format mermaid|dot|bpmn", "dạng sơ đồ", "Write the diagram in this format")
