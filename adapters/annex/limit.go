@@ -184,8 +184,14 @@ func (t *table) note(vi, en string, args ...any) {
 func (t *table) readTotal(closing *row) amount {
 	var above amount
 	for _, r := range t.about {
-		if at := statedTotal.FindStringIndex(r.text()); at != nil && above.isZero() {
-			above = t.firstAmount(r.line, r.text()[at[0]:], "")
+		at := statedTotal.FindStringIndex(r.text())
+		if at != nil && above.isZero() {
+			if above = t.firstAmount(r.line, r.text()[at[0]:], ""); !above.isZero() {
+				continue
+			}
+		}
+		if list, _ := amountsIn(r.text(), ""); at != nil || len(list) > 0 && r.line != t.line {
+			t.note("dòng %d, trên bảng, nói về thời gian mà không được dùng: «%s»", "line %d, above the table, speaks of a time that was not used: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
 	if heading := t.columns.headings.cell(t.columns.time); above.isZero() && !has(words(heading), "moi", "tinh", "bang") && !strings.Contains(heading, "=") {
@@ -208,6 +214,8 @@ func (t *table) readTotal(closing *row) amount {
 		}
 		if total = t.firstAmount(closing.line, text, unit); total.isZero() {
 			t.note("dòng %d: không đọc được tổng thời gian «%s»", "line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
+		} else if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
+			t.noteReading(closing.line, closing.text(), total)
 		}
 	}
 	switch {
@@ -245,8 +253,39 @@ func (t *table) firstAmount(line int, text, unit string) amount {
 	if len(list) == 0 {
 		return amount{}
 	}
-	if len(list) > 1 || !ok {
+	switch {
+	case len(list) > 1 || !ok || namesAnother(text, list[0]):
 		t.note("dòng %d: «%s» nêu nhiều thời hạn; chỉ lấy %s", "line %d: «%s» names several limits; only %s was taken", line, shorten(text, 200), list[0])
+	case saysMore(text):
+		t.noteReading(line, text, list[0])
 	}
 	return list[0]
+}
+
+func (t *table) noteReading(line int, text string, a amount) {
+	t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", line, shorten(text, 200), a)
+}
+
+var (
+	// hoursADay matches the factor in "5 ngày x 08 giờ", and countedFrom says when a limit starts.
+	hoursADay   = regexp.MustCompile(`[x×*] ?0?8 ?(?:giờ|h\b)|\b0?8 ?giờ ?(?:[x×*]|/ ?ngày)`)
+	countedFrom = regexp.MustCompile(`(?:kể|tính) từ[^,;()]*`)
+)
+
+// namesAnother reports whether a text has an amount that is not the equivalent of a.
+func namesAnother(text string, a amount) bool {
+	list, _ := amountsIn(hoursADay.ReplaceAllString(strings.ToLower(text), " "), "")
+	return slices.ContainsFunc(list, func(o amount) bool { return o.minutes() != a.minutes() })
+}
+
+// saysMore reports whether a text that states a total has a proviso, or other words after its amount
+// than those that say when it starts.
+func saysMore(text string) bool {
+	parts := amountForm.Split(countedFrom.ReplaceAllString(hoursADay.ReplaceAllString(inDigits(text), " "), ""), -1)
+	return hasProviso(text) || len(parts) > 1 && !usualWords.MatchString(words(titleCode.ReplaceAllString(strings.Join(parts[1:], " "), "")))
+}
+
+// hasProviso reports whether a text leaves some time out of a limit, or confines it to some cases.
+func hasProviso(text string) bool {
+	return has(words(text), "khong ke", "khong tinh", "khong bao gom", "chua ke", "chua tinh", "chua bao gom", "truong hop", "doi voi", "neu")
 }

@@ -137,7 +137,7 @@ func (t *table) setLimits(steps []step) {
 			}
 			s.within, shared = s.amount.String(), s.name
 			if !usualWords.MatchString(w) || t.columns.unit == "" && bareNumber.MatchString(s.Time) {
-				t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.amount)
+				t.noteReading(s.line, s.Time, s.amount)
 			}
 			continue
 		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || RoleOf(s.Role) == "one_stop"):
@@ -178,6 +178,22 @@ func roleName(title string, taken []role) string {
 		name = fmt.Sprint(stem, "_", n)
 	}
 	return name
+}
+
+// roleSeparator matches what stands between two people in one cell.
+var roleSeparator = regexp.MustCompile(`[;,/]| và | hoặc `)
+
+// checkOwners notes the steps that name several roles, since a step has one owner.
+func (t *table) checkOwners(steps []step) {
+	for _, s := range steps {
+		kinds := map[string]bool{}
+		for _, part := range roleSeparator.Split(s.Role, -1) {
+			kinds[RoleOf(part)] = true
+		}
+		if delete(kinds, ""); len(kinds) > 1 || RoleOf(s.Role) != "" && has(words(s.Role), "phoi hop") {
+			t.note("dòng %d: «%s» nêu nhiều người; bước này chỉ giao cho %s", "line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.owner)
+		}
+	}
 }
 
 // setOwners gives each step a role, and returns the roles that the file must declare. Once a

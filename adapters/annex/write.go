@@ -47,7 +47,9 @@ func (t *table) procedure(from origin) (Procedure, error) {
 	}
 	t.setLimits(steps)
 	roles := t.setOwners(steps)
+	t.checkOwners(steps)
 	t.checkColumns()
+	t.checkTitle()
 
 	p := Procedure{Line: t.line, Title: t.title, Problems: []string{}}
 	if !total.isZero() {
@@ -119,6 +121,20 @@ var (
 	titleCode = regexp.MustCompile(`(?i)[ –-]*\(?(?:mã [\p{L} ]{0,30}:? ?)?(?:\d\.\d{6}[.\dH]*[,; ]*)+\)?`)
 	titleTime = regexp.MustCompile(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
 )
+
+// titleLabel matches what a title says before its colon, and usualLabel the words of one that says nothing.
+var (
+	titleLabel = regexp.MustCompile(`(?i)^quy trình([^:“"]{0,70}):`)
+	usualLabel = regexp.MustCompile(`^(?:(?:noi bo|dien tu|giai quyet|thuc hien|doi voi|thu tuc|hanh chinh|tthc|so|qt|\w*\d\w*|[ivx]+)(?: |$))*$`)
+)
+
+// checkTitle notes words of the title that plainTitle takes for a mere label.
+func (t *table) checkTitle() {
+	title := titleTime.ReplaceAllString(titleCode.ReplaceAllString(t.title, " "), "")
+	if m := titleLabel.FindStringSubmatch(numbering.ReplaceAllString(title, "")); m != nil && !usualLabel.MatchString(words(m[1])) {
+		t.note("tên «%s» được rút gọn thành «%s»", "the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plainTitle(t.title), 200))
+	}
+}
 
 // plainTitle returns a title without its number, codes and total.
 func plainTitle(title string) string {
