@@ -59,7 +59,7 @@ type Adoption struct {
 //
 // A later date is kept as a plan of each ward, and recorded like that of [LoadOptions.On]. It is
 // passed over where the ward has meanwhile taken a higher version or dropped the procedure. Other
-// changes do not touch it, not even that its author leaves.
+// changes do not touch it, not even that its author leaves, and a file that would hold it up is refused.
 //
 // The caller needs OpProcedureAdopt in each ward. What was adopted by someone who may also publish,
 // and so answers for all wards, can be cancelled or undone only by such a person. Anybody else can only

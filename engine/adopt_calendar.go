@@ -48,19 +48,29 @@ func (r *rollout) checkCalendar(ctx context.Context, w *wardRollout) (isSame boo
 		w.obstacles.Others = append(w.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
 	}
-	return err == nil && cal.Version() == old.Version(), err
+	if err != nil || cal.Version() == old.Version() {
+		return err == nil, err
+	}
+	was, is := old.Data(), r.Calendar.Data()
+	if calendarEdition(was) == calendarEdition(is) {
+		w.obstacles.Others = append(w.obstacles.Others, i18n.Textf("bản «%s» đang có hiệu lực với nội dung khác; ghi «edition» mới cho lịch đã sửa",
+			"edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
+	}
+	if is.From > was.From || is.To < was.To {
+		w.warnings = append(w.warnings, i18n.Textf("lịch này chỉ có từ %s đến %s, còn lịch trước có từ %s đến %s; ngoài khoảng đó không tính được thời hạn",
+			"the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it",
+			view.FormatDate(is.From), view.FormatDate(is.To), view.FormatDate(was.From), view.FormatDate(was.To)))
+	}
+	return false, nil
 }
 
 // adoptedCalendar returns the base calendar that a file's ward has adopted, or nil. It warns if the file
-// would give another calendar, or a later edition.
-func (e *Engine) adoptedCalendar(file source.DistrictFile, local node.Lookup) (base *calendar.Data, warnings source.Faults) {
+// names another calendar, or has a later edition beside it.
+func adoptedCalendar(file source.DistrictFile, local node.Lookup) (base *calendar.Data, warnings source.Faults) {
 	if base = file.Inherited[organisation.BaseCalendar].Calendar; base == nil {
 		return nil, nil
 	}
 	var named *calendar.Calendar
-	if e.config.Calendars != nil {
-		named, _ = e.config.Calendars(file.Calendar) // one that is not found cannot be later
-	}
 	if local != nil {
 		if b, err := local(file.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
 			named, _ = source.Calendar(file.Calendar, b)

@@ -177,7 +177,83 @@ func (e *Engine) wardRegister(ctx context.Context, district string) (*register.S
 	return e.register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
 }
 
-// scheduleWarnings warns of the adoptions that a ward has scheduled and no longer fits.
+// holdUp returns why a ward cannot take a scheduled adoption that it awaits, or the zero text.
+func (e *Engine) holdUp(ctx context.Context, s *register.State, a *adoption) (i18n.Text, error) {
+	if a == nil || a.isOvertaken(s) {
+		return i18n.Text{}, nil
+	}
+	err := e.checkStillFits(ctx, s, a)
+	if errors.Is(err, ErrInvalid) {
+		return i18n.ErrorText(err), nil
+	}
+	return i18n.Text{}, err
+}
+
+// checkKeepsSchedule returns an ErrInvalid if a file would hold up a scheduled adoption. One that is held
+// up already does not count, so that the ward can still change other things.
+func (o *organisations) checkKeepsSchedule(f checkedFile, by string) error {
+	for _, log := range append([]string{f.District}, f.Continues...) {
+		if o.find(log) == nil {
+			continue
+		}
+		plans, err := o.engine.loadPlans(o.ctx, log)
+		for i := 0; err == nil && i < len(plans); i++ {
+			if a := plans[i].Adoption; a != nil && a.To != 0 {
+				err = o.engine.checkKeepsPlan(o.ctx, f, by, &plans[i])
+			}
+		}
+		if err != nil {
+			return wrap(err)
+		}
+	}
+	return wrap(o.err)
+}
+
+func (e *Engine) checkKeepsPlan(ctx context.Context, f checkedFile, by string, p *plan) error {
+	before, err := e.wardRegister(ctx, p.note.District)
+	if err != nil {
+		return err
+	}
+	if why, err := e.holdUp(ctx, before, p.Adoption); err != nil || !why.IsZero() {
+		return err
+	}
+	after, err := e.registerAfter(ctx, f, by)
+	if err != nil {
+		return err
+	}
+	why, err := e.holdUp(ctx, after, p.Adoption)
+	if err != nil || why.IsZero() {
+		return err
+	}
+	return &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("thay đổi này cản trở việc áp dụng đã lên lịch cho ngày %s: %v",
+			"this change would hold up what is scheduled for %s: %v", view.FormatDate(p.date()), why),
+		Hint: bilingual("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
+			"begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
+	}
+}
+
+// registerAfter returns the register that a file's district would have if the file were recorded now.
+func (e *Engine) registerAfter(ctx context.Context, f checkedFile, by string) (*register.State, error) {
+	now, err := e.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+	state, err := e.node.Districts.Refresh(ctx, f.District)
+	if errors.Is(err, node.ErrNoDistrict) {
+		state, err = e.node.Districts.Empty(f.District), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	records, err := state.RecordsForFile(f.File, f.calendar, f.framework, by, calendar.Later(calendar.Later(now, virtualEpoch), state.At))
+	if err != nil {
+		return nil, err
+	}
+	return state.With(records)
+}
+
+// scheduleWarnings warns of the adoptions that a ward has scheduled and does not fit.
 func (e *Engine) scheduleWarnings(ctx context.Context, file source.DistrictFile) (warnings source.Faults, err error) {
 	state, err := e.register(ctx, file.District)
 	if err != nil {
@@ -189,14 +265,13 @@ func (e *Engine) scheduleWarnings(ctx context.Context, file source.DistrictFile)
 			return nil, wrap(err)
 		}
 		for _, p := range plans {
-			if p.Adoption == nil || p.Adoption.isOvertaken(state) {
-				continue
-			}
-			if err := e.checkStillFits(ctx, state, p.Adoption); errors.Is(err, ErrInvalid) {
-				warnings = append(warnings, file.Warning("roles", i18n.Textf("đã lên lịch cho ngày %s, nhưng %v", "scheduled for %s, but %v",
-					view.FormatDate(state.LatestCalendar().DateOf(p.At)), i18n.ErrorText(err))))
-			} else if err != nil {
+			why, err := e.holdUp(ctx, state, p.Adoption)
+			if err != nil {
 				return nil, err
+			}
+			if !why.IsZero() {
+				warnings = append(warnings, file.Warning("roles", i18n.Textf("đã lên lịch cho ngày %s, nhưng %v", "scheduled for %s, but %v",
+					view.FormatDate(state.LatestCalendar().DateOf(p.At)), why)))
 			}
 		}
 	}

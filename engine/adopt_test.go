@@ -239,13 +239,22 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	}
 	wantText(t, p.adopt(engine.Adoption{Districts: []string{"a"}}).Text(i18n.EN), "in force from 09/03/2026")
 
-	// A ward that unbinds a role is told, and gets the version once it has mended that.
-	wantText(t, strings.Join(p.load(commune("a")).Warnings, ""), "scheduled for 09/03/2026, but version 4", "«chair»")
-	if err := p.Advance(t.Context(), monday.AddDate(0, 0, 8)); !errors.Is(err, engine.ErrInvalid) {
-		t.Fatal(err)
+	// No file holds the version up, not even after one that drops the procedure. A vacant desk does not, either.
+	refuse := func(file string, o engine.LoadOptions) {
+		t.Helper()
+		_, err := p.tryLoad(file, o)
+		wantText(t, fmt.Sprint(err), "would hold up what is scheduled for 09/03/2026: version 4")
 	}
-	wantText(t, p.coverage().Text(i18n.EN), "version 4: a; due, but not recorded yet")
+	for _, o := range []engine.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
+		refuse(commune("a"), o)
+	}
+	refuse(edited(ready, "[letter]", "{letter: {within: {work: 8 working days}}}"), engine.LoadOptions{})
+	refuse(commune("m")+"continues: [a]\n", engine.LoadOptions{})
+	p.load(edited(commune("a"), "[letter]", "[]"))
+	refuse(commune("a"), engine.LoadOptions{})
 	p.load(ready)
+	p.load(edited(ready, "boss, chair", "boss"))
+	p.skipTo(8)
 	p.expect("a4 b1 c1")
 }
 
@@ -340,6 +349,27 @@ func TestAdoptACalendar(t *testing.T) {
 		}
 	}
 	p.checkAudit()
+}
+
+func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
+	p := virtualProvince(t)
+	data := stormCalendar(t).Data()
+	adopt := func(edition string) (view.Rollout, error) {
+		data.Edition = edition
+		cal, err := calendar.New(data)
+		must(t, err)
+		return p.Adopt(t.Context(), engine.Adoption{Calendar: cal})
+	}
+	_, err := adopt("1")
+	wantText(t, fmt.Sprint(err), "edition «1» is in force with other contents")
+
+	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
+	doc, err := adopt("0") // it sorts before the edition that ships
+	must(t, err)
+	wantText(t, doc.Text(i18n.EN), "a, b, c, province: the calendar covers only 01/01/2026 to 31/12/2026")
+	if l := p.load(commune("a")); l.Records != 0 || len(l.Warnings) != 0 {
+		t.Errorf("an unedited file: %+v", l)
+	}
 }
 
 // In any order of adoptions, files with any version, planned files and passing days, a ward runs the
@@ -506,8 +536,13 @@ func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
 	moved := testProvince{p.backup(engine.BackupOptions{District: "a"})}
 	moved.Client = moved.Within("")
 	wantText(t, strings.Join(moved.load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
+	if err := moved.Advance(t.Context(), monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) {
+		t.Fatal(err)
+	}
+	wantText(t, moved.coverage().Text(i18n.EN), "due, but not recorded yet\n  a: version 2 of «letter» has to wait until it is published here")
 	moved.publish(letterFile(2, "boss"))
-	moved.skipTo(4)
+	wantText(t, moved.coverage().Text(i18n.EN), "The districts are ready")
+	moved.load(commune("a"))
 	moved.expect("a2")
 }
 

@@ -33,6 +33,7 @@ type wardRollout struct {
 	status       view.RolloutStatus
 	machine      node.Published // of To
 	obstacles    source.Obstacles
+	warnings     []i18n.Text
 	toFill       []string          // the roles that it lacks and Adoption.Roles names
 	adjusted     []node.Adjustment // the open cases whose dues a calendar moved
 	err          error             // why it was not written
@@ -328,6 +329,9 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 		errs = append(errs, err)
 		for _, why := range w.obstacles.Others {
 			d.Problems = append(d.Problems, why.In(lang))
+		}
+		for _, warning := range w.warnings {
+			d.Warnings = append(d.Warnings, warning.In(lang))
 		}
 		if wentWell && w.From != 0 && w.From != w.To {
 			d.OpenCases, err = r.countOpen(ctx, w)

@@ -214,8 +214,19 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		if _, isListed := places[k]; !isListed {
 			places[k], list = len(list), append(list, s)
 		}
-		if in := &list[places[k]].Districts; !slices.Contains(*in, ward) {
-			*in = append(*in, ward)
+		listed := &list[places[k]]
+		if slices.Contains(listed.Districts, ward) {
+			continue
+		}
+		if listed.Districts = append(listed.Districts, ward); !s.IsOverdue {
+			continue
+		}
+		why, err := c.client.engine.holdUp(ctx, wards[at].Register, a)
+		if err != nil {
+			return nil, err
+		}
+		if !why.IsZero() {
+			listed.Problems = append(listed.Problems, wards[at].Title()+": "+why.In(c.client.lang))
 		}
 	}
 	return list, nil

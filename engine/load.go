@@ -81,8 +81,8 @@ type LoadOptions struct {
 // *source.Error.
 //
 // The file need not name versions: a ward keeps the one that it runs, and takes up a new procedure in
-// the version that most wards run, or else the highest. It never undoes a [Client.Adopt]. A caller who may
-// not publish can name no other version than these.
+// the version that most wards run, or else the highest. It never undoes a [Client.Adopt], and is an ErrInvalid
+// if it would hold up one that is scheduled. A caller who may not publish can name no other version than these.
 //
 // The caller needs the right in the file's district, in every district that it continues, in every
 // district whose auditors or administrators it changes, and in any whose units it relieves of those roles.
@@ -326,7 +326,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err := orgs.checkKeepsRight(f, opts.by); err != nil {
 		return loaded{}, err
 	}
-	adopted, overruledCalendar := e.adoptedCalendar(parsed, local)
+	adopted, overruledCalendar := adoptedCalendar(parsed, local)
 	faults = append(faults, overruledCalendar...)
 	cal, kept, framework, err := e.loadRules(ctx, f, local, adopted, opts.keepsRules)
 	if err != nil {
@@ -349,13 +349,16 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 			return loaded{}, publishError(err)
 		}
 	}
+	f.Continues = orgs.allContinued(f)
+	if err := orgs.checkKeepsSchedule(checkedFile{f, cal, framework, machines}, opts.by); err != nil {
+		return loaded{}, err
+	}
 	if !opts.dryRun {
 		if err := publish(ctx); err != nil {
 			return loaded{}, publishError(err)
 		}
 	}
 	out := loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
-	f.Continues = orgs.allContinued(f)
 	stranded, err := orgs.strandedCaseWarnings(name, f, older)
 	if out.Warnings = append(out.Warnings, stranded...); err != nil {
 		return out, err

@@ -109,7 +109,10 @@ func TestTheLookBackSaysWhatItCannotKnow(t *testing.T) {
 	if want := []view.RemovedMove{{State: "sign", StateTitle: "Sign", Event: "sign", Title: "Sign", Cases: 1}}; !slices.Equal(doc.RemovedMoves, want) {
 		t.Errorf("removed: %+v", doc.RemovedMoves)
 	}
-	for _, want := range []string{"1 of 1 case would have been late, against 1", "new step «Seal»", "by removing «Sign»", "«Limit» now starts, pauses", "open cases (1)"} {
+	for _, want := range []string{
+		"1 of 1 case would have been late, against 1", "«Seal» would have taken in the cases of version 1", "without the step «Sign» of version 1",
+		"«Limit» starts, pauses or stops at other steps than in version 1", "open cases (1)",
+	} {
 		if !strings.Contains(doc.Text("en"), want) {
 			t.Errorf("no %q in\n%s", want, doc.Text("en"))
 		}

@@ -39,9 +39,11 @@ var amendments = map[string][]string{
       agree: {title: Đồng ý | Agree, to: sign}
   collect:
 `},
-	"renamed":    {"pass: {", "submit: {", "not_by: [pass]", "not_by: [submit]"},
-	"desk signs": {"owner: boss", "owner: desk", "boss: Lãnh đạo | Boss, ", ""},
-	"silence":    {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
+	"renamed":      {"pass: {", "submit: {", "not_by: [pass]", "not_by: [submit]"},
+	"one person":   {"not_by: [pass], ", ""},
+	"one, renamed": {"sign: {title: Ký | Sign, not_by: [pass], ", "seal: {title: Ký | Sign, "},
+	"desk signs":   {"owner: boss", "owner: desk", "boss: Lãnh đạo | Boss, ", ""},
+	"silence":      {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
 	"a recall": {"      back: {", "      recall: {title: Thu về | Recall, after: 2 working hours, to: recalled}\n      back: {",
 		"  collect:\n", "  recalled: {title: Đã thu về | Recalled, outcome: withdrawn}\n  collect:\n"},
 	"a shortcut":  {"      pass: {", "      skip: {title: Bỏ qua | Skip, to: collect}\n      pass: {"},
@@ -102,6 +104,12 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		{"no signing", "", 0, "must still pass «Sign»"},
 		{"no signing", "pass sign", 0, "1 case would migrate"},
 		{"desk signs", "", 0, "must still pass «Sign»"},
+		{"one person", "", 0, "no longer requires another person"},
+		{"one person", "pass", 0, "no longer requires another person"},
+		{"one person", "pass sign", 0, "1 case would migrate"},
+		{"one, renamed", "pass", 0, "no longer requires another person"},
+		{"renamed", "", 0, "1 case would migrate"},
+		{"a review", "pass", 0, "have it voided"},
 		{"a shortcut", "", 0, "must still pass «Sign»"},
 		{"silence", "", 0, "must still pass «Sign»"},
 		{"a review", "pass", 0, "requires a step that the case has not been through"},
@@ -126,6 +134,34 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, x.days).Add(time.Minute)))
 		if text := c.migrate(1, 2, false).Text("en"); !strings.Contains(text, x.want) {
 			t.Errorf("%s, after %q: no %q in\n%s", x.amendment, x.moves, x.want, text)
+		}
+	}
+}
+
+func TestNoCaseMigratesToAChangedCondition(t *testing.T) {
+	choice := "choose: [{when: data.size > 4, to: sign}, {to: collect}]}"
+	fast := func(when string) string {
+		return "to: sign}\n      fast: {title: Nhanh | Fast, " + when + "to: collect}"
+	}
+	for _, x := range []struct {
+		was, is  string
+		migrated int
+	}{
+		{fast("when: data.size < 9, "), fast("when: data.size < 99, "), 0},
+		{fast("when: data.size < 9, "), fast(""), 0},
+		{fast(""), fast("when: data.size < 9, "), 1},
+		{choice, replaced(choice, "4", "400"), 0},
+		{choice, "choose: [{when: data.size > 4, to: collect}, {to: sign}]}", 0},
+		{choice, choice, 1},
+	} {
+		c := cityRunning(t, replaced(files["permit"], "to: sign}", x.was))
+		c.open("")
+		second := replaced(replaced(files["permit"], "version: 1", "version: 2"), "to: sign}", x.is)
+		must(t, errOf(c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
+		c.load(wardOn(2))
+		must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
+		if doc := c.migrate(1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(doc.Text("en"), "changes its condition") {
+			t.Errorf("from %q to %q:\n%s", x.was, x.is, doc.Text("en"))
 		}
 	}
 }

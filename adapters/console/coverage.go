@@ -210,7 +210,7 @@ func (c *coverage) scheduledRows() (rows []coverageRow) {
 			row.Groups = []wardGroup{{First: c.places(len(s.Districts))}}
 		}
 		if s.IsOverdue {
-			row.Remarks = []string{c.say("Đã đến ngày, nhưng những nơi này chưa sẵn sàng", "The date has come, but these districts are not ready")}
+			row.Remarks = append([]string{c.say("Đã đến ngày mà chưa ghi được", "Due, but not recorded yet")}, s.WhyOverdue(c.lang)...)
 		}
 		if s.Version != 0 {
 			row.URL = procedureVersionURL(s.Procedure, s.Version)

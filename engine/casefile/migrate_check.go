@@ -25,7 +25,7 @@ func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
 	case c.Supplied:
 		return textWaitIsOver
 	}
-	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.futureObstacle(to), d.clockObstacle(to), d.dataObstacle(to))
+	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.futureObstacle(to), d.clockObstacle(to), d.dataObstacle(to), d.moveObstacle(to))
 }
 
 // stepObstacle requires the case's state to be the same step in both versions. No state is mapped to
@@ -91,6 +91,69 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 		return s != step || len(mv.By) == 0 || slices.ContainsFunc(mv.By, isOthers)
 	})
 	return slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
+}
+
+// moveObstacle requires the moves that are ahead of the case to keep their conditions, and to bar
+// whom they barred. A move may gain a condition, and may bar more people.
+func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
+	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
+		for _, mv := range movesOf(to, was.Name) {
+			former := formerMoves(was, mv)
+			isKept := func(old *procedure.Move) bool {
+				return d.keepsConditions(old, mv) && !slices.ContainsFunc(old.NotBy, func(event string) bool { return !d.stillBars(to, mv, event) })
+			}
+			if len(former) > 0 && !slices.ContainsFunc(former, isKept) {
+				return i18n.Textf("hồ sơ còn có thể qua «%s», mà phiên bản mới đổi điều kiện hoặc không còn đòi người khác thực hiện",
+					"«%s» is still ahead of the case, and the new version changes its condition or no longer requires another person", former[0].Title)
+			}
+		}
+	}
+	return i18n.Text{}
+}
+
+// movesOf returns the moves of a state, or nil if the version lacks it.
+func movesOf(m *procedure.Machine, state string) []*procedure.Move {
+	if s := m.State(state); s != nil {
+		return s.Moves
+	}
+	return nil
+}
+
+// formerMoves returns the moves of a state that a move of the new version stands for: the one with its
+// name, or else those that lead to the same state.
+func formerMoves(was *procedure.State, mv *procedure.Move) []*procedure.Move {
+	if old := was.Move(mv.Event); old != nil {
+		return []*procedure.Move{old}
+	}
+	sharesTarget := func(b procedure.Branch) bool {
+		return b.To != "" && slices.ContainsFunc(mv.Branches, func(o procedure.Branch) bool { return o.To == b.To })
+	}
+	return slices.DeleteFunc(slices.Clone(was.Moves), func(old *procedure.Move) bool { return !slices.ContainsFunc(old.Branches, sharesTarget) })
+}
+
+// keepsConditions reports whether a move has the condition of its earlier form, and chooses its branches
+// alike. A branch may lead to a step that is new.
+func (d *decider) keepsConditions(old, mv *procedure.Move) bool {
+	isSame := func(a, b *procedure.Guard) bool { return a == b || a != nil && b != nil && a.Source == b.Source }
+	return (old.When == nil || isSame(old.When, mv.When)) && slices.EqualFunc(old.Branches, mv.Branches, func(was, is procedure.Branch) bool {
+		return isSame(was.When, is.When) && (len(old.Branches) == 1 || was.To == is.To || is.To != "" && d.m.State(is.To) == nil)
+	})
+}
+
+// stillBars reports whether a move of the new version bars whoever makes an event of the old one. An
+// event that is still to come may have a new name.
+func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event string) bool {
+	if slices.Contains(mv.NotBy, event) {
+		return true
+	}
+	for _, s := range d.m.States {
+		for _, next := range movesOf(to, s.Name) {
+			if slices.Contains(formerMoves(s, next), s.Move(event)) && !slices.Contains(mv.NotBy, next.Event) {
+				return false
+			}
+		}
+	}
+	return event != d.m.Open.Event && countOf(d.c.EventCounts, event) == 0
 }
 
 // clockObstacle requires every clock to run as before, and to have a limit still.

@@ -54,6 +54,18 @@ type ScheduledAdoption struct {
 	// IsOverdue reports that the date has come, but it is not recorded yet: no engine has run, or
 	// the districts have ceased to be ready for it.
 	IsOverdue bool `json:"overdue"`
+	// Problems says, once it is overdue, what holds it up in each district that is not ready.
+	Problems []string `json:"problems,omitempty"`
+}
+
+// WhyOverdue returns the problems of an overdue adoption or, if it has none, that it waits for an engine.
+func (s ScheduledAdoption) WhyOverdue(lang i18n.Lang) []string {
+	if !s.IsOverdue || len(s.Problems) > 0 {
+		return s.Problems
+	}
+	p := Printer{Lang: lang}
+	return []string{p.Say("Các địa phương đã sẵn sàng; máy chủ đang chạy hoặc thay đổi kế tiếp sẽ ghi việc này.",
+		"The districts are ready; a running server, or the next change, records it.")}
 }
 
 // What says what is scheduled, without the title.
@@ -144,6 +156,9 @@ func (c Coverage) Text(lang i18n.Lang) string {
 	for _, s := range c.Scheduled {
 		p.Line("%s %s: %s, %s: %s%s", p.Say("Đã lên lịch cho", "Scheduled for"), FormatDate(s.On), s.Title, s.What(lang), c.places(&p, s.Districts),
 			textIf(s.IsOverdue, p.Say("; đã đến ngày mà chưa ghi được", "; due, but not recorded yet")))
+		for _, why := range s.WhyOverdue(lang) {
+			p.Line("  %s", why)
+		}
 	}
 	c.writeOpenCases(&p)
 	for _, x := range c.Procedures {

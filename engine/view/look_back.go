@@ -52,7 +52,7 @@ type RemovedMove struct {
 
 // Period says which cases were counted.
 func (d *LookBack) Period(lang i18n.Lang) string {
-	return i18n.Textf("Nếu áp dụng cho hồ sơ tiếp nhận từ %s đến %s", "If it had applied to the cases opened from %s to %s",
+	return i18n.Textf("Nếu áp dụng cho hồ sơ tiếp nhận từ %s đến %s, thuộc mọi phiên bản", "If it had applied to the cases opened from %s to %s, under any version",
 		FormatDate(d.From), FormatDate(d.To)).In(lang)
 }
 

@@ -22,6 +22,7 @@ type Migration struct {
 	// whose reports the caller may not see. Their cases migrate all the same.
 	IsUncounted bool              `json:"uncounted"`
 	Reasons     []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
+	Advice      string            `json:"advice,omitempty"`  // what can be done with the cases that stay; omitted if none does
 	Cases       []MigrationCase   `json:"cases"`             // by ward and number
 	Missing     Missing           `json:"missing,omitempty"` // the wards that could not be read, and were left as they are
 }
@@ -81,6 +82,9 @@ func (d Migration) Text(lang i18n.Lang) string {
 	for _, r := range d.Reasons {
 		p.Line(p.Say("Ở lại (%s): %s", "Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
 		d.writeCases(&p, r.Reason)
+	}
+	if d.Advice != "" {
+		p.Line("%s", d.Advice)
 	}
 	if d.DryRun {
 		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))

@@ -48,6 +48,7 @@ type RolloutDistrict struct {
 	Roles     []string       `json:"roles,omitempty"`    // who gets or keeps each role that was to be filled, in the reader's language
 	Unfilled  []UnfilledRole `json:"unfilled,omitempty"` // the roles that it must still fill
 	Problems  []string       `json:"problems,omitempty"` // what else it must mend first, in the reader's language
+	Warnings  []string       `json:"warnings,omitempty"` // what it loses, such as years that its calendar covered, in the reader's language
 }
 
 // UnfilledRole is a role that is bound to no unit, or that nobody has in a unit that needs it.
@@ -76,7 +77,7 @@ func (r Rollout) Text(lang i18n.Lang) string {
 	for _, outcome := range outcomes {
 		p.Line("  %s: %s", outcome, p.places(titles[outcome]))
 	}
-	r.writeRoles(&p)
+	r.writeRemarks(&p)
 	for _, version := range slices.Sorted(maps.Keys(open)) {
 		p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản %d: %s", "Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
 	}
@@ -89,12 +90,12 @@ func (r Rollout) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeRoles writes who gets or keeps the roles. Districts with the same line share it.
-func (r Rollout) writeRoles(p *Printer) {
+// writeRemarks writes who gets or keeps the roles, and the warnings. Districts with the same line share it.
+func (r Rollout) writeRemarks(p *Printer) {
 	var lines []string
 	titles := map[string][]string{}
 	for _, d := range r.Districts {
-		for _, line := range d.Roles {
+		for _, line := range slices.Concat(d.Roles, d.Warnings) {
 			if titles[line] = append(titles[line], d.Title); len(titles[line]) == 1 {
 				lines = append(lines, line)
 			}

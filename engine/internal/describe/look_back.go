@@ -110,8 +110,8 @@ func (l *LookBack) addRemovedMoves(c *Case) {
 	}
 }
 
-func (l *LookBack) cannotKnow(vi, en string, title i18n.Text) {
-	l.unknown[i18n.Textf(vi, en, title)] = true
+func (l *LookBack) cannotKnow(vi, en string, args ...any) {
+	l.unknown[i18n.Textf(vi, en, args...)] = true
 }
 
 // noteUndetermined notes a limit of the draft that the journal of a case does not determine.
@@ -133,15 +133,17 @@ func (l *LookBack) compareClocks(was *procedure.Machine) {
 	for _, k := range l.draft.Clocks {
 		switch old := was.Clock(k.Name); {
 		case old == nil:
-			l.cannotKnow("«%s» là thời hạn mới nên không tính được.", "«%s» is a new time limit, so it is not counted.", k.Title)
+			l.cannotKnow("«%s» không tính được cho hồ sơ theo phiên bản %d, vì phiên bản ấy không có thời hạn này.",
+				"«%s» is not counted for the cases of version %d, which has no such time limit.", k.Title, was.Version)
 		case !k.RunsLike(old):
-			l.cannotKnow("«%s» nay bắt đầu, tạm dừng hoặc kết thúc ở bước khác; ở đây vẫn tính theo các thời điểm đã ghi.",
-				"«%s» now starts, pauses or stops at other steps; here it runs as it was recorded.", k.Title)
+			l.cannotKnow("«%s» bắt đầu, tạm dừng hoặc kết thúc ở bước khác so với phiên bản %d; ở đây vẫn tính theo các thời điểm đã ghi.",
+				"«%s» starts, pauses or stops at other steps than in version %d; here it runs as it was recorded.", k.Title, was.Version)
 		}
 	}
 	for _, k := range was.Clocks {
 		if l.draft.Clock(k.Name) == nil {
-			l.cannotKnow("«%s» không còn; ở đây giữ kết quả thực tế của thời hạn ấy.", "«%s» is removed; here it keeps its recorded result.", k.Title)
+			l.cannotKnow("«%s» của phiên bản %d không có trong dự thảo; ở đây giữ kết quả thực tế của thời hạn ấy.",
+				"«%s» of version %d is not in the draft; here it keeps its recorded result.", k.Title, was.Version)
 		}
 	}
 }
@@ -150,18 +152,20 @@ func (l *LookBack) compareClocks(was *procedure.Machine) {
 func (l *LookBack) compareSteps(was *procedure.Machine) {
 	for _, s := range l.draft.States {
 		if !s.Final() && was.State(s.Name) == nil {
-			l.cannotKnow("Bước mới «%s» sẽ mất bao lâu.", "How long the new step «%s» will take.", s.Title)
+			l.cannotKnow("Bước «%s» sẽ mất bao lâu với hồ sơ theo phiên bản %d, vốn không có bước này.",
+				"How long «%s» would have taken in the cases of version %d, which has no such step.", s.Title, was.Version)
 		}
 	}
 	for _, s := range was.States {
 		if !s.Final() && l.draft.State(s.Name) == nil {
-			l.cannotKnow("Bỏ bước «%s» thì nhanh hơn bao nhiêu; ở đây vẫn tính thời gian của bước ấy.",
-				"How much time is won by removing «%s»; here its time still counts.", s.Title)
+			l.cannotKnow("Không có bước «%s» của phiên bản %d thì nhanh hơn bao nhiêu; ở đây vẫn tính thời gian của bước ấy.",
+				"How much time is won without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
 		}
 	}
 	for _, f := range l.draft.Fields {
 		if was.Field(f.Name) == nil && l.draft.Reads(f.Name) {
-			l.cannotKnow("Dữ kiện mới «%s» sẽ có giá trị gì.", "What the new field «%s» would have held.", f.Title)
+			l.cannotKnow("«%s» sẽ có giá trị gì ở hồ sơ theo phiên bản %d, vốn không có dữ kiện này.",
+				"What «%s» would have held in the cases of version %d, which has no such field.", f.Title, was.Version)
 		}
 	}
 }

@@ -43,6 +43,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 		if i == len(doc.Reasons) {
 			doc.Reasons = append(doc.Reasons, view.MigrationReason{Reason: *x.Reason})
 		}
+		doc.Advice = adviceOnStaying.In(c.Lang)
 		doc.Stayed++
 		doc.Reasons[i].Cases++
 	}
@@ -53,6 +54,12 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 		doc.Cases = append(doc.Cases, x)
 	}
 }
+
+var adviceOnStaying = bilingual(
+	"Hồ sơ ở lại vẫn chạy tiếp theo phiên bản cũ, kể cả khi phiên bản đó đã bị thu hồi; hãy báo ngay cho người đang giữ.\n"+
+		"Nếu hồ sơ không được phép kết thúc như vậy, hãy cho hủy rồi nhập lại; hồ sơ mới tính từ lúc tiếp nhận ban đầu.",
+	"A case that stays goes on under the old version, even if that is withdrawn; tell its holder now.\n"+
+		"If it must not end that way, have it voided and then entered again; the new case counts from the first receipt.")
 
 // movedDues describes the dues that a migration moves. A paused timer has none, so it shows its limit.
 func (c *Case) movedDues(e *casefile.Entry) (dues []string) {
