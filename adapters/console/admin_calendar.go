@@ -2,15 +2,18 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
 )
 
 // maxClosedDays is the longest closure that a form takes. A longer one is a mistyped date.
@@ -45,7 +48,45 @@ func (c *change) closeDays() error {
 		}
 		c.file.Closures = append(c.file.Closures, closure)
 	}
+	return c.findListed(from, to)
+}
+
+// findListed adds to the preview the dossiers of the latest official list that are due on closed days.
+func (c *change) findListed(from, to calendar.Date) error {
+	if from == 0 {
+		return nil
+	}
+	m, err := c.client.Morning(c.ctx())
+	switch {
+	case errors.Is(err, engine.ErrNotFound):
+		return nil
+	case errors.Is(err, engine.ErrDenied):
+		return c.warnOfLists()
+	case err != nil:
+		return err
+	}
+	for snapshots := range m.All() {
+		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == watch.InProgress && from <= d.Due.Date && d.Due.Date <= to {
+			c.listed = append(c.listed, touchedCase{Number: d.Code, Effects: []string{c.say(
+				"hạn trong danh sách chính thức vẫn là %s: hãy giải quyết trước khi nghỉ, hoặc đổi hạn ở hệ thống đó",
+				"still due %s on the official list: finish it before the closure, or move the due in that system", view.FormatDate(d.Due.Date))}})
+		}
+	}
 	return nil
+}
+
+// warnOfLists stands in for [change.findListed] if the user sees no dossiers.
+func (c *change) warnOfLists() error {
+	if !c.can(engine.OpCaseWatch, c.district.District) {
+		return nil
+	}
+	watched, err := c.client.CheckLists(c.ctx(), "", nil)
+	if len(watched.Systems) > 0 {
+		c.warnings = append(c.warnings, c.say(
+			"Hạn trong danh sách chính thức không đổi: hồ sơ đến hạn vào ngày nghỉ phải xong trước đó. Các hồ sơ ấy không được tính ở đây.",
+			"Dues on official lists do not move: a dossier that is due on a closed day must be finished before it. Those dossiers are not counted here."))
+	}
+	return err
 }
 
 func (c *change) reopenDay() error {

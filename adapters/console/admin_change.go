@@ -49,6 +49,9 @@ type change struct {
 	newcomers []string
 	// adoptions follow the file, for what no file can change.
 	adoptions []engine.Adoption
+	// warnings and listed add to the preview what no file tells. listed are dossiers of official lists.
+	warnings []string
+	listed   []touchedCase
 }
 
 type changePage struct {
@@ -182,7 +185,7 @@ func (c *change) askDate() {
 const maxTouchedRows = 10
 
 func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
-	p := &preview{Digest: digest, Confirm: c.say("Xác nhận", "Confirm")}
+	p := &preview{Digest: digest, Confirm: c.say("Xác nhận", "Confirm"), Warnings: c.warnings}
 	if c.on != 0 {
 		p.Caveat = c.say("Đây là các hồ sơ đang giải quyết hôm nay. Thay đổi được ghi vào ngày %s, và không xóa thay đổi nào trước ngày đó.",
 			"These are today's open cases. The change is recorded on %s, and undoes nothing that is done before.", view.FormatDate(c.on))
@@ -213,6 +216,9 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 	}
 	for _, m := range d.MovedDues {
 		touch(m.Number, m.Message)
+	}
+	for _, l := range c.listed {
+		touch(l.Number, l.Effects[0])
 	}
 	p.Cases = firstN(all, maxTouchedRows)
 	p.MoreCases = all[len(p.Cases):]

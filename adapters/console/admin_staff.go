@@ -244,6 +244,11 @@ func (c *change) mergeUnit() error {
 	c.lead = c.say("Cán bộ, vai trò và hồ sơ đang giải quyết chuyển sang đơn vị tiếp nhận.", "Its officers, roles and open cases go to the unit that takes over.")
 	successor := c.choose("successor", c.say("Đơn vị tiếp nhận", "Unit that takes over"), "", "", c.units(u.ID)).required().Value()
 	c.askDate()
+	if heir := c.file.Unit(successor); heir != nil && heir.Head != "" && u.Head != "" && heir.Head != u.Head {
+		c.warnings = append(c.warnings, c.say("%s thôi đứng đầu; %s vẫn đứng đầu «%s». Muốn đổi thì sửa đơn vị đó sau khi sáp nhập.",
+			"%s ceases to be a head; %s stays the head of «%s». To change that, edit the unit after the merger.",
+			c.district.OfficerName(u.Head), c.district.OfficerName(heir.Head), heir.Title.In(c.lang)))
+	}
 	c.file.Dissolve(u.ID, successor)
 	return nil
 }

@@ -113,6 +113,50 @@ func TestEachChangeShowsItsCasesFirst(t *testing.T) {
 	act.expect(act.get("an", "/history"), http.StatusOK, "Mai Văn Khoa", "Thêm đơn vị Trung tâm")
 }
 
+func TestAPreviewNamesAStrandedSignature(t *testing.T) {
+	act := newFixtureWith(t, strings.Replace(permit, "sign: {title: Ký | Sign,", "sign: {title: Ký | Sign, not_by: [submit],", 1))
+	file := strings.Replace(wardFile, "roles: {desk", "  van-phong: {title: Văn phòng | Office, officers: {khoa: [administrator]}}\nroles: {desk", 1)
+	act.load(file)
+	number := act.fileCase("Trần Thị Nở")
+	act.move(number, "binh", "submit")
+	absence := func(officer, substitute string) response {
+		return act.post("khoa", "/admin/absence?officer="+officer, url.Values{"from": {"2026-11-17"}, "to": {"2026-11-20"}, "substitute": {substitute}})
+	}
+	act.expect(absence("chi", ""), http.StatusOK, number, "Phạm Chi vắng, không ai làm thay")
+	act.expect(absence("chi", "an"), http.StatusOK, number, "Nguyễn Văn An làm thay Phạm Chi")
+	act.expect(absence("chi", "binh"), http.StatusOK, number, "Lê Thị Bình không làm thay được bước «Ký»")
+	act.expect(absence("an", ""), http.StatusOK, "Không ảnh hưởng hồ sơ nào")
+
+	// The other signer has submitted the case.
+	act.load(strings.Replace(file, "officers: {chi:", "officers: {binh: [signer], chi:", 1))
+	act.expect(absence("chi", ""), http.StatusOK, number, "Phạm Chi vắng")
+	act.expect(absence("binh", ""), http.StatusOK, "Không ảnh hưởng hồ sơ nào")
+	act.expect(act.post("khoa", "/admin/departure?officer=chi", url.Values{}), http.StatusOK, number, "không còn ai làm được việc này")
+}
+
+func TestAMergerKeepsAHead(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.change("/admin/merger?unit=mot-cua", url.Values{"successor": {"van-phong"}}, "rưởng: Nguyễn Văn An")
+	act.expectFile("head: an")
+	act.change("/admin/merger?unit=van-phong", url.Values{"successor": {"lanh-dao"}}, "Nguyễn Văn An thôi đứng đầu; Phạm Chi vẫn đứng đầu")
+}
+
+func TestAClosureMovesNoDueOfAList(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "16/11/2026", "17/11/2026", 1)), http.StatusOK)
+	storm := url.Values{"date": {"2026-11-17"}, "reason": {"Bão"}}
+	blind := act.post("khoa", "/admin/closure", storm)
+	act.expect(blind, http.StatusOK, "Hạn trong danh sách chính thức không đổi")
+	act.expectNone(blind, "H9.1-261102-0003")
+	act.change("/admin/officer?officer=khoa&unit=van-phong", url.Values{"roles": {"list_reader"}})
+	act.change("/admin/closure", storm, "H9.1-261102-0003", "danh sách chính thức vẫn là 17/11/2026")
+	act.expect(act.get("chi", "/lists"), http.StatusOK, "hôm nay là ngày làm việc cuối trước hạn")
+	m, err := act.in("xa-a").Morning(t.Context())
+	if act.check(err); m.Headline()[1].EN != "1 to finish today" {
+		t.Error(m.Headline())
+	}
+}
+
 func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {
 	act, _ := newAdministered(t)
 	join := func() response {

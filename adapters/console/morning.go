@@ -105,7 +105,7 @@ type dossierRow struct {
 	Class               string // late, now, next
 	When                string // "trễ 8 ngày", "từ 23/12"
 	Due                 string
-	Origin              string // where it became late, if not with its holder
+	Origin              string // where it became late, if not with its holder, or why it is listed before its due
 	From, To            watch.Holder
 	Days                int    // days without a change
 	Evidence            string // for a finding
@@ -209,7 +209,9 @@ func (b *morningBuilder) worklist(w view.Worklist) worklist {
 		if r.Urgency != view.Overdue && r.Due.Clock > 0 {
 			d.Due = fmt.Sprintf("%02d:%02d %s", r.Due.Clock/60, r.Due.Clock%60, d.Due)
 		}
-		d.Origin = r.Origin.In(b.lang)
+		if d.Origin = r.Origin.In(b.lang); r.Urgency == view.DueToday && r.Due.Date > b.m.Today() {
+			d.Origin = say(b.lang, "hôm nay là ngày làm việc cuối trước hạn", "today is the last working day before that")
+		}
 		rows[i] = d
 	}
 	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}

@@ -37,6 +37,7 @@ type setupPage struct {
 	Ward, Pasted *input
 	Staff        []staffMember
 	Skipped      []string // pasted rows that were not understood
+	Checks       []string // what seems wrong in the staff list, and how to put it right
 	Procedures   *input
 	// Common are the procedures that are shown at once, and Rest the folded ones.
 	Common, Rest  []view.Choice
@@ -141,8 +142,19 @@ func (s *setup) askStaff() {
 	in := s.ask("pasted", "long", s.say("Dán từ bảng tính", "Paste from a spreadsheet"), "")
 	in.hint(s.say("Ba cột: họ tên, đơn vị, chức vụ. Nếu chép cả dòng tiêu đề thì cột xếp thế nào cũng được.",
 		"Three columns: name, unit, post. If you copy the headings too, the columns can be in any order."))
-	pasted, skipped := parseStaff(s.posted.Get("pasted"))
-	rows = append(rows, slices.DeleteFunc(pasted, func(r staffRow) bool { return slices.Contains(rows, r) })...)
+	pasted, skipped, guessed := parseStaff(s.posted.Get("pasted"))
+	var repeated []staffRow
+	for i, row := range pasted {
+		if slices.Contains(pasted[:i], row) {
+			repeated = append(repeated, row)
+		} else if !slices.Contains(rows, row) {
+			rows = append(rows, row)
+		}
+	}
+	s.checkRows(repeated, "Dòng lặp lại chỉ được lấy một lần: %s. Nếu là hai người, hãy dán lại dòng đó kèm thư điện tử.",
+		"A repeated row is taken once: %s. If they are two people, paste the row again with an e-mail address.")
+	s.checkRows(guessed, "Dòng không ghi đơn vị được xếp vào đơn vị của dòng trên: %s. Nếu sai, hãy bỏ dòng đó rồi dán lại kèm đơn vị.",
+		"A row without a unit has got that of the row above: %s. If that is wrong, remove the row and paste it again with its unit.")
 	if in.Values = nil; len(rows) > maxStaff {
 		rows = rows[:maxStaff]
 		in.refuse("Chỉ nhận %d người đầu; những người khác hãy thêm sau.", "Only the first %d people are taken; add the others later.", maxStaff)
@@ -150,8 +162,35 @@ func (s *setup) askStaff() {
 	for _, row := range rows {
 		s.addMember(row)
 	}
+	s.checkUnits()
 	s.addCommittee()
 	s.page.Pasted, s.page.Skipped, s.page.Staff = in, skipped, s.staff
+}
+
+// checkRows names some rows, if there are any, in a sentence on the page.
+func (s *setup) checkRows(rows []staffRow, vi, en string) {
+	var names []string
+	for _, r := range rows {
+		names = append(names, strings.TrimSuffix(r.Name+", "+r.Unit, ", "))
+	}
+	if names != nil {
+		s.page.Checks = append(s.page.Checks, s.say(vi, en, strings.Join(names, "; ")))
+	}
+}
+
+// checkUnits points out each unit whose title seems to be short for that of another.
+func (s *setup) checkUnits() {
+	spelt := map[string]string{} // the first title with some initials
+	for _, u := range s.file.Units {
+		title := u.Title.In(s.lang)
+		letters, words := initials(title)
+		if _, others := initials(spelt[letters]); others == 0 {
+			spelt[letters] = title
+		} else if others != words {
+			s.page.Checks = append(s.page.Checks, s.say("«%s» và «%s» sẽ là hai đơn vị. Nếu là một, hãy bỏ các dòng của một tên rồi dán lại với tên kia.",
+				"«%s» and «%s» will be two units. If they are one, remove the rows of one name and paste them again with the other.", spelt[letters], title))
+		}
+	}
 }
 
 // addMember puts a row into the file. Namesakes are different people, unless they have the same e-mail address.
@@ -183,18 +222,21 @@ const (
 	communeLevel  = "commune"
 )
 
-// addCommittee puts all units under the chair, if the staff has one.
+// addCommittee puts all units under the chair, if the staff has one. It adds the committee unless the staff names it.
 func (s *setup) addCommittee() {
 	chair := slices.IndexFunc(s.staff, func(m staffMember) bool { return chairPost.MatchString(i18n.Fold(m.Post)) })
 	if chair < 0 {
 		return
 	}
-	for i := range s.file.Units {
-		s.file.Units[i].Parent = committeeUnit
+	top := slices.IndexFunc(s.file.Units, func(u organisation.Unit) bool { return committeeName.MatchString(i18n.Fold(u.Title.VI)) })
+	if top < 0 {
+		top = len(s.file.Units)
+		s.file.Units = append(s.file.Units, organisation.Unit{ID: committeeUnit, Title: text("Ủy ban nhân dân", "People's Committee"), Level: communeLevel})
 	}
-	s.file.Units = append(s.file.Units, organisation.Unit{
-		ID: committeeUnit, Title: text("Ủy ban nhân dân", "People's Committee"), Level: communeLevel, Head: s.staff[chair].Login,
-	})
+	for i := range s.file.Units {
+		s.file.Units[i].Parent = s.file.Units[top].ID
+	}
+	s.file.Units[top].Parent, s.file.Units[top].Head = "", s.staff[chair].Login
 }
 
 // askAdministrator asks who of the staff the user is, and returns their id, or "".

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/language"
@@ -25,9 +26,10 @@ var (
 		"unit":   regexp.MustCompile(`^(donvi|phong$|phongban|bophan$|bophancongtac|coquan|unit|department|division|office$)`),
 		"post":   regexp.MustCompile(`^(chucvu|chucdanh|vitri|post|(job)?title|role)|^position`),
 	}
-	unitName  = regexp.MustCompile(`^(phong|vanphong|trungtam|bophan|ban|lanhdao|thuongtruc|ubnd|uyban|motcua|congan)|(office|department|division|desk|leaders|centre)$`)
-	headPost  = regexp.MustCompile(`^(quyen|q)?(chutich|truong|giamdoc|chanh|chihuytruong|chair|head|director|chief|manager)`)
-	chairPost = regexp.MustCompile(`^(quyen|q)?(chutich|chair)`)
+	unitName      = regexp.MustCompile(`^(phong|vanphong|trungtam|bophan|ban|lanhdao|thuongtruc|ubnd|uyban|motcua|congan)|(office|department|division|desk|leaders|centre)$`)
+	headPost      = regexp.MustCompile(`^(quyen|q)?(chutich|truong|giamdoc|chanh|chihuytruong|chair|head|director|chief|manager)`)
+	committeeName = regexp.MustCompile(`^(ubnd|uybannhandan|peoplescommittee)`)
+	chairPost     = regexp.MustCompile(`^(quyen|q)?(chutich|chair)`)
 )
 
 // These match cells as they are.
@@ -39,13 +41,14 @@ var (
 
 // parseStaff reads rows that were copied from a spreadsheet. The columns are those that a heading
 // names, or else name, unit and post. A row without a unit has that of the row above, as merged cells
-// do. skipped are the rows that are neither a person, a heading nor the title of a unit.
-func parseStaff(pasted string) (rows []staffRow, skipped []string) {
+// do. skipped are the rows that are neither a person, a heading nor the title of a unit. guessed are
+// those of rows that took their unit from the person above.
+func parseStaff(pasted string) (rows []staffRow, skipped []string, guessed []staffRow) {
 	table := splitTable(pasted)
 	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
 	heading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
 	var columns map[string]int
-	var unit string
+	var unit, section string
 	for i, cells := range table {
 		words := wordsAmong(cells)
 		if found := columnsOf(cells); found != nil {
@@ -58,16 +61,19 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 		row, isNumbered := readRow(cells, columns), cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
 		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
 		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
-			unit = title
+			unit, section = title, title
 		case !personName.MatchString(row.Name) || len(words) == 1 && !isNumbered && !isOneColumn:
 			skipped = append(skipped, strings.Join(words, " "))
 		default:
+			isGuessed := row.Unit == "" && unit != section
 			unit = cmp.Or(row.Unit, unit)
-			row.Unit = unit
+			if row.Unit = unit; isGuessed {
+				guessed = append(guessed, row)
+			}
 			rows = append(rows, row)
 		}
 	}
-	return rows, skipped
+	return rows, skipped, guessed
 }
 
 // splitTable returns the cells of text whose columns are separated by tabs, semicolons or commas.
@@ -144,4 +150,17 @@ func (r staffRow) Encoded() string {
 func decodeStaffRow(encoded string) staffRow {
 	cells := append(strings.Split(encoded, "\t"), "", "", "")
 	return staffRow{cells[0], cells[1], cells[2], cells[3]}
+}
+
+// initials returns the folded initials of a title, and how many words it has. A word in capitals counts
+// as initials already, so "TT Phục vụ HCC" has those of "Trung tâm Phục vụ hành chính công".
+func initials(title string) (letters string, words int) {
+	for word := range strings.FieldsFuncSeq(title, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }) {
+		folded := []rune(i18n.Fold(word))
+		if word != strings.ToUpper(word) || strings.ContainsFunc(word, func(r rune) bool { return r > 'Z' && r != 'Đ' }) {
+			folded = folded[:min(1, len(folded))]
+		}
+		letters, words = letters+string(folded), words+1
+	}
+	return letters, words
 }

@@ -29,7 +29,7 @@ var pastedStaff = []struct{ name, pasted, want, skipped string }{
 
 func TestStaffIsReadFromASpreadsheet(t *testing.T) {
 	for _, c := range pastedStaff {
-		rows, skipped := parseStaff(c.pasted)
+		rows, skipped, _ := parseStaff(c.pasted)
 		var got []string
 		for _, r := range rows {
 			got = append(got, strings.ReplaceAll(r.Encoded(), "\t", "|"))
@@ -45,7 +45,7 @@ func FuzzParseStaff(f *testing.F) {
 		f.Add(c.pasted)
 	}
 	f.Fuzz(func(t *testing.T, pasted string) {
-		rows, _ := parseStaff(pasted)
+		rows, _, _ := parseStaff(pasted)
 		for _, r := range rows {
 			if r.Name == "" || decodeStaffRow(r.Encoded()) != r {
 				t.Errorf("%q does not survive the form", r)

@@ -106,6 +106,27 @@ func TestAWardIsSetUp(t *testing.T) {
 	}
 }
 
+func TestTheSetupPointsOutAMessyStaffList(t *testing.T) {
+	act, address := newSetup(t)
+	page := act.post("", address, url.Values{"ward": {"Xã A"}, "procedures": {"certified-copy"}, "pasted": {`Nguyễn Đức Anh	UBND	Chủ tịch
+Lê Thu Hà	TT Phục vụ HCC	Giám đốc
+Đỗ Thị My	Trung tâm Phục vụ hành chính công	Chuyên viên
+Đỗ Thị My	Trung tâm Phục vụ hành chính công	Chuyên viên
+Bùi Văn Sơn	Phòng Kế toán	Chuyên viên
+Phạm Quốc Huy	Phòng Kinh tế	Trưởng phòng
+Lý Thị Thu		Chuyên viên`}})
+	act.expect(page, http.StatusOK, "«TT Phục vụ HCC» và «Trung tâm Phục vụ hành chính công» sẽ là hai", "một lần: Đỗ Thị My,", "dòng trên: Lý Thị Thu, Phòng Kinh tế.")
+	act.expectNone(page, "«Phòng Kế toán» và", "trùng tên")
+	const clerk = "tt-phuc-vu-hcc halt"
+	page = act.post("", address, filledIn(page, url.Values{"administrator": {clerk}, "role.clerk": {clerk}}))
+	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
+	exported, err := act.in("xa-a").DistrictFile(t.Context())
+	act.check(err)
+	if f := source.District("", []byte(exported.File)).File; f.Unit("committee") != nil || f.Unit("phong-kinh-te").Parent != "ubnd" {
+		t.Errorf("the ward is\n%s", exported.File)
+	}
+}
+
 // One person cannot both submit and sign. The ward is told so, and may go on.
 func TestTheSetupWarnsOnce(t *testing.T) {
 	act, address := newSetup(t)

@@ -1,6 +1,7 @@
 package organisation
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,13 +97,14 @@ func (f *File) RemoveOfficer(officer string) {
 }
 
 // Dissolve removes a unit. Its officers, roles and open cases go to its successor, and the units
-// below it to the one above it. It does nothing unless they are two units of the file.
+// below it to the one above it. A successor without a head gets its head. It does nothing unless they
+// are two units of the file.
 func (f *File) Dissolve(unit, successor string) {
 	old, heir := f.Unit(unit), f.Unit(successor)
 	if old == nil || heir == nil || old == heir {
 		return
 	}
-	heir.Succeeds = append(heir.Succeeds, unit)
+	heir.Succeeds, heir.Head = append(heir.Succeeds, unit), cmp.Or(heir.Head, old.Head)
 	heir.Officers = mergeList(nil, old.Officers, heir.Officers, officerID, mergeOfficer)
 	replace := func(bindings []Binding) {
 		for i := range bindings {

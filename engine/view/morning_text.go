@@ -32,7 +32,7 @@ type morningPrinter struct {
 func (m Morning) Text(lang i18n.Lang) string {
 	p := &morningPrinter{Printer{Lang: lang}, m}
 	m.writeDoubts(&p.Printer, maxWorkRows)
-	p.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.FinishToday))
+	p.printf("%d trễ, %s", "%d late, %s", len(m.Overdue), m.countToday().In(lang))
 	if n := len(m.FinishNext); n > 0 {
 		p.printf(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(lang))
 	}
@@ -199,8 +199,8 @@ func (m Morning) Headline() []i18n.Text {
 	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
 		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}
 	}
-	if n := len(m.FinishToday); n > 0 {
-		parts = append(parts, i18n.Textf("%d phải xong hôm nay", "%d due today", n))
+	if len(m.FinishToday) > 0 {
+		parts = append(parts, m.countToday())
 	}
 	if n := len(m.FinishNext); n > 0 {
 		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.nextWorkingDay()))
@@ -209,6 +209,14 @@ func (m Morning) Headline() []i18n.Text {
 		parts = append(parts, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
 	}
 	return parts
+}
+
+// countToday counts the dossiers to finish today. It calls them due today only if all are.
+func (m Morning) countToday() i18n.Text {
+	if len(m.FinishToday) > len(m.DueToday) {
+		return i18n.Textf("%d phải xong hôm nay", "%d to finish today", len(m.FinishToday))
+	}
+	return i18n.Textf("%d phải xong hôm nay", "%d due today", len(m.FinishToday))
 }
 
 // maxMessageLength is the number of characters after which chat applications cut a message

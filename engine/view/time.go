@@ -10,8 +10,15 @@ import (
 
 // TimeLeft describes the working time until due, or by how much due was missed: "còn 1 giờ
 // rưỡi", "còn 3 ngày làm việc", "trễ 2 ngày làm việc". Remaining time is rounded down, so that
-// nobody counts on time they do not have.
+// nobody counts on time they do not have. While the office has been closed since due, it is "trễ từ 25/12".
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	if now.Sub(due) > time.Minute && cal.Between(due, now) == 0 {
+		since := ShortDate(cal.DueDate(due))
+		if cal.DueDate(due) == cal.DateOf(now) {
+			since = i18n.Verbatim(cal.Local(due).Format("15:04"))
+		}
+		return i18n.Textf("trễ từ %s", "late since %s", since)
+	}
 	if due.Before(now) {
 		return lateBy(describeSpan(cal, due, now))
 	}
@@ -31,7 +38,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 // "trễ 3 giờ". Both directions are measured the same way.
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
-		return TimeLeft(cal, due, result)
+		return lateBy(describeSpan(cal, due, result))
 	}
 	return i18n.Textf("sớm %s", "%s early", describeSpan(cal, result, due))
 }

@@ -35,6 +35,11 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 			t.Errorf("due %v: %v, want %v", cal.Local(c.due), got, want)
 		}
 	}
+	for want, now := range map[string]time.Time{"late since 17:00": at(4, 20, 0), "late since 4 Dec": at(5, 15, 0)} {
+		if got := view.TimeLeft(cal, at(4, 17, 0), now); got.EN != want {
+			t.Errorf("%v, want %q", got, want)
+		}
+	}
 	if got := view.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày làm việc" {
 		t.Error(got)
 	}

@@ -499,14 +499,17 @@ func Renamed(before, after *Names, officers []string) (changes []i18n.Text) {
 }
 
 // Unattended describes an open case whose officer will be on leave or, if that is nil, whose unit
-// will have nobody for it. due is zero if it has none.
-func (d *District) Unattended(id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave) view.UnattendedCase {
+// will have nobody for it. due is zero if it has none. blocked is a move that nobody can make during the leave, or nil.
+func (d *District) Unattended(id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave, blocked *procedure.Move) view.UnattendedCase {
 	why := i18n.Textf("ở %s không còn ai làm được việc này", "nobody in %s can do this step any more", d.UnitTitle(h.Unit))
 	switch {
+	case leave != nil && leave.Substitute != "" && blocked != nil:
+		why = i18n.Textf("%s vắng, mà %s không làm thay được bước «%s» của hồ sơ này: hãy chọn người khác làm thay",
+			"%s is away, and %s cannot do «%s» in this case: choose another substitute", d.Names.Officer(leave.Officer), d.Names.Officer(leave.Substitute), blocked.Title)
 	case leave != nil && leave.Substitute != "":
-		why = i18n.Textf("%s làm thay %s", "%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(h.Officer))
+		why = i18n.Textf("%s làm thay %s", "%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(leave.Officer))
 	case leave != nil:
-		why = i18n.Textf("%s vắng, không ai làm thay", "%s is away, and nobody stands in", d.Names.Officer(h.Officer))
+		why = i18n.Textf("%s vắng, không ai làm thay", "%s is away, and nobody stands in", d.Names.Officer(leave.Officer))
 	}
 	if !due.IsZero() {
 		why = i18n.Textf("%v; hạn vẫn là %s", "%v; still due %s", why, d.formatDue(due))

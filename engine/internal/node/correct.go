@@ -21,9 +21,11 @@ type Adjustment struct {
 	Case, Number string
 	From, To     casefile.Holder // equal if the holder stayed
 	Dues         []MovedDue
-	// Only [Node.Foresee] sets the rest. Leave is the new leave of the case's officer, IsVacant means
-	// that its unit loses the last officer in its role, and Due is the case's next due then, or zero.
+	// Only [Node.Foresee] sets the rest. Leave is the new leave of the officer whom the case waits for,
+	// and Blocked a move that nobody can make during it. IsVacant means that its unit loses the last
+	// officer who may make one of its moves. Due is the case's next due then, or zero.
 	Leave    *organisation.Leave
+	Blocked  *procedure.Move
 	IsVacant bool
 	Due      time.Time
 }
