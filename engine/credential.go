@@ -12,6 +12,8 @@ import (
 // Credential describes a token or an invitation, without its secret.
 type Credential struct {
 	IsInvitation bool
+	// IsReset marks an invitation for an officer who has a password. They are told; see [Notices].
+	IsReset bool
 	// ID names it, and For is the officer or the service as whom it lets somebody in.
 	ID  string
 	For Identity
@@ -42,7 +44,11 @@ func (e *Engine) RecordCredential(ctx context.Context, c Credential) error {
 	if s := c.For.Service; s != nil {
 		body.Service, _ = json.Marshal(view.Service(*s)) // strings cannot fail
 	}
-	return e.appendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
+	err = e.appendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(kind, c.ID, body)}, nil
 	})
+	if err != nil {
+		return err
+	}
+	return e.alertOfReset(ctx, c, by)
 }

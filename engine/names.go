@@ -128,7 +128,7 @@ func (e *Engine) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
-	var notes []store.Note
+	var notes, alerts []store.Note
 	update, err := e.appendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
 		records, err := changes(s, now)
 		if err != nil {
@@ -138,12 +138,18 @@ func (e *Engine) appendWithNames(
 		if names, notes, err = e.renamed(ctx, s, people); err != nil {
 			return nil, err
 		}
+		if alerts, err = e.alertsOfNames(ctx, s, notes, by, now); err != nil {
+			return nil, err
+		}
 		return s.WithNames(records, names, by, now)
 	})
 	if err != nil {
 		return update, err
 	}
-	return update, e.putNames(ctx, district, notes)
+	if len(alerts) > 0 {
+		defer e.rounds.Delete(district)
+	}
+	return update, e.putNames(ctx, district, append(notes, alerts...))
 }
 
 // renamed returns the commitments to record and the notes to write, so that officers have their names.

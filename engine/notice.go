@@ -26,7 +26,7 @@ import (
 
 // No notice is queued. A subscription notes the entries that may be news. A round then looks at one ward as
 // it is, writes what is still true and not told yet, and sends it. So nothing that was waiting for office
-// hours or for a mail server can be out of date, and no address is copied.
+// hours or for a mail server can be out of date, and no address is copied. The one exception is an alert.
 
 // Notices has an engine tell people, while it runs and only in their ward's working hours:
 //
@@ -35,6 +35,9 @@ import (
 //     notices a day, and each chooses with [Client.SetNoticeSettings].
 //   - An applicant whose value [procedure.Phone] has an e-mail address or a telephone number hears of a
 //     supplement request, a new date and the result, once the move can no longer be taken back.
+//
+// At any hour, and whatever they have chosen, an officer is told when this engine issues an invitation that can
+// replace their password, or changes their login or e-mail address. That goes to the address they had before.
 //
 // A notice is true when it is sent. One that fails is tried again for as long as it stays true, an
 // applicant's for up to 30 days. After a crash one may come twice, with the same ID. Confidential cases
@@ -45,6 +48,8 @@ type Notices struct {
 	Mail, Gateway NoticeSender
 	// URL is the address at which people open the pages. Without it a notice has no links.
 	URL string
+	// IsInternal says that only officers can open URL. An applicant's notice then has no link.
+	IsInternal bool
 }
 
 // NoticeSender sends notices. Packages adapters/mail and adapters/webhook have one each.
@@ -247,7 +252,8 @@ type round struct {
 	next     time.Time // when the ward needs another
 }
 
-// hold does the round, if the district is a ward, is open, and has no round on any engine.
+// hold does the round, if the district is a ward and has no round on any engine. A ward that is closed sends
+// only alerts.
 func (r *round) hold(ctx context.Context) error {
 	ctx, q, err := r.Operator().begin(ctx)
 	if err == nil {
@@ -260,8 +266,12 @@ func (r *round) hold(ctx context.Context) error {
 		return err
 	}
 	now, isOpen, err := r.clock(ctx)
-	if !isOpen {
+	if err != nil {
 		return err
+	}
+	alertErr := r.sendAlerts(ctx, now)
+	if !isOpen {
+		return alertErr
 	}
 	r.site = strings.TrimSuffix(r.config.Notices.URL, "/")
 	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
@@ -273,7 +283,7 @@ func (r *round) hold(ctx context.Context) error {
 	if !isDone {
 		r.comeBack(now.Add(r.config.Lease))
 	}
-	return wrap(err)
+	return errors.Join(alertErr, wrap(err))
 }
 
 // clock returns the time, and whether the ward is open. If it is not, the next round is when it opens.
@@ -333,12 +343,14 @@ func (r *round) dropNews(ctx context.Context, all []news) error {
 // reports whether it was accepted. recipient is an officer's id or a case's.
 func (r *round) send(ctx context.Context, recipient string, n view.Notice) bool {
 	now, isOpen, _ := r.clock(ctx) // a clock that fails is not open
+	return isOpen && r.attempt(ctx, recipient, n, now)
+}
+
+// attempt is send at any hour.
+func (r *round) attempt(ctx context.Context, recipient string, n view.Notice, now time.Time) bool {
 	key := r.ward + " " + recipient
 	stored, _ := r.resends.Load(key)
 	last, _ := stored.(resend)
-	if !isOpen {
-		return false
-	}
 	if last.at.After(now) {
 		r.comeBack(last.at)
 		return false

@@ -58,11 +58,15 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		return wrap(err)
 	}
 	to := parseContact(withValues.Values()[procedure.Phone])
+	site := r.site
+	if r.config.Notices.IsInternal {
+		site = ""
+	}
 	for _, n := range slices.Backward(all) {
 		if to == (view.Recipient{}) || r.config.Notices.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
 			continue
 		}
-		notice := progress.Notice(n.Topic, r.site, lang)
+		notice := progress.Notice(n.Topic, site, lang)
 		if notice.ID, notice.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notice) {
 			return nil
 		}

@@ -145,6 +145,20 @@ func wantWords(t *testing.T, n view.Notice, words ...string) {
 	}
 }
 
+func TestAnApplicantGetsNoLinkIntoTheOffice(t *testing.T) {
+	c := &toldCity{outbox: new(outbox)}
+	c.city = cityWith(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Notices: engine.Notices{Mail: c.outbox, URL: "https://10.0.0.5", IsInternal: true},
+	}, withSupplement.Replace(files["permit"]))
+	c.load(wardWithMail)
+	must(t, c.Advance(t.Context(), monday))
+	c.act(c.file(citizen), "request", "an")
+	told := c.expect(10*time.Minute, "applicant:supplement")[0]
+	if wantWords(t, told, "xin liên hệ", "0900 000 100"); strings.Contains(told.Text, "10.0.0.5") || strings.Contains(told.Text, "gửi ảnh") {
+		t.Error(told.Text)
+	}
+}
+
 func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c := newToldCity(t, files["permit"], nil)
 	_, err := c.As(engine.Identity{District: "ward", Officer: "binh"}).SetNoticeSettings(t.Context(), view.NoticeSettings{Topics: view.OfficerTopics, Language: i18n.EN})

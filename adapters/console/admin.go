@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"net/http"
 	"net/url"
@@ -67,7 +68,11 @@ func about(handler func(*administration) error) func(*request) error {
 // administer is about for a page that needs the district's file, and so the right to load one.
 func administer(handler func(*administration) error) func(*request) error {
 	return about(func(a *administration) (err error) {
-		if a.exported, err = a.client.DistrictFile(a.ctx()); err != nil {
+		a.exported, err = a.client.DistrictFile(a.ctx())
+		if errors.Is(err, engine.ErrDenied) {
+			return &engine.Error{Kind: engine.ErrDenied, Message: text("trang này chỉ dành cho quản trị viên của địa phương", "this page is only for the district's administrators")}
+		}
+		if err != nil {
 			return err
 		}
 		a.file = source.District("", []byte(a.exported.File)).File
@@ -153,6 +158,9 @@ func (a *administration) showAdmin() (err error) {
 			a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
 		},
 	}}
+	if s := a.serverSection(); s.Rows != nil {
+		p.Sections = append(p.Sections, s)
+	}
 	if p.History, err = a.history(5, 0); err != nil {
 		return err
 	}
@@ -160,6 +168,22 @@ func (a *administration) showAdmin() (err error) {
 		return err
 	}
 	return a.render(http.StatusOK, "admin.html", p)
+}
+
+// serverSection names what the server cannot do as it was started. Only whoever runs it can change that.
+func (a *administration) serverSection() adminSection {
+	s := adminSection{Title: a.say("Máy chủ", "The server")}
+	if n, err := a.request.client.NoticeSettings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
+		s.Rows = append(s.Rows, adminRow{Title: a.say("Chưa gửi thông báo", "No notices are sent"), Detail: a.say(
+			"Cán bộ và người nộp không được báo gì. Người cài đặt máy chủ bật bằng --smtp và --mail-from.",
+			"Officers and applicants are told nothing. Whoever runs the server turns them on with --smtp and --mail-from.")})
+	}
+	if a.IsInternal {
+		s.Rows = append(s.Rows, adminRow{Title: a.say("Người dân chưa tra cứu được từ nhà", "Applicants cannot look up a dossier from home"), Detail: a.say(
+			"Giấy hẹn ghi nơi để hỏi, không in địa chỉ tra cứu. Máy chủ cần tên miền công khai (--public-url) và chứng thư được trình duyệt tin (--acme).",
+			"Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme).")})
+	}
+	return s
 }
 
 // othersAdministered links to the wards of somebody in a city's offices, which run no procedures.

@@ -110,8 +110,10 @@ func (req *request) newLayout(title, tab string) layout {
 	if req.cal != nil { // else this is the error page of load
 		l.Day, l.Clock = view.LongDate(req.cal.DateOf(req.now)).In(req.lang), req.cal.Local(req.now).Format("15:04")
 	}
-	if i := slices.IndexFunc(req.home.Units, func(u view.Unit) bool { return u.Officers[req.user.Officer] != nil }); i >= 0 {
-		l.Unit = req.home.Units[i].Title
+	for _, u := range slices.Backward(req.home.Units) { // the first, but nobody belongs to the outside bodies
+		if u.Officers[req.user.Officer] != nil && (u.ID != outsideUnit || l.Unit == "") {
+			l.Unit = u.Title
+		}
 	}
 	q := url.Values{}
 	if req.r.Method == "GET" {

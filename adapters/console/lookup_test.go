@@ -1,13 +1,16 @@
 package console_test
 
 import (
+	"context"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,6 +23,36 @@ func (act *fixture) receiptCode(number string) string {
 	slip, err := act.Operator().Slip(act.t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: number})
 	act.check(err)
 	return slip.Code
+}
+
+func TestAnInternalServerPrintsNoAddress(t *testing.T) {
+	p, _ := newAdministered(t)
+	const warning = "chưa tra cứu được từ nhà"
+	if page := p.get("khoa", "/admin"); strings.Contains(page.text, warning) {
+		t.Error("a public server warns")
+	}
+	p.makeInternal("khoa")
+	p.expect(p.get("khoa", "/admin"), http.StatusOK, warning, "Chưa gửi thông báo")
+
+	p = newFixtureWith(t, permitWithReceipt)
+	number := p.fileCase("Đỗ Minh")
+	p.makeInternal("an")
+	receipt := p.get("an", "/cases/"+number+"/receipt")
+	p.expect(receipt, http.StatusOK, "Tra cứu: hỏi Một cửa")
+	if strings.Contains(receipt.text, "/lookup") || strings.Contains(receipt.text, `aria-label="QR"`) {
+		t.Error(receipt.text)
+	}
+	p.expect(p.get("an", "/admin"), http.StatusForbidden, "chỉ dành cho quản trị viên")
+}
+
+// makeInternal replaces the console with one that applicants cannot reach, at which an officer is signed in.
+func (act *fixture) makeInternal(officer string) {
+	people, err := access.New(act.Engine, access.Config{})
+	act.check(err)
+	act.Handler, err = console.New(act.Engine, console.Config{Access: people, IsInternal: true, Caller: func(context.Context) (engine.Identity, bool) {
+		return engine.Identity{District: "xa-a", Officer: officer}, true
+	}})
+	act.check(err)
 }
 
 // Anyone with the receipt sees where the case is, but no name.

@@ -27,6 +27,9 @@ type Config struct {
 	// Root, if set, is the certificate (DER) that browsers must trust to reach PublicURL. The page
 	// /trust then offers it, and invitation slips name it.
 	Root []byte
+	// IsInternal says that only officers can open the pages. Slips then tell applicants whom to ask in
+	// place of an address, and /admin says so.
+	IsInternal bool
 	// Systems maps the names of official systems to their URLs, for links from watched
 	// dossiers.
 	Systems map[string]string

@@ -140,8 +140,8 @@ func (s *setup) askStaff() {
 		}
 	}
 	in := s.ask("pasted", "long", s.say("Dán từ bảng tính", "Paste from a spreadsheet"), "")
-	in.hint(s.say("Ba cột: họ tên, đơn vị, chức vụ. Nếu chép cả dòng tiêu đề thì cột xếp thế nào cũng được.",
-		"Three columns: name, unit, post. If you copy the headings too, the columns can be in any order."))
+	in.hint(s.say("Các cột: họ tên, đơn vị, chức vụ, và e-mail để nhận thông báo (nếu có). Nếu chép cả dòng tiêu đề thì cột xếp thế nào cũng được.",
+		"Columns: name, unit, post and, for notices, e-mail. If you copy the headings too, the columns can be in any order."))
 	pasted, skipped, guessed := parseStaff(s.posted.Get("pasted"))
 	var repeated []staffRow
 	for i, row := range pasted {

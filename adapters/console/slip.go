@@ -56,7 +56,11 @@ func (req *request) showSlip() error {
 	if err != nil {
 		return err
 	}
-	p, err := newSlipPage(&slip, req.siteURL())
+	site := req.siteURL()
+	if req.IsInternal {
+		site = ""
+	}
+	p, err := newSlipPage(&slip, site)
 	if err != nil {
 		return err
 	}

@@ -120,9 +120,16 @@ func (a *Access) issueWith(ctx context.Context, kind string, g grant, life time.
 	}
 	secret = secretOf(kind, district, random)
 	g.name, g.Epoch = hash(secret), roster.Epoch
+	isReset := false
+	if kind == invitationKind {
+		_, err := a.loadAccount(ctx, g.identity())
+		if isReset = err == nil; !isReset && !errors.Is(err, engine.ErrUnauthenticated) {
+			return "", g, err
+		}
+	}
 	if kind != sessionKind {
 		err = a.engine.RecordCredential(ctx, engine.Credential{
-			IsInvitation: kind == invitationKind, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
+			IsInvitation: kind == invitationKind, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}
 	if err == nil {

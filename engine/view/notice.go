@@ -36,6 +36,7 @@ const (
 	TopicDue      Topic = "due"      // a limit that is about to pass
 	TopicDigest   Topic = "digest"   // all their work, each morning
 	TopicLate     Topic = "late"     // what stays late under a head, each morning
+	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them; it cannot be turned off
 
 	TopicSupplement Topic = "supplement" // a request for papers
 	TopicNewDate    Topic = "new_date"   // another date for the result

@@ -186,6 +186,8 @@ func (c *Progress) Notice(topic Topic, site string, lang i18n.Lang) Notice {
 	if site != "" {
 		p.Line(p.Say("\nXem chi tiết, bằng tám chữ cái in trên phiếu của ông, bà:\n%s/lookup?number=%s",
 			"\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s"), site, url.QueryEscape(c.Number))
+	} else {
+		p.Line("\n%s", p.Say("Để biết chi tiết, xin liên hệ nơi tiếp nhận dưới đây.", "For the details, please ask the desk below."))
 	}
 	p.Line("\n%s, %s", c.Desk.Title, c.DistrictTitle)
 	for _, line := range []string{c.Desk.Address, textIf(c.Desk.Phone != "", p.Say("Điện thoại: ", "Telephone: ")+c.Desk.Phone)} {

@@ -2,7 +2,12 @@ package server
 
 import (
 	"errors"
+	"net/netip"
+	"path"
+	"slices"
+	"strings"
 
+	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -14,11 +19,25 @@ type NoticeSettings struct {
 	Gateway, Secret string // the address of a program that passes notices on, and the key that signs them
 }
 
+// isInternal reports whether applicants cannot open the pages: the server has no address outside its own network,
+// or a certificate that their browsers do not trust. The applicants of a demo sit at its machine.
+func (s *Settings) isInternal() bool {
+	public, ok := httpapi.ParsePublicURL(s.PublicURL)
+	if s.Demo || !ok || s.https != nil && s.https.root != nil {
+		return !s.Demo
+	}
+	host := strings.ToLower(public.Hostname())
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return ip.IsPrivate() || !ip.IsGlobalUnicast()
+	}
+	return !strings.Contains(host, ".") || slices.Contains([]string{".local", ".localhost", ".internal", ".lan"}, path.Ext(host))
+}
+
 // Notices returns the senders that the settings ask for, with links to site, and the faults of those settings.
 // A fault quotes no secret.
 func (s *Settings) Notices(site string) (n engine.Notices, faults []i18n.Text) {
 	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
-	n.URL = site
+	n.URL, n.IsInternal = site, s.isInternal()
 	switch sender, err := mail.NewSender(s.SMTP, s.From); {
 	case s.SMTP+s.From == "":
 	case errors.Is(err, mail.ErrFrom):

@@ -66,7 +66,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		clock = b.DemoClock
 	}
 	pages, err := console.New(b.Engine, console.Config{
-		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, Systems: settings.Systems,
+		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
 		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Log: log,
 	})
 	if err != nil {

@@ -1,0 +1,140 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// alertKind is the kind of the notes that hold alerts.
+const alertKind = "alert"
+
+// alert tells an officer of a change with which somebody could take over their account. It is the only notice
+// that is stored with its address, because that may be what has changed.
+type alert struct {
+	To view.Recipient
+	// Login is the login that they had. It is set only if the login or the e-mail address has changed.
+	Login string `json:",omitempty"`
+	// By is the author as the register has them.
+	By string
+	At time.Time
+}
+
+// alertNotes returns the note of an alert under a key, or none if nothing reaches its officer.
+func (e *Engine) alertNotes(ctx context.Context, district, key string, a alert) ([]store.Note, error) {
+	var choice noticeChoice
+	if err := e.readNote(ctx, choiceKind, district, a.To.Officer, &choice); err != nil {
+		return nil, err
+	}
+	if a.To.Phone = choice.Phone; e.config.Notices.senderTo(a.To) == nil {
+		return nil, nil
+	}
+	value, _ := json.Marshal(a) // strings and an instant cannot fail
+	return []store.Note{{Kind: alertKind, Name: key, Value: value}}, nil
+}
+
+// alertOfReset stores the alert of an invitation that can replace a password.
+func (e *Engine) alertOfReset(ctx context.Context, c Credential, by string) error {
+	if !c.IsReset || !e.config.Notices.isOn() {
+		return nil
+	}
+	district := c.For.District
+	var p organisation.Person
+	if err := e.readNote(ctx, node.NameKind, district, c.For.Officer, &p); err != nil {
+		return err
+	}
+	now, err := e.Now(ctx)
+	if err != nil {
+		return err
+	}
+	notes, err := e.alertNotes(ctx, district, c.ID, alert{To: view.Recipient{Officer: c.For.Officer, Email: p.Email}, By: by, At: now})
+	if len(notes) == 0 {
+		return err
+	}
+	defer e.rounds.Delete(district)
+	return wrap(e.store.PutNotes(ctx, district, notes))
+}
+
+// alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets none.
+func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) (alerts []store.Note, err error) {
+	if !e.config.Notices.isOn() || s.Position == 0 {
+		return nil, nil
+	}
+	staff := s.Timeline.Latest().People()
+	for i, note := range names {
+		var old, next organisation.Person
+		if !slices.Contains(staff, note.Name) {
+			continue
+		}
+		_ = json.Unmarshal(note.Value, &next) // an erasure has no value
+		if err := e.readNote(ctx, node.NameKind, s.District, note.Name, &old); errors.Is(err, ErrUnavailable) {
+			return nil, err // whereas a name that cannot be read is replaced
+		}
+		login := cmp.Or(old.Login, note.Name)
+		if old == (organisation.Person{}) || old.Email == next.Email && login == cmp.Or(next.Login, note.Name) {
+			continue
+		}
+		a := alert{To: view.Recipient{Officer: note.Name, Email: old.Email}, Login: login, By: by, At: now}
+		notes, err := e.alertNotes(ctx, s.District, fmt.Sprintf("%d_%d", s.Position, i), a)
+		if err != nil {
+			return nil, err
+		}
+		alerts = append(alerts, notes...)
+	}
+	return alerts, nil
+}
+
+// sendAlerts sends the alerts of the ward, whatever the hour.
+func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
+	if notes, err := r.store.Notes(ctx, alertKind, r.ward); len(notes) == 0 {
+		return wrap(err)
+	}
+	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
+		notes, err := r.store.Notes(ctx, alertKind, r.ward) // another engine may have sent some
+		for _, note := range notes {
+			err = errors.Join(err, r.sendAlert(ctx, note, now))
+		}
+		return err
+	})
+	if !isDone {
+		r.comeBack(now.Add(r.config.Lease))
+	}
+	return wrap(err)
+}
+
+// sendAlert sends an alert, and drops it unless it is to be tried again.
+func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) error {
+	var a alert
+	if err := json.Unmarshal(note.Value, &a); err != nil {
+		return note.Unreadable(err)
+	}
+	settings, err := r.noticeSettings(ctx, r.ward, a.To.Officer)
+	if err != nil {
+		return err
+	}
+	names := r.district.Names
+	by := names.Officer(a.By)
+	if a.By == register.CommandLine {
+		by = bilingual("người vận hành", "the operator").In(settings.Language)
+	}
+	n := view.AccountNotice{
+		Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone(),
+	}.Notice(settings.Language)
+	n.ID, n.To = r.ward+"_account_"+note.Name, a.To
+	if now.Sub(a.At) <= maxNewsAge && r.config.Notices.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
+		return nil
+	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease) // also if the engine is stopping
+	defer cancel()
+	return r.store.PutNotes(last, r.ward, []store.Note{{Kind: alertKind, Name: note.Name}})
+}

@@ -1,0 +1,40 @@
+package engine_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Neither the night, nor a choice, nor a new address keeps an officer from hearing of it.
+func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
+	c := newToldCity(t, files["permit"], nil)
+	chi := engine.Identity{District: "ward", Officer: "chi"}
+	_, err := c.As(chi).SetNoticeSettings(t.Context(), view.NoticeSettings{Language: i18n.EN})
+	must(t, err)
+	c.expect(13*time.Hour, "")
+	invite := func(id string, isReset bool) {
+		by := engine.Identity{District: "ward", Officer: "an"}
+		must(t, c.RecordCredential(t.Context(), engine.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: monday.AddDate(0, 0, 3)}))
+	}
+	invite("first", false)
+	c.expect(time.Second, "")
+	invite("second", true)
+	wantWords(t, c.expect(time.Second, "chi:account")[0], "Phạm Chi", "reset your password", "Done by: Nguyễn An")
+
+	c.isDown = true
+	moved := strings.NewReplacer("chi@ward", "thief@ward", "Lê Bình", "Lê Thị Bình").Replace(wardWithMail)
+	c.load(moved)
+	c.expect(time.Second, "")
+	c.isDown = false
+	if told := c.expect(time.Minute, "chi:account")[0]; told.To.Email != "chi@ward.example" {
+		t.Errorf("it went to %s", told.To.Email)
+	}
+	c.load(strings.Replace(moved, "email: an@", "login: other, email: an@", 1))
+	c.expect(time.Second, "an:account")
+	c.expect(time.Hour, "")
+}

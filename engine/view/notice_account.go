@@ -1,0 +1,35 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// AccountNotice tells an officer of a change with which somebody could sign in as them.
+type AccountNotice struct {
+	Name string // of the officer
+	// Login is the login that they had before it or their e-mail address was changed. If it is "", the notice
+	// is of an invitation that can replace their password.
+	Login string
+	By    string // the name of whoever did it
+	At    time.Time
+	Zone  calendar.Zone
+}
+
+// Notice returns the topic, the subject and the text.
+func (n AccountNotice) Notice(lang i18n.Lang) Notice {
+	p := &Printer{Lang: lang}
+	subject := p.Say("Có phiếu đặt lại mật khẩu của bạn", "A slip to reset your password was issued")
+	detail := p.Say("Ai có phiếu ấy đều đặt được mật khẩu mới và làm việc dưới tên bạn.", "Whoever has that slip can set a new password and act in your name.")
+	if n.Login != "" {
+		subject = p.Say("Tên đăng nhập hoặc e-mail của bạn đã bị đổi", "Your login or e-mail address was changed")
+		detail = p.Say("Thư này gửi đến địa chỉ bạn có trước đó. Tên đăng nhập khi ấy: ", "This goes to the address that you had before. Your login then: ") + n.Login + "."
+	}
+	p.Line(p.Say("Chào %s,\n", "Hello %s,\n"), n.Name)
+	p.Line(p.Say("%s lúc %s. Người thực hiện: %s.\n%s\n", "%s at %s. Done by: %s.\n%s\n"), subject, FormatTime(n.At, n.Zone), n.By, detail)
+	p.Line("%s", p.Say("Nếu bạn không yêu cầu việc này, hãy báo ngay cho lãnh đạo hoặc một quản trị viên khác.",
+		"If you did not ask for this, tell a leader or another administrator at once."))
+	return Notice{Topics: []Topic{TopicAccount}, Language: lang, Subject: subject, Text: p.String()}
+}
