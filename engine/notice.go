@@ -89,8 +89,12 @@ type news struct {
 	Seq   int64
 	At    time.Time
 	Topic view.Topic
+	// Position is that of the entry in the log.
+	Position int64
 
 	log string
+	// mayRecur is set while a crash would have the entry handled, and its news noted, once more.
+	mayRecur bool
 }
 
 func (n *news) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
@@ -155,7 +159,7 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 	var notes []store.Note
 	for _, topic := range topicsOf(&entry, l.machine) {
 		if hasAddress || slices.Contains(view.OfficerTopics, topic) {
-			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
+			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
 			value, _ := json.Marshal(n) // strings and an instant cannot fail
 			notes = append(notes, store.Note{Kind: newsKind, Name: n.name(), Value: value})
 		}
@@ -313,11 +317,19 @@ func (r *round) readNews(ctx context.Context) error {
 		if err != nil {
 			return wrap(err)
 		}
+		if len(notes) == 0 {
+			continue
+		}
+		handled, err := r.node.Handled(ctx, noticeSubscription, log)
+		if err != nil {
+			return wrap(err)
+		}
 		for _, note := range notes {
 			n := news{log: log}
 			if err := json.Unmarshal(note.Value, &n); err != nil {
 				return wrap(note.Unreadable(err))
 			}
+			n.mayRecur = n.Position > handled
 			r.news = append(r.news, n)
 		}
 	}

@@ -42,6 +42,10 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		r.comeBack(certain)
 		return nil
 	}
+	if all[len(all)-1].mayRecur { // they would be told twice
+		r.comeBack(now)
+		return nil
+	}
 	k, lang := keyOf(all[0].log, all[0].Case), r.config.Language
 	if r.district.Calendar().Zone().IsVietnam() { // as the slips are
 		lang = i18n.VI

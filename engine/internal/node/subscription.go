@@ -139,6 +139,12 @@ func (n *Node) BeginSubscription(ctx context.Context, name string) error {
 	return n.Store.PutNotes(ctx, trustDistrict, []store.Note{{Kind: subscribedKind, Name: name, Value: []byte{1}}})
 }
 
+// Handled returns the position of a log up to which no node hands entries to a subscription again, parked
+// cases aside.
+func (n *Node) Handled(ctx context.Context, name, district string) (int64, error) {
+	return n.Store.Cursor(ctx, district, subscriptionPrefix+name)
+}
+
 // SkipTo moves the cursors of a subscription to the ends of logs, unless they have been moved before.
 func (n *Node) SkipTo(ctx context.Context, name string, ends []store.District) error {
 	var errs errorList
