@@ -6,6 +6,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME), and planted bugs
+#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of fifteen
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
@@ -212,6 +213,13 @@ nodes() {
   go test -count=1 -timeout 100m -v -run Nodes "${packages[@]}"
 }
 
+scripts() {
+  postgres
+  memory
+  say "all scripts on PostgreSQL"
+  MOTCUA_SCRIPTS=all go test -count=1 -timeout 18m -run ScriptsOnPostgres ./cmd/motcua
+}
+
 citus() {
   local packages
   if [ -n "${MOTCUA_TEST_CITUS_DSN:-}" ]; then
@@ -308,7 +316,7 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   install) go_install ;;
-  race | bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  race | scripts | bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -24,7 +24,11 @@ var updateScripts = flag.Bool("update", false, "rewrite the expected output in t
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
 
-// The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB.
+// usualOnPostgres are the scripts that have lines of their own for PostgreSQL, or use much of a store.
+var usualOnPostgres = strings.Fields("adopt audit audit-export backup case catalogue erase find migrate postgres report seal wards watch webhook")
+
+// The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
+// them run only with MOTCUA_SCRIPTS=all.
 func TestScriptsOnPostgres(t *testing.T) {
 	empty := pgtest.Start(t)
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: empty, Mode: postgres.Create})
@@ -33,10 +37,18 @@ func TestScriptsOnPostgres(t *testing.T) {
 	runScripts(t, empty)
 }
 
-// runScripts runs every script, on copies of the database at empty if given.
+// runScripts runs the scripts, on copies of the database at empty if given.
 func runScripts(t *testing.T, empty string) {
+	files, err := filepath.Glob("testdata/script/*.txtar")
+	must(t, err)
+	if empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
+		files = nil
+		for _, name := range usualOnPostgres {
+			files = append(files, "testdata/script/"+name+".txtar")
+		}
+	}
 	testscript.Run(t, testscript.Params{
-		Dir:                 "testdata/script",
+		Files:               files,
 		UpdateScripts:       *updateScripts && empty == "",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
