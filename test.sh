@@ -144,8 +144,9 @@ lint() {
 
 everything() {
   export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
-  local packages log status=0
+  local packages log building linting status=0
   go build ./... >/dev/null 2>&1 & # while the tools are installed
+  building=$!
   postgres
   [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "Citus: the SQL has changed since it last passed there; run ./test.sh citus before a release"
   server
@@ -153,24 +154,25 @@ everything() {
   linter
   memory
   say "go build"
-  wait $! || go build ./...
-  # The first tests depend on timing, so they run one package at a time. They often wait, and
+  wait "$building" || go build ./...
+  # The first tests depend on timing, so they run one package at a time. Tests often wait, and
   # work of the lowest priority uses that time.
   log=$(mktemp)
   (
     renice -n 19 -p "$BASHPID" >/dev/null || true
     lint
   ) >"$log" 2>&1 &
+  linting=$!
   say "go test: crash rounds, many nodes"
   mapfile -t packages < <(holding "$alone")
   go test -vet=off -count=1 -timeout 18m -p 1 -run "$alone" -skip 'NodesNotice|NodesTakeOver' "${packages[@]}" || status=1
-  wait $! || status=1
-  cat "$log"
-  rm "$log"
-  [ "$status" = 0 ] || return 1
   say "go test"
   # The longest packages first, so that none is left alone at the end.
-  go test -vet=off -count=1 -timeout 18m -skip "$alone" ./cmd/motcua ./engine ./adapters/console ./adapters/postgres ./...
+  go test -vet=off -count=1 -timeout 18m -skip "$alone" ./cmd/motcua ./engine ./adapters/console ./adapters/postgres ./... || status=1
+  wait "$linting" || status=1
+  cat "$log"
+  rm "$log"
+  return "$status"
 }
 alone='Crash|Kill|Nodes'
 
