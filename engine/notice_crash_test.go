@@ -96,6 +96,11 @@ func TestNoticesSurviveKill9(t *testing.T) {
 			if all := len(server.Messages()); len(ids) != applicants || all > applicants+kills {
 				t.Errorf("%d applicants got %d messages", len(ids), all)
 			}
+			for range 200 { // until the claim on the rounds has been taken more often than the log is long
+				now = now.Add(6 * time.Minute)
+				must(t, c.Settle(ctx))
+			}
+			c.checkAudit()
 			t.Logf("%d messages before the last kill, %d in all", before, len(server.Messages()))
 		})
 	}

@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	// claimPrefix begins the name of the cursor that is a subscription's claim in a district.
-	claimPrefix = "claim:"
+	// claimPrefix begins the name of the cursor that is a subscription's claim in a district. A claim
+	// counts renewals, and a store's check takes any cursor not named "renewal-…" for a position in the log.
+	claimPrefix = "renewal-claim:"
 	// In each period of Config.Lease a claim is renewed claimRenewals times, and a node that waits for
 	// it looks claimPolls times.
 	claimRenewals = 3
