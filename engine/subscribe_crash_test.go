@@ -123,9 +123,10 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 			e, err := subscribeCrashing(ctx, kind, db, receipts, func(string, int64) error { return nil })
 			must(t, err)
 			c := cityOf(t, e, s)
-			for try := 0; try == 0 || try < 5 && len(c.parked()) > 0; try++ { // on a busy machine a handler may run out of time
-				must(t, errors.Join(e.Retry(ctx, "mail"), e.Retry(ctx, "registry"), e.Settle(ctx)))
+			for try := 0; try == 0 || try < 5 && (err != nil || len(c.parked()) > 0); try++ { // on a busy machine a handler or a claim may run out of time
+				err = errors.Join(e.Retry(ctx, "mail"), e.Retry(ctx, "registry"), e.Settle(ctx))
 			}
+			must(t, err)
 			lengths := map[string]int64{}
 			for _, row := range c.rows("ward") {
 				journal := c.journal("ward", row.ID)

@@ -147,6 +147,24 @@ func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
 	}
 }
 
+// The worker's engine has a clock that is a little behind that of the engine which gave the task.
+func TestAWorkerWithASlowClockLosesNoTask(t *testing.T) {
+	ctx, s, now := t.Context(), memory.New(memory.Config{}), monday
+	ahead := &toldCity{city: cityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, withTask.Replace(files["permit"]))}
+	now = now.Add(time.Minute)
+	id := ahead.file("")
+	now = now.Add(time.Minute)
+	ahead.act(id, "verify", "an")
+	behind := openCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1})
+	must(t, behind.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
+	must(t, behind.Settle(ctx))
+	now = now.Add(time.Minute)
+	must(t, behind.Settle(ctx))
+	if state := behind.row("ward", id).State; state != "sign" {
+		t.Errorf("the case is in %s", state)
+	}
+}
+
 func TestAProgramIsOvertaken(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	noted, withdrawn := c.open("").Case, c.open("").Case
