@@ -123,7 +123,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		p := &c.doc.Procedures[i]
 		used := slices.DeleteFunc(slices.Clone(p.Versions), func(v view.VersionCoverage) bool { return v.Districts == 0 })
 		if last := p.Versions[len(p.Versions)-1]; last.Districts == 0 && !last.IsWithdrawn && !c.isScheduled(p.Procedure, last.Version) {
-			waiting = append(waiting, c.offer(c.newRow(p, last.Version), p.Procedure, nil))
+			waiting = append(waiting, c.offer(c.newRow(p, last.Version), p.Procedure, ""))
 		}
 		if len(used) == 0 {
 			continue
@@ -136,14 +136,13 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 			continue
 		}
 		row.Most += ": " + c.places(highest.Districts)
-		others := slices.Clone(p.Lacking)
 		for _, v := range slices.Backward(used[:len(used)-1]) {
-			row.Groups, others = append(row.Groups, c.group(c.version(v.Version), p.RunBy(v.Version))), append(others, p.RunBy(v.Version)...)
+			row.Groups = append(row.Groups, c.group(c.version(v.Version), p.RunBy(v.Version)))
 		}
 		if len(p.Lacking) > 0 {
 			row.Groups = append(row.Groups, c.group(c.say("Chưa áp dụng", "Missing in"), p.Lacking))
 		}
-		differing = append(differing, c.offer(row, p.Procedure, others))
+		differing = append(differing, c.offer(row, p.Procedure, "&rest"))
 	}
 	for _, rows := range [][]coverageRow{differing, waiting, common} {
 		slices.SortFunc(rows, func(a, b coverageRow) int { return compareTitles(a.Title, b.Title) })
@@ -159,10 +158,10 @@ func procedureVersionURL(name string, version int) string {
 	return "/procedures/" + name + "?version=" + strconv.Itoa(version)
 }
 
-// offer adds the link that puts the row's version in force in some wards, or for nil in the usual ones.
-func (c *coverage) offer(row coverageRow, procedure string, districts []string) coverageRow {
+// offer adds the link that puts the row's version in force. query is added to its address.
+func (c *coverage) offer(row coverageRow, procedure, query string) coverageRow {
 	if c.mayAdopt {
-		row.AdoptURL = buildURL("/procedures/"+procedure+"/adopt", url.Values{"version": {strconv.Itoa(row.Version)}, "district": districts})
+		row.AdoptURL = "/procedures/" + procedure + "/adopt?version=" + strconv.Itoa(row.Version) + query
 	}
 	return row
 }

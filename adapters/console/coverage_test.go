@@ -3,9 +3,11 @@ package console_test
 import (
 	"context"
 	"fmt"
+	"html"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -79,4 +81,13 @@ func TestCoverageInABrowser(t *testing.T) {
 	b.Inspect("coverage")
 	b.Submit("Xác nhận hủy")
 	b.Expect("Áp dụng bản 3")
+}
+
+func TestCoverageLeadsToTheWardsThatLackAProcedure(t *testing.T) {
+	p := provinceFixture(t)
+	link := regexp.MustCompile(`href="(/procedures/licence/adopt[^"]*)"`).FindStringSubmatch(p.get("tinh:van", "/coverage").Body.String())
+	preview := p.get("tinh:van", html.UnescapeString(link[1]))
+	p.expect(preview, http.StatusOK, "từ bây giờ: Xã J, Xã K, Xã L")
+	form := url.Values{"district": {"xa-j", "xa-k", "xa-l"}, "sure": {confirmation.FindStringSubmatch(preview.text)[1]}}
+	p.expect(p.post("tinh:van", "/procedures/licence/adopt?version=1", form), http.StatusOK, "Đã ghi cho <b>3 địa phương")
 }

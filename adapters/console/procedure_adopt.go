@@ -83,12 +83,8 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 		p.On = form.ask("on", "date", req.say("Từ ngày", "From"), "").hint(req.say("bỏ trống: sớm nhất có thể", "empty: as soon as possible"))
 		a.On = p.On.date()
 	}
-	var choices []view.Choice
-	for _, w := range wards {
-		choices = append(choices, view.Choice{Value: w.District, Title: w.Title})
-	}
 	if len(wards) > 1 {
-		p.Where = form.tick("district", "", nil, choices)
+		p.Where = req.askWards(p, form, wards)
 		a.Districts = p.Where.Values
 	}
 	if len(a.Districts) == 0 && !req.can(engine.OpProcedurePublish, "") {
@@ -121,6 +117,23 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 	}
 	p.Outcome = p.Outcome[1:] // the first line names the version
 	return nil
+}
+
+// askWards asks where. With ?rest, the wards that run other procedures but not this version are ticked at first.
+func (req *request) askWards(p *adoptPage, form *inputs, wards []view.District) *input {
+	var choices []view.Choice
+	var rest []string
+	for _, w := range wards {
+		choices = append(choices, view.Choice{Value: w.District, Title: w.Title})
+		if len(w.Procedures) > 0 && w.Runs(p.Name).Version != p.Version {
+			rest = append(rest, w.District)
+		}
+	}
+	in := form.tick("district", "", nil, choices)
+	if req.r.URL.Query().Has("rest") {
+		in.Values = rest
+	}
+	return in
 }
 
 // administeredWards returns the wards in which the user may adopt, by title.
