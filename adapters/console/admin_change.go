@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -103,15 +102,15 @@ func (a *administration) change() error {
 	case !isRefusal(err) && !errors.Is(err, engine.ErrDenied):
 		return err
 	}
-	_, status := web.Classify(err)
-	p.Notice = c.refusal(err)
+	status, notice := c.refusal(err)
+	p.Notice = notice
 	return a.render(status, "admin_change.html", p)
 }
 
 // submit loads the edited file if the user has confirmed its preview, and otherwise gives p one.
 func (c *change) submit(p *changePage) (isDone bool, err error) {
-	if slices.ContainsFunc(c.all, func(in *input) bool { return in.Problem != "" }) {
-		return false, badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete what is marked")
+	if err := c.check(); err != nil {
+		return false, err
 	}
 	text := c.upload
 	if text == nil {
@@ -228,13 +227,14 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 // Touched returns the number of cases.
 func (p *preview) Touched() int { return len(p.Cases) + len(p.MoreCases) }
 
-// refusal explains why a change cannot be made. Only who sent a file is told its lines.
-func (c *change) refusal(err error) *banner {
+// refusal is [request.rejection] with one line for each fault of the file. Only an uploaded file has line numbers.
+func (c *change) refusal(err error) (int, *banner) {
+	status, b := c.rejection(err)
 	faulty, ok := errors.AsType[*source.Error](err)
 	if !ok {
-		return &banner{Text: c.explain(err), IsError: true}
+		return status, b
 	}
-	b := &banner{Text: c.say("Chưa ghi gì:", "Nothing is recorded:"), IsError: true}
+	b.Text = c.say("Chưa ghi gì:", "Nothing is recorded:")
 	for _, f := range faulty.Faults {
 		line := c.inWords(f.Text().In(c.lang))
 		if c.upload != nil {
@@ -244,7 +244,7 @@ func (c *change) refusal(err error) *banner {
 			b.Lines = append(b.Lines, line)
 		}
 	}
-	return b
+	return status, b
 }
 
 // quotedID matches an id in a message about a file, with the brackets that follow a name.

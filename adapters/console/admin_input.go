@@ -28,6 +28,14 @@ func (req *request) newInputs() (inputs, error) {
 	return inputs{language: req.lang, posted: req.r.PostForm}, err
 }
 
+// check returns an ErrInvalid if any answer has a problem.
+func (f *inputs) check() error {
+	if slices.ContainsFunc(f.all, func(in *input) bool { return in.Problem != "" }) {
+		return badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete what is marked")
+	}
+	return nil
+}
+
 // input is one question of a form.
 type input struct {
 	Name, Label, Hint string

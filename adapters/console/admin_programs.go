@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -33,8 +32,7 @@ func (a *administration) showPrograms(p *programsPage, err error) error {
 	status := http.StatusOK
 	switch p.Action = a.r.URL.RequestURI(); {
 	case isRefusal(err):
-		_, status = web.Classify(err)
-		p.Notice = &banner{Text: a.explain(err), IsError: true}
+		status, p.Notice = a.rejection(err)
 	case err != nil:
 		return err
 	case a.r.Method == http.MethodPost && p.Secret == "":

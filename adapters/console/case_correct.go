@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -89,8 +88,8 @@ func (req *request) postCorrect() error {
 	option, err := req.tryCorrection(&c, form.Get("do"), form)
 	switch err = cmp.Or(req.withheld, err); {
 	case req.withheld != nil || isWrongCorrection(err):
-		_, status := web.Classify(err)
-		return req.renderCorrect(status, &c, &banner{Text: req.explain(err), IsError: true}, form)
+		status, notice := req.rejection(err)
+		return req.renderCorrect(status, &c, notice, form)
 	case err != nil:
 		return err
 	case option != nil && option.Possible && option.Preview != nil && form.Get("previewed") != oneLine(option.Preview):

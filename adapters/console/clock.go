@@ -39,11 +39,11 @@ func (req *request) confirmClock() error {
 	if err == nil {
 		_, err = req.client.ConfirmClock(req.ctx(), stated, req.BackUp)
 	}
-	switch code, status := web.Classify(err); {
+	switch code, _ := web.Classify(err); {
 	case err == nil:
 		return req.redirect("/")
 	case code == web.CodeInvalid:
-		return req.renderClock(status, &banner{Text: req.explain(err), IsError: true})
+		return req.renderClock(req.rejection(err))
 	}
 	return err
 }

@@ -105,8 +105,7 @@ func (req *request) cancelAdoption() error {
 	if !errors.Is(err, engine.ErrNotFound) && !web.IsHold(err) {
 		return err
 	}
-	_, status := web.Classify(err)
-	return req.renderCoverage(status, &banner{Text: req.explain(err), IsError: true})
+	return req.renderCoverage(req.rejection(err))
 }
 
 // coverage turns a document into rows.

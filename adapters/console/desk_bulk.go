@@ -61,8 +61,8 @@ func (req *request) postBulk() error {
 		return err
 	}
 	if req.withheld != nil {
-		_, status := web.Classify(req.withheld)
-		return req.renderDesk(status, &banner{Text: req.explain(req.withheld), IsError: true}, nil)
+		status, notice := req.rejection(req.withheld)
+		return req.renderDesk(status, notice, nil)
 	}
 	form, done, status := req.r.PostForm, 0, 0
 	notice, all := &banner{IsError: true}, form["case"]

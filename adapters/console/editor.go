@@ -17,7 +17,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -230,8 +229,7 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	}
 	status := http.StatusOK
 	if req.withheld != nil {
-		_, status = web.Classify(req.withheld)
-		p.Notice = &banner{IsError: true, Text: req.explain(req.withheld)}
+		status, p.Notice = req.rejection(req.withheld)
 	}
 	return req.render(status, "editor.html", p)
 }
@@ -287,10 +285,7 @@ func (req *request) publishedProcedures() (list []view.Choice, err error) {
 	for name, v := range doc.Usual() {
 		list = append(list, view.Choice{Value: name, Title: v.Title})
 	}
-	slices.SortFunc(list, func(a, b view.Choice) int {
-		return cmp.Or(compareTitles(a.Title, b.Title), cmp.Compare(a.Value, b.Value))
-	})
-	return list, err
+	return sortedChoices(list), err
 }
 
 // placeholders returns the skeleton, whose texts must be replaced.

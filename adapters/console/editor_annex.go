@@ -109,7 +109,7 @@ func (req *request) publishDrafts(p *annexPage) error {
 	if err := req.client.Can(req.ctx(), engine.OpProcedurePublish, ""); err != nil {
 		return err
 	}
-	if err := req.parseAnnexForm(); err != nil {
+	if err := req.parseUpload(); err != nil {
 		return err
 	}
 	var files []engine.File
@@ -154,24 +154,9 @@ func (req *request) replaceBasis(draft []byte, old, basis []string) []byte {
 	return t.File(annex.RoleOf)
 }
 
-// parseAnnexForm reads a form that may be as large as an annex.
-func (req *request) parseAnnexForm() error {
-	const limit = annex.MaxFile + maxTextBytes
-	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, limit)
-	err := req.r.ParseForm()
-	if err == nil {
-		err = req.r.ParseMultipartForm(limit)
-	}
-	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return badRequest(err, "phụ lục lớn hơn 32 MB, hoặc gửi lên không trọn vẹn; hãy chia thành nhiều tệp",
-			"the annex is larger than 32 MB, or did not arrive whole; split it into several files")
-	}
-	return nil
-}
-
 // submittedAnnex returns the uploaded file or the pasted text, which it also puts on the page. It stores nothing.
 func (req *request) submittedAnnex(p *annexPage) (name string, content []byte, err error) {
-	if err := req.parseAnnexForm(); err != nil {
+	if err := req.parseUpload(); err != nil {
 		return "", nil, err
 	}
 	p.Pasted = req.r.PostFormValue("pasted")

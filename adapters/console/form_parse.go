@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 )
@@ -44,6 +46,23 @@ func (req *request) parseForm() error {
 	r.PostForm, err = req.readParts(parts)
 	r.Form = r.PostForm
 	return err
+}
+
+// maxUploadBytes limits a form with lists or an annex.
+const maxUploadBytes = max(dossierlist.MaxFile, annex.MaxFile) + maxTextBytes
+
+// parseUpload is parseForm for such a form. Its files stay in memory, because lists name citizens.
+func (req *request) parseUpload() error {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxUploadBytes)
+	err := req.r.ParseForm()
+	if err == nil {
+		err = req.r.ParseMultipartForm(maxUploadBytes)
+	}
+	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return badRequest(err, "nội dung gửi lên lớn hơn 32 MB, hoặc không trọn vẹn; hãy chia ra gửi nhiều lần",
+			"the upload is larger than 32 MB, or did not arrive whole; send it in several parts")
+	}
+	return nil
 }
 
 func unreadableForm(cause error) error {

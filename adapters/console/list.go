@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
@@ -45,8 +44,8 @@ func (req *request) postLists() error {
 	status, err := http.StatusOK, req.loadLists(&p)
 	switch {
 	case errors.Is(err, engine.ErrInvalid):
-		_, status = web.Classify(err)
-		p.Notice = &banner{IsError: true, Text: req.say("Chưa nạp gì. ", "Nothing is loaded. ") + req.explain(err)}
+		status, p.Notice = req.rejection(err)
+		p.Notice.Text = req.say("Chưa nạp gì. ", "Nothing is loaded. ") + p.Notice.Text
 	case err != nil:
 		return err
 	}

@@ -1,10 +1,8 @@
 package console
 
 import (
-	"errors"
 	"io"
 	"mime/multipart"
-	"net/http"
 
 	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/engine"
@@ -13,9 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// Limits on the lists of one form. It stays in memory, because the files name citizens.
+// Limits on the lists of one form.
 const (
-	maxUploadBytes = dossierlist.MaxFile + maxTextBytes
 	maxUploadFiles = 100
 	maxUploadRows  = 200_000
 )
@@ -29,10 +26,8 @@ type upload struct {
 // readUpload parses a posted form and reads the files of its input "lists". A list without a date is
 // one of today. The error is ErrInvalid if any file is no list. It needs no user and stores nothing.
 func (req *request) readUpload(today calendar.Date) (up upload, err error) {
-	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxUploadBytes)
-	if err := req.r.ParseMultipartForm(maxUploadBytes); err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return up, badRequest(err, "các tệp lớn hơn 32 MB, hoặc gửi lên không trọn vẹn; hãy gửi ít tệp hơn",
-			"the files are larger than 32 MB, or did not arrive whole; send fewer at a time")
+	if err := req.parseUpload(); err != nil {
+		return up, err
 	}
 	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
 		return up, badRequest(nil, "hãy chọn tệp danh sách, dạng Excel hoặc CSV", "choose the file of a list, in Excel or CSV format")

@@ -52,18 +52,14 @@ func lookupURL(site, number, letters string) string {
 	return site + buildURL("/lookup", url.Values{"number": {number}, "letters": {letters}})
 }
 
-// serveLookup serves the public look-up page. A wrong number and wrong letters get the
-// same response.
-func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
-	if switchLanguage(w, r) {
-		return
-	}
-	q := r.URL.Query()
-	s.newRequest(w, r).lookUp(http.StatusOK, lookupPage{Number: q.Get("number"), Letters: q.Get("letters"), IsSent: q.Has("sent")})
+// showLookup shows the public look-up page. A wrong number and wrong letters get the same response.
+func (req *request) showLookup() error {
+	q := req.r.URL.Query()
+	return req.lookUp(http.StatusOK, lookupPage{Number: q.Get("number"), Letters: q.Get("letters"), IsSent: q.Has("sent")})
 }
 
 // lookUp shows the case that a page names. A link in a notice has only its number, and gets the form.
-func (req *request) lookUp(status int, p lookupPage) {
+func (req *request) lookUp(status int, p lookupPage) error {
 	if p.Number != "" && p.Letters != "" {
 		if doc, err := req.Access.Receipt(req.ctx(), p.Number, p.Letters, req.r.RemoteAddr, req.lang); err == nil {
 			p.fill(req, &doc)
@@ -71,14 +67,12 @@ func (req *request) lookUp(status int, p lookupPage) {
 			status, p.Error = req.lookupFailure(err)
 		}
 	}
-	req.renderLookup(status, p)
+	return req.renderLookup(status, p)
 }
 
-func (req *request) renderLookup(status int, p lookupPage) {
+func (req *request) renderLookup(status int, p lookupPage) error {
 	p.OtherLanguageURL = req.otherLanguageURL(req.r.URL.Query())
-	if err := req.render(status, "lookup.html", p); err != nil {
-		http.Error(req.w, p.Error, http.StatusInternalServerError)
-	}
+	return req.render(status, "lookup.html", p)
 }
 
 // lookupFailure returns the status and the message for a look-up that failed.

@@ -16,22 +16,20 @@ import (
 // supplyTimeout limits an applicant's upload, allowing for a telephone's connection.
 const supplyTimeout = 15 * time.Minute
 
-// serveSupply takes the papers that an applicant sends from the look-up page. The number and the letters are
+// supply takes the papers that an applicant sends from the look-up page. The number and the letters are
 // in the address, so nothing of the body is read before they are checked.
-func (s *server) serveSupply(w http.ResponseWriter, r *http.Request) {
-	req, q := s.newRequest(w, r), r.URL.Query()
-	_, err := s.Access.Supply(req.ctx(), q.Get("number"), q.Get("letters"), r.RemoteAddr, req.uploads(), req.lang)
+func (req *request) supply() error {
+	q := req.r.URL.Query()
+	_, err := req.Access.Supply(req.ctx(), q.Get("number"), q.Get("letters"), req.r.RemoteAddr, req.uploads(), req.lang)
 	if err == nil {
-		_ = req.redirect(lookupURL("", q.Get("number"), q.Get("letters")) + "&sent=1")
-		return
+		return req.redirect(lookupURL("", q.Get("number"), q.Get("letters")) + "&sent=1")
 	}
 	p := lookupPage{Number: q.Get("number"), Letters: q.Get("letters")}
 	code, status := web.Classify(err)
 	switch {
 	case code == web.CodeSignedOut || code == web.CodeTooManyAttempts:
 		status, p.Error = req.lookupFailure(err)
-		req.renderLookup(status, p)
-		return
+		return req.renderLookup(status, p)
 	case errors.Is(err, engine.ErrInvalid):
 		p.Error = req.explain(err)
 	case errors.Is(err, engine.ErrQuota):
@@ -39,12 +37,12 @@ func (s *server) serveSupply(w http.ResponseWriter, r *http.Request) {
 	case isRefusal(err):
 		p.Error = req.say("Hãy gửi lại, hoặc mang giấy tờ đến.", "Please send them again, or bring the papers.")
 	default:
-		req.Log.ErrorContext(req.ctx(), "a page failed", "route", r.Pattern, "error", err)
+		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 		p.Error = req.say("Máy chủ gặp lỗi. Hãy thử lại sau.", "The server failed. Please try again later.")
 	}
 	p.Error = req.say("Chưa nhận được gì. ", "Nothing was received. ") + p.Error
 	_, _ = io.Copy(io.Discard, req.r.Body) // a browser shows no answer before it has sent everything
-	req.lookUp(status, p)
+	return req.lookUp(status, p)
 }
 
 // uploads yields the files of a posted form.

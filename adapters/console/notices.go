@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -37,8 +36,7 @@ func (req *request) chooseNotices() error {
 		if !errors.Is(err, engine.ErrInvalid) {
 			return err
 		}
-		_, status = web.Classify(err)
-		p.Notice = &banner{Text: req.explain(err), IsError: true}
+		status, p.Notice = req.rejection(err)
 	} else if req.r.URL.Query().Has("saved") {
 		p.Notice = &banner{Text: req.say("Đã lưu.", "Saved.")}
 	}

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -63,8 +62,8 @@ func (req *request) adopt() error {
 	req.dropSelfLinks(&p.layout)
 	status := http.StatusOK
 	if err := req.rollOut(&p, &form); isRefusal(err) || errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrUnavailable) {
-		_, status = web.Classify(err)
-		p.Notice, p.Previewed = &banner{IsError: true, Text: req.explain(err)}, ""
+		status, p.Notice = req.rejection(err)
+		p.Previewed = ""
 	} else if err != nil {
 		return err
 	}
@@ -96,7 +95,7 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 	if a.Roles = req.askRoles(p, form, &doc, wards); len(a.Roles) > 0 {
 		doc, err = client.Adopt(req.ctx(), a)
 	}
-	if req.addRefusals(p, &doc); p.Refusing > 0 || slices.ContainsFunc(form.all, func(in *input) bool { return in.Problem != "" }) {
+	if req.addRefusals(p, &doc); p.Refusing > 0 || form.check() != nil {
 		return nil // the page says why
 	}
 	if err != nil {
@@ -175,13 +174,12 @@ func staffedRoles(wards []view.District) (list []view.Choice) {
 			}
 		}
 	}
-	for _, role := range slices.Sorted(maps.Keys(titles)) {
+	for role, title := range titles {
 		if role != organisation.Administrator && role != organisation.Auditor && role != organisation.ListKeeper {
-			list = append(list, view.Choice{Value: role, Title: cmp.Or(titles[role], role)})
+			list = append(list, view.Choice{Value: role, Title: cmp.Or(title, role)})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
-	return list
+	return sortedChoices(list)
 }
 
 // addRefusals adds the wards that are not ready. Those with the same reason share a line.

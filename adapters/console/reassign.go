@@ -51,8 +51,8 @@ func (req *request) reassign() error {
 	}
 	doc, err := req.client.Reassign(req.ctx(), r)
 	if errors.Is(err, engine.ErrInvalid) || web.IsHold(err) {
-		_, status := web.Classify(err)
-		p.Notice = &banner{Text: req.explain(err), IsError: true}
+		status, notice := req.rejection(err)
+		p.Notice = notice
 		return req.render(status, "reassign.html", p)
 	}
 	if err != nil {
@@ -87,6 +87,5 @@ func (req *request) colleaguesOf(officer string) (list []view.Choice) {
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
-	return list
+	return sortedChoices(list)
 }

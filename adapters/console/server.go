@@ -69,8 +69,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	c.Log = web.Logger(c.Log)
 	s, mux := &server{Config: c, engine: eng, held: newHeldForms()}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
-	mux.HandleFunc("GET /lookup", s.serveLookup)                                     // lookup.go; needs no sign-in
-	mux.HandleFunc("POST /lookup", s.serveSupply)                                    // lookup_supply.go; likewise
+	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go; needs no sign-in
+	mux.HandleFunc("POST /lookup", s.handlePublic((*request).supply))                // lookup_supply.go; likewise
 	mux.HandleFunc("/setup", s.handlePublic((*request).setUp))                       // setup.go
 	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
 	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go
@@ -205,6 +205,12 @@ func (req *request) renderError(err error) {
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, message, status)
 	}
+}
+
+// rejection returns the status and the banner of a page that shows a form again, because of err.
+func (req *request) rejection(err error) (int, *banner) {
+	_, status := web.Classify(err)
+	return status, &banner{Text: req.explain(err), IsError: true}
 }
 
 // explain returns what went wrong as a sentence. It leaves out the engine's hint, which is

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -100,8 +99,7 @@ func (req *request) setUp() error {
 	}
 	status := http.StatusOK
 	if refused != nil {
-		_, status = web.Classify(refused)
-		s.page.Notice = s.refusal(refused)
+		status, s.page.Notice = s.refusal(refused)
 		s.page.Notice.Lines = append(s.page.Notice.Lines, s.page.Warnings...)
 	}
 	return req.render(status, "setup.html", s.page)
@@ -312,10 +310,10 @@ func (s *setup) forgiveGaps() {
 
 // finish creates the ward, unless something is missing or the user has not seen it yet.
 func (s *setup) finish(administrator string) error {
-	switch {
-	case slices.ContainsFunc(s.all, func(in *input) bool { return in.Problem != "" }):
-		return badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete what is marked")
-	case strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.page.Roles, func(in *input) bool { return in.Value() != s.posted.Get(in.Name) }):
+	if err := s.check(); err != nil {
+		return err
+	}
+	if strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.page.Roles, func(in *input) bool { return in.Value() != s.posted.Get(in.Name) }) {
 		return badRequest(nil, "chưa ghi gì: hãy xem lại danh sách và ai làm việc gì, rồi bấm Hoàn tất lần nữa",
 			"nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}
