@@ -22,6 +22,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -64,7 +65,11 @@ func NewSender(allowed []netip.Prefix) *Sender {
 	return s
 }
 
-// Check returns [ErrInternal] or [ErrPlain] if a URL shows by itself that Send would. It looks up no name.
+// endsInNumber matches a host that is no name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
+var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
+
+// Check returns an error for a faulty URL, and [ErrInternal] or [ErrPlain] if a URL shows by itself that Send
+// would. It looks up no name.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil || s.transports[u.Scheme] == nil {
@@ -79,6 +84,9 @@ func (s *Sender) Check(address string) error {
 	}
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return s.policy.check(u.Scheme, ip)
+	}
+	if endsInNumber.MatchString(host) {
+		return errAddress
 	}
 	if u.Scheme == "http" && len(s.policy.allowed) == 0 {
 		return ErrPlain
