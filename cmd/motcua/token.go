@@ -81,19 +81,16 @@ service is believed: with heads it can sign as a head, and be both people of a m
 	return c
 }
 
-// serviceFlags describe a service. Each element of a slice may be a list with commas.
+// serviceFlags describe a service.
 type serviceFlags struct {
 	name                       string
 	procedures, tasks, actsFor []string
 }
 
 func (f *serviceFlags) issue(ctx context.Context, s *session, auth *access.Client, district string, life time.Duration) (doc view.Token, err error) {
-	split := func(lists []string) []string {
-		return strings.Fields(strings.ReplaceAll(strings.Join(lists, ","), ",", " "))
-	}
-	service := engine.Service{Name: f.name, Procedures: split(f.procedures), Tasks: split(f.tasks)}
+	service := engine.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks}
 	grants := map[string]*bool{"applicants": &service.ForApplicants, "officers": &service.ForOfficers, "heads": &service.ForHeads}
-	for _, whom := range split(f.actsFor) {
+	for _, whom := range f.actsFor {
 		if grants[whom] == nil {
 			return doc, cli.BadInput("--acts-for phải là applicants, officers hoặc heads", "--acts-for must be applicants, officers or heads")
 		}

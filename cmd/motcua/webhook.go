@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -38,7 +37,7 @@ the ids of officers. A running server needs no restart. An internal address need
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.AddWebhook(ctx, engine.Webhook{URL: args[0], Procedures: strings.Fields(strings.ReplaceAll(strings.Join(procedures, ","), ",", " "))})
+			doc, err := s.AddWebhook(ctx, engine.Webhook{URL: args[0], Procedures: procedures})
 			if err != nil {
 				return err
 			}

@@ -27,7 +27,7 @@ func (a *App) Flags(c *cobra.Command) Flags { return Flags{a, c, c.Flags()} }
 const placeholderAnnotation = "placeholder"
 
 // Add declares a flag. The value is a pointer to its variable, or a function that parses each occurrence. A slice
-// collects all occurrences, and a *string stays nil unless the flag is given.
+// collects all occurrences, each a list if the help shows commas. A *string stays nil unless the flag is given.
 func (f Flags) Add(value any, flag, vi, en string) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
 	usage := f.app.Say(vi, en)
@@ -45,7 +45,10 @@ func (f Flags) Add(value any, flag, vi, en string) *pflag.Flag {
 	case *time.Duration:
 		f.set.DurationVar(v, name, *v, usage)
 	case *[]string:
-		f.set.StringArrayVar(v, name, *v, usage)
+		if f.set.StringArrayVar(v, name, *v, usage); strings.Contains(placeholder, ",") {
+			added := f.set.Lookup(name)
+			added.Value = listValue{added.Value}
+		}
 	case *map[string]string:
 		f.set.StringToStringVar(v, name, *v, usage)
 	case **string:
@@ -98,6 +101,16 @@ func (f Flags) Range(value *int, least, most int, flag, vi, en string) {
 		}
 		return BadInput("--%s phải từ %d đến %d", "--%s must be between %d and %d", added.Name, least, most)
 	}}
+}
+
+// listValue is the value of a flag that takes several items at once, with commas or spaces between them.
+type listValue struct{ pflag.Value }
+
+func (v listValue) Set(s string) (err error) {
+	for item := range strings.FieldsSeq(strings.ReplaceAll(s, ",", " ")) {
+		err = cmp.Or(err, v.Value.Set(item))
+	}
+	return err
 }
 
 // checkedValue is the value of a flag that is checked each time it is set.

@@ -79,7 +79,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	s.HTTPS = settings.https
 	api := httpapi.Config{
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
-		Hosts: words(settings.Hosts), Origins: words(settings.Origins), Language: settings.Language,
+		Hosts: settings.Hosts, Origins: settings.Origins, Language: settings.Language,
 		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
 	}
 	if api.TrustedProxies, err = parseRanges(settings.TrustedProxies); err != nil {

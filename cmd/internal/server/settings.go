@@ -22,9 +22,9 @@ type Settings struct {
 	HTTPS             string   // a second address, served with a certificate that the server gets or makes; see [Settings.ListenHTTPS]
 	ACME              string   // the directory of the authority that issues it, or LetsEncrypt; "" means one of the server's own
 	Certificates      string   // the folder that keeps it
-	TrustedProxies    []string // each a list of IP addresses or ranges, with commas between
+	TrustedProxies    []string // IP addresses or ranges
 	WebhookRanges     []string // likewise; the internal addresses that webhooks may reach
-	Hosts, Origins    []string // each a list, likewise; see [httpapi.Config]
+	Hosts, Origins    []string // see [httpapi.Config]
 	Backups           string   // the folder of nightly backups; "" means none
 	OpenID            httpapi.OpenID
 	OpenIDTitle       string
@@ -61,10 +61,10 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	if _, err := parseRanges(s.WebhookRanges); err != nil {
 		fault("--allow-webhook phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
-	if slices.ContainsFunc(words(s.Hosts), func(name string) bool { return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil }) {
+	if slices.ContainsFunc(s.Hosts, func(name string) bool { return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil }) {
 		fault("--allow-host phải là tên máy, không kèm cổng, như motcua.internal", "--allow-host must be host names without a port, like motcua.internal")
 	}
-	if slices.ContainsFunc(words(s.Origins), func(address string) bool { _, ok := httpapi.ParseOrigin(address); return !ok }) {
+	if slices.ContainsFunc(s.Origins, func(address string) bool { _, ok := httpapi.ParseOrigin(address); return !ok }) {
 		fault("--allow-origin phải nêu từng địa chỉ, không kèm đường dẫn, như https://cong.tinh.example",
 			"--allow-origin must name each origin, without a path, like https://portal.example")
 	}
@@ -95,20 +95,15 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	return faults
 }
 
-// words returns the items of lists that have commas between them.
-func words(lists []string) []string {
-	return strings.Fields(strings.ReplaceAll(strings.Join(lists, ","), ",", " "))
-}
-
 // WebhookSender returns the sender that WebhookRanges ask for. The settings must have no faults.
 func (s *Settings) WebhookSender() *webhook.Sender {
 	allowed, _ := parseRanges(s.WebhookRanges)
 	return webhook.NewSender(allowed)
 }
 
-// parseRanges parses lists of IP addresses and ranges.
-func parseRanges(lists []string) (all []netip.Prefix, err error) {
-	for _, word := range words(lists) {
+// parseRanges parses IP addresses and ranges.
+func parseRanges(words []string) (all []netip.Prefix, err error) {
+	for _, word := range words {
 		p, err := netip.ParsePrefix(word)
 		if single, notSingle := netip.ParseAddr(word); notSingle == nil {
 			p, err = single.Unmap().Prefix(single.Unmap().BitLen())
