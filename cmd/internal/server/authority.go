@@ -11,6 +11,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -20,6 +21,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
 // authority issues the certificates of one host, for a server that has no public name.
@@ -63,7 +66,10 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 	if earlier, _ := os.ReadDir(folder); len(earlier) > 0 { // the folder may not exist yet
 		log.Error("the address has changed or its certificate has expired; every desk must install the new one from /trust", "host", host)
 	}
-	if err := errors.Join(os.MkdirAll(folder, 0o700), os.WriteFile(file+".new", stored, 0o600), os.Rename(file+".new", file)); err != nil {
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return nil, err
+	}
+	if err := cli.WriteFile(file, func(w io.Writer) error { _, err := w.Write(stored); return err }); err != nil {
 		return nil, err
 	}
 	return a, a.decode(stored)
