@@ -256,14 +256,14 @@ type round struct {
 	next     time.Time // when the ward needs another
 }
 
-// hold does the round, if the district is a ward and has no round on any engine. A ward that is closed sends
-// only alerts.
+// hold does the round, unless another engine is at it. A district that is closed, or that another continues,
+// sends only alerts.
 func (r *round) hold(ctx context.Context) error {
 	ctx, q, err := r.Operator().begin(ctx)
 	if err == nil {
 		r.district, err = q.district(ctx, r.ward)
 	}
-	if errors.Is(err, ErrNotFound) || err == nil && (r.district.Organisation().ContinuedBy() != "" || r.district.Register.HasLeft()) {
+	if errors.Is(err, ErrNotFound) || err == nil && r.district.Register.HasLeft() {
 		return nil
 	}
 	if err != nil {
@@ -274,7 +274,7 @@ func (r *round) hold(ctx context.Context) error {
 		return err
 	}
 	alertErr := r.sendAlerts(ctx, now)
-	if !isOpen {
+	if !isOpen || r.district.Organisation().ContinuedBy() != "" {
 		return alertErr
 	}
 	r.site = strings.TrimSuffix(r.config.Notices.URL, "/")

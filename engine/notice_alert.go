@@ -65,9 +65,10 @@ func (e *Engine) alertOfReset(ctx context.Context, c Credential, by string) erro
 	return wrap(e.store.PutNotes(ctx, district, notes))
 }
 
-// alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets none.
+// alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets
+// none. A district that is continued has copies of its ward's names, and leaves the alerts to that.
 func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) (alerts []store.Note, err error) {
-	if !e.config.Notices.isOn() || s.Position == 0 {
+	if !e.config.Notices.isOn() || s.Position == 0 || s.Timeline.Latest().ContinuedBy() != "" {
 		return nil, nil
 	}
 	staff := s.Timeline.Latest().People()

@@ -38,3 +38,16 @@ func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
 	c.expect(time.Second, "an:account")
 	c.expect(time.Hour, "")
 }
+
+// The districts that a ward continues have its names too, but no round that would send and drop an alert.
+func TestAMergerKeepsNoOldAddress(t *testing.T) {
+	c := newToldCity(t, files["permit"], nil)
+	town := replaced(wardWithMail, "district: ward", "district: town\ncontinues: ward")
+	town = replaced(town, "binh@ward", "binh@town")
+	c.load(town)
+	c.load(replaced(town, "chi@ward", "chi@town"))
+	c.expect(time.Second, "chi:account binh:account")
+	if left, err := c.Notes().Notes(t.Context(), "alert", ""); err != nil || len(left) > 0 {
+		t.Errorf("%d alerts are left: %v", len(left), err)
+	}
+}
