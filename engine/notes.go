@@ -3,6 +3,8 @@ package engine
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -107,4 +109,25 @@ func (e *Engine) notesOf(ctx context.Context, kind, district string) ([]store.No
 	}
 	parts, err := node.Gather(ctx, e.node.Directory, names, read)
 	return slices.Concat(parts...), err
+}
+
+// readNote decodes the JSON of a note into v, which stays as it is if there is none.
+func (e *Engine) readNote(ctx context.Context, kind, district, name string, v any) error {
+	note := store.Note{District: district, Kind: kind, Name: name}
+	value, err := e.store.Note(ctx, kind, district, name)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	}
+	if err == nil {
+		if err = json.Unmarshal(value, v); err != nil {
+			err = note.Unreadable(err)
+		}
+	}
+	return wrap(err)
+}
+
+// jsonNote returns a note with a value of strings, numbers and instants, whose encoding cannot fail.
+func jsonNote(kind, name string, v any) store.Note {
+	value, _ := json.Marshal(v)
+	return store.Note{Kind: kind, Name: name, Value: value}
 }

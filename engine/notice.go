@@ -160,8 +160,7 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 	for _, topic := range topicsOf(&entry, l.machine) {
 		if hasAddress || slices.Contains(view.OfficerTopics, topic) {
 			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
-			value, _ := json.Marshal(n) // strings and an instant cannot fail
-			notes = append(notes, store.Note{Kind: newsKind, Name: n.name(), Value: value})
+			notes = append(notes, jsonNote(newsKind, n.name(), n))
 		}
 	}
 	if len(notes) > 0 {
@@ -344,11 +343,18 @@ func (r *round) dropNews(ctx context.Context, all []news) error {
 		byLog[n.log] = append(byLog[n.log], store.Note{Kind: newsKind, Name: n.name()})
 	}
 	for log, notes := range byLog {
-		if err := r.store.PutNotes(ctx, log, notes); err != nil {
-			return wrap(err)
+		if err := r.saveNotes(ctx, log, notes...); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// saveNotes stores what the round has done, even if the engine is stopping. Otherwise a notice would come again.
+func (r *round) saveNotes(ctx context.Context, district string, notes ...store.Note) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease)
+	defer cancel()
+	return wrap(r.store.PutNotes(ctx, district, notes))
 }
 
 // send sends a notice unless the ward has closed or the last one to its recipient has just failed, and

@@ -39,8 +39,7 @@ func (e *Engine) alertNotes(ctx context.Context, district, key string, a alert) 
 	if a.To.Phone = choice.Phone; e.config.Notices.senderTo(a.To) == nil {
 		return nil, nil
 	}
-	value, _ := json.Marshal(a) // strings and an instant cannot fail
-	return []store.Note{{Kind: alertKind, Name: key, Value: value}}, nil
+	return []store.Note{jsonNote(alertKind, key, a)}, nil
 }
 
 // alertOfReset stores the alert of an invitation that can replace a password.
@@ -135,7 +134,5 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 	if now.Sub(a.At) <= maxNewsAge && r.config.Notices.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
 		return nil
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease) // also if the engine is stopping
-	defer cancel()
-	return r.store.PutNotes(last, r.ward, []store.Note{{Kind: alertKind, Name: note.Name}})
+	return r.saveNotes(ctx, r.ward, store.Note{Kind: alertKind, Name: note.Name})
 }

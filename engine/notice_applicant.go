@@ -77,9 +77,7 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		break
 	}
 	r.resends.Delete(r.ward + " " + all[0].Case)
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease) // also if the engine is stopping
-	defer cancel()
-	return r.dropNews(last, all)
+	return r.dropNews(ctx, all)
 }
 
 // isTrueOf reports whether news for an applicant holds for their case as it is now.

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -113,13 +112,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 		t.add(untold, now)
 	}
 	maps.DeleteFunc(t.Items, func(_ string, last calendar.Date) bool { return today-last > toldDays })
-	value, err := json.Marshal(t)
-	if err == nil { // also if the engine is stopping, or the notice would come again
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease)
-		defer cancel()
-		err = r.store.PutNotes(last, r.ward, []store.Note{{Kind: toldKind, Name: officer, Value: value}})
-	}
-	return nil, wrap(err)
+	return nil, r.saveNotes(ctx, r.ward, jsonNote(toldKind, officer, t))
 }
 
 func hasTopic(items []noticeItem, topics ...view.Topic) bool {

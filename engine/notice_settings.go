@@ -3,8 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"slices"
 	"strings"
 
@@ -62,8 +60,7 @@ func (c *Client) SetNoticeSettings(ctx context.Context, s view.NoticeSettings) (
 	if choice.Phone != phoneMarks.Replace(strings.TrimSpace(s.Phone)) {
 		return doc, newError(ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
-	value, _ := json.Marshal(choice) // strings cannot fail
-	if err := q.store.PutNotes(ctx, district, []store.Note{{Kind: choiceKind, Name: officer, Value: value}}); err != nil {
+	if err := q.store.PutNotes(ctx, district, []store.Note{jsonNote(choiceKind, officer, choice)}); err != nil {
 		return doc, wrap(err)
 	}
 	return q.noticeSettings(ctx, district, officer)
@@ -87,19 +84,4 @@ func (e *Engine) noticeSettings(ctx context.Context, district, officer string) (
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
 		HasMail: e.config.Notices.Mail != nil, HasGateway: e.config.Notices.Gateway != nil,
 	}, err
-}
-
-// readNote decodes the JSON of a note into v, which stays as it is if there is none.
-func (e *Engine) readNote(ctx context.Context, kind, district, name string, v any) error {
-	note := store.Note{District: district, Kind: kind, Name: name}
-	value, err := e.store.Note(ctx, kind, district, name)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	if err == nil {
-		if err = json.Unmarshal(value, v); err != nil {
-			err = note.Unreadable(err)
-		}
-	}
-	return wrap(err)
 }

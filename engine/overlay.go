@@ -28,11 +28,7 @@ type keptOverlay struct {
 }
 
 func (e *Engine) keepOverlay(ctx context.Context, district string, kept keptOverlay) error {
-	value, err := json.Marshal(kept)
-	if err != nil {
-		return wrap(err)
-	}
-	return e.replaceNotes(ctx, district, store.Note{Kind: overlayKind, Value: value})
+	return e.replaceNotes(ctx, district, jsonNote(overlayKind, "", kept))
 }
 
 // overlayOf returns what the calendar in force was made of.

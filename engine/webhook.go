@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/json"
 	"net/url"
 	"slices"
 	"strings"
@@ -62,8 +61,7 @@ func (c *Client) AddWebhook(ctx context.Context, w Webhook) (doc view.Webhook, e
 		err = q.recordWebhook(ctx, hook, false)
 	}
 	if err == nil {
-		value, _ := json.Marshal(hook) // strings and an instant cannot fail
-		err = q.store.PutNotes(ctx, hook.district, []store.Note{{Kind: webhookKind, Name: hook.id, Value: value}})
+		err = q.store.PutNotes(ctx, hook.district, []store.Note{jsonNote(webhookKind, hook.id, hook)})
 	}
 	if err != nil {
 		return doc, wrap(err)
