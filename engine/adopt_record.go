@@ -217,7 +217,7 @@ func (e *Engine) checkKeepsPlan(ctx context.Context, f checkedFile, by string, p
 	if why, err := e.holdUp(ctx, before, p.Adoption); err != nil || !why.IsZero() {
 		return err
 	}
-	after, err := e.registerAfter(ctx, f, by)
+	_, after, _, err := e.tryFile(ctx, f, f.District, by)
 	if err != nil {
 		return err
 	}
@@ -231,26 +231,6 @@ func (e *Engine) checkKeepsPlan(ctx context.Context, f checkedFile, by string, p
 		Hint: bilingual("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
 			"begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
 	}
-}
-
-// registerAfter returns the register that a file's district would have if the file were recorded now.
-func (e *Engine) registerAfter(ctx context.Context, f checkedFile, by string) (*register.State, error) {
-	now, err := e.Now(ctx)
-	if err != nil {
-		return nil, err
-	}
-	state, err := e.node.Districts.Refresh(ctx, f.District)
-	if errors.Is(err, node.ErrNoDistrict) {
-		state, err = e.node.Districts.Empty(f.District), nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	records, err := state.RecordsForFile(f.File, f.calendar, f.framework, by, calendar.Later(calendar.Later(now, virtualEpoch), state.At))
-	if err != nil {
-		return nil, err
-	}
-	return state.With(records)
 }
 
 // scheduleWarnings warns of the adoptions that a ward has scheduled and does not fit.

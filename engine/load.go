@@ -70,8 +70,11 @@ type LoadOptions struct {
 	// Alongside are districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
 
-	amend      func(*source.DistrictFile) // see loadOptions
-	keepsRules bool
+	isAlone    bool                             // the author does not administer all wards
+	isPlanned  bool                             // the author was checked when the file was planned
+	keepsRules bool                             // the calendar and indicators stay, even if this engine has other editions
+	amend      func(*source.DistrictFile)       // if set, changes the file before it is checked against the store
+	instead    func(l *loaded, by string) error // if set, is called for a valid file, which is then not recorded
 }
 
 // LoadDistrict records the differences between a district file and the district's register. The
@@ -102,18 +105,17 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 	if err != nil {
 		return view.LoadResult{}, err
 	}
-	isAlone := q.isAlone(checkCtx)
-	if f.Beside != nil && isAlone {
+	if o.isAlone = q.isAlone(checkCtx); f.Beside != nil && o.isAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
 	var l loaded
-	switch opts := (loadOptions{by: o.By, isAlone: isAlone, on: o.On, dryRun: o.DryRun, position: o.Position, amend: o.amend, keepsRules: o.keepsRules}); {
+	switch {
 	case o.On != 0:
-		l, err = q.planFile(ctx, opts, &f)
+		l, err = q.planFile(ctx, o, &f)
 	case o.DryRun:
-		l, err = q.load(ctx, opts, f.Name, f.Text, node.Lookup(f.Beside))
+		l, err = q.load(ctx, o, f.Name, f.Text, node.Lookup(f.Beside))
 	default:
-		l, err = q.loadNow(ctx, opts, &f)
+		l, err = q.loadNow(ctx, o, &f)
 	}
 	if err == nil {
 		l.Adjusted, err = q.withoutHiddenMoves(ctx, l.Adjusted)
@@ -185,7 +187,7 @@ func (c *call) authorIn(ctx context.Context, district string) (string, error) {
 }
 
 // loadNow records a file, after the planned ones whose date has come.
-func (e *Engine) loadNow(ctx context.Context, opts loadOptions, f *File) (loaded, error) {
+func (e *Engine) loadNow(ctx context.Context, opts LoadOptions, f *File) (loaded, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
 		return loaded{}, err
@@ -250,29 +252,9 @@ func faultTexts(faults source.Faults, lang i18n.Lang) []string {
 	return texts
 }
 
-// loadOptions says how a district file is loaded.
-type loadOptions struct {
-	by string
-	// isAlone is set if the caller does not administer all wards.
-	isAlone bool
-	// planned is set for a planned file, whose author was checked when it was planned.
-	planned bool
-	// on is the date on which the file takes effect, or 0 for today.
-	on calendar.Date
-	// dryRun and position are those of [LoadOptions].
-	dryRun   bool
-	position int64
-	// amend, if set, changes the file before it is checked against the store.
-	amend func(*source.DistrictFile)
-	// keepsRules keeps the calendar and the indicators in force, even if this engine has other editions.
-	keepsRules bool
-	// instead, if set, is called for a valid file, which is then not recorded.
-	instead func(l *loaded, by string) error
-}
-
 // load checks a district file, publishes its procedures, and records it in the registers
 // of the district and of those that it continues.
-func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, local node.Lookup) (loaded, error) {
+func (e *Engine) load(ctx context.Context, opts LoadOptions, name string, file []byte, local node.Lookup) (loaded, error) {
 	parsed := source.District(name, file)
 	if opts.amend != nil {
 		opts.amend(&parsed)
@@ -311,19 +293,19 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err := faults.Err(); err != nil {
 		return loaded{}, publishError(err)
 	}
-	if by := opts.by; by != register.CommandLine && !opts.planned && !orgs.maySign(f, by) {
-		if opts.by, err = e.Operator().Within(f.District).Resolve(ctx, NounOfficer, Scope{}, by); err != nil || !orgs.serves(f.District, opts.by) {
+	if by := opts.By; by != register.CommandLine && !opts.isPlanned && !orgs.maySign(f, by) {
+		if opts.By, err = e.Operator().Within(f.District).Resolve(ctx, NounOfficer, Scope{}, by); err != nil || !orgs.serves(f.District, opts.By) {
 			title := e.districtTitle(ctx, f.District)
 			return loaded{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
 		}
 	}
-	if err := orgs.checkDelegation(f, opts.by); err != nil {
+	if err := orgs.checkDelegation(f, opts.By); err != nil {
 		return loaded{}, err
 	}
-	if err := orgs.checkLogins(f, opts.by); err != nil {
+	if err := orgs.checkLogins(f, opts.By); err != nil {
 		return loaded{}, err
 	}
-	if err := orgs.checkKeepsRight(f, opts.by); err != nil {
+	if err := orgs.checkKeepsRight(f, opts.By); err != nil {
 		return loaded{}, err
 	}
 	adopted, overruledCalendar := adoptedCalendar(parsed, local)
@@ -332,16 +314,16 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err != nil {
 		return loaded{}, err
 	}
-	if opts.on == 0 {
+	if opts.On == 0 {
 		today, err := e.Now(ctx)
 		if err != nil {
 			return loaded{}, err
 		}
-		opts.on = cal.DateOf(today)
+		opts.On = cal.DateOf(today)
 	}
-	if opts.on > 0 { // otherwise a virtual clock has not started
-		faults = append(faults, parsed.CheckValidOn(running, opts.on)...)
-		early, err := e.holdBackEarly(ctx, f, orgs.find(f.District), machines, opts.on)
+	if opts.On > 0 { // otherwise a virtual clock has not started
+		faults = append(faults, parsed.CheckValidOn(running, opts.On)...)
+		early, err := e.holdBackEarly(ctx, f, orgs.find(f.District), machines, opts.On)
 		if err == nil && len(early) > 0 { // the file must also suit the versions that stay
 			err = parsed.Check(running, orgs.withNames, slices.Concat(older, awaited, early)...).Err()
 		}
@@ -350,10 +332,10 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		}
 	}
 	f.Continues = orgs.allContinued(f)
-	if err := orgs.checkKeepsSchedule(checkedFile{f, cal, framework, machines}, opts.by); err != nil {
+	if err := orgs.checkKeepsSchedule(checkedFile{f, cal, framework, machines}, opts.By); err != nil {
 		return loaded{}, err
 	}
-	if !opts.dryRun {
+	if !opts.DryRun {
 		if err := publish(ctx); err != nil {
 			return loaded{}, publishError(err)
 		}
@@ -363,13 +345,13 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if out.Warnings = append(out.Warnings, stranded...); err != nil {
 		return out, err
 	}
-	if opts.dryRun || opts.instead != nil {
+	if opts.DryRun || opts.instead != nil {
 		if err = e.preview(ctx, &out, checkedFile{f, cal, framework, machines}, opts); err == nil && opts.instead != nil {
-			err = opts.instead(&out, opts.by)
+			err = opts.instead(&out, opts.By)
 		}
 		return out, err
 	}
-	if out.registerUpdate, err = e.recordFile(ctx, f, cal, framework, opts.by, opts.position); err != nil {
+	if out.registerUpdate, err = e.recordFile(ctx, f, cal, framework, opts.By, opts.Position); err != nil {
 		return out, err
 	}
 	for _, name := range f.Continues { // if this is interrupted, the next load writes the rest
@@ -377,12 +359,12 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 		if orgs.err != nil {
 			return out, wrap(orgs.err)
 		}
-		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, framework, opts.by, 0)
+		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, framework, opts.By, 0)
 		if out.Continued = append(out.Continued, r); err != nil {
 			return out, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveTitle(ctx, f), e.keepOverlay(ctx, f.District, kept)); err != nil {
+	if err := errors.Join(orgs.redirectOthers(f, opts.By), e.saveTitle(ctx, f), e.keepOverlay(ctx, f.District, kept)); err != nil {
 		return out, err
 	}
 	withdrawn, withdrawnErr := e.withdrawalWarnings(ctx, parsed, before)
@@ -600,13 +582,9 @@ func (e *Engine) appendAt(
 ) (registerUpdate, error) {
 	out := registerUpdate{District: district}
 	for range 1 + node.Retries {
-		state, err := e.node.Districts.Refresh(ctx, district)
-		if errors.Is(err, node.ErrNoDistrict) {
-			state, err = e.node.Districts.Empty(district), nil
-			state.Virtual = e.virtual
-		}
+		state, err := e.registerToChange(ctx, district)
 		if err != nil {
-			return out, wrap(err)
+			return out, err
 		}
 		now = calendar.Later(now, state.At)
 		records, err := changes(state, now)
@@ -629,6 +607,16 @@ func (e *Engine) appendAt(
 	}
 	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
 		withHint("thử lại", "try again")
+}
+
+// registerToChange reads a district's register afresh. That of a new district is empty.
+func (e *Engine) registerToChange(ctx context.Context, district string) (*register.State, error) {
+	state, err := e.node.Districts.Refresh(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		state, err = e.node.Districts.Empty(district), nil
+		state.Virtual = e.virtual
+	}
+	return state, wrap(err)
 }
 
 // advancePast moves a virtual clock past a change, which counts only after its instant.

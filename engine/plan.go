@@ -48,7 +48,7 @@ type plan struct {
 	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
 	Author Identity `json:"author,omitzero"`
 	Rights []string `json:"rights,omitempty"`
-	// IsAlone is as in loadOptions.
+	// IsAlone is as in LoadOptions.
 	IsAlone bool `json:"alone,omitempty"`
 	// Adoption, if set, is what is planned. Only At and By go with it.
 	Adoption *adoption `json:"adoption,omitempty"`
@@ -57,7 +57,7 @@ type plan struct {
 }
 
 // planFile checks a district file, and stores it for a future date.
-func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loaded, error) {
+func (e *Engine) planFile(ctx context.Context, opts LoadOptions, f *File) (loaded, error) {
 	p := plan{IsAlone: opts.isAlone, Name: f.Name, File: f.Text, Local: map[string][]byte{}}
 	var mu sync.Mutex // files are compiled in parallel
 	recording := func(name string) ([]byte, error) {
@@ -77,11 +77,11 @@ func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loade
 		return loaded{}, err
 	}
 	opts.instead = func(l *loaded, by string) error {
-		if p.By, p.At, p.Changes = by, l.foreseen.Calendar().Midnight(opts.on), l.Changes; !p.At.After(now) {
-			return newError(ErrInvalid, "ngày "+opts.on.String()+" đã đến", opts.on.String()+" has already begun").
+		if p.By, p.At, p.Changes = by, l.foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
+			return newError(ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
 				withHint("nạp mà không nêu ngày", "load the file without a date")
 		}
-		if opts.dryRun {
+		if opts.DryRun {
 			return nil
 		}
 		if l.Records = 0; l.Position > 0 {
@@ -101,7 +101,7 @@ func (e *Engine) planFile(ctx context.Context, opts loadOptions, f *File) (loade
 			return err
 		}
 		sum := sha256.Sum256([]byte(by + "\n" + path.Base(f.Name)))
-		return e.putPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.on, sum[:4]), &p)
+		return e.putPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4]), &p)
 	}
 	return e.load(ctx, opts, f.Name, f.Text, recording)
 }
@@ -120,14 +120,12 @@ func (e *Engine) forgetUnchangedCalendar(ctx context.Context, p *plan, district 
 }
 
 // putPlan stores a plan of a district under an id that begins with its date, or removes it for nil.
-func (e *Engine) putPlan(ctx context.Context, district, id string, p *plan) (err error) {
+func (e *Engine) putPlan(ctx context.Context, district, id string, p *plan) error {
 	note := store.Note{Kind: planKind, Name: id}
 	if p != nil {
-		note.Value, err = json.Marshal(p)
+		note = jsonNote(planKind, id, p)
 	}
-	if err == nil {
-		err = e.store.PutNotes(ctx, district, []store.Note{note})
-	}
+	err := e.store.PutNotes(ctx, district, []store.Note{note})
 	e.plans.known.Store(nil)
 	e.plans.next.Store(math.MinInt64) // check at the next opportunity
 	return wrap(err)
@@ -339,10 +337,11 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 	if lapsed, err := e.dropIfLapsed(ctx, p); err != nil || lapsed {
 		return cmp.Or[error](err, &Error{Kind: ErrDenied, Message: p.lapsedText()})
 	}
-	l, err := e.loadPlan(ctx, p, loadOptions{})
-	for try := 0; errors.Is(err, ErrConflict) && try < 3; try++ { // an administrator was faster
-		l, err = e.loadPlan(ctx, p, loadOptions{})
-	}
+	var l loaded
+	err := retryConflicts(func() (err error) {
+		l, err = e.loadPlan(ctx, p, LoadOptions{})
+		return err
+	})
 	if err == nil {
 		err = e.dropPlan(ctx, p)
 	}
@@ -353,9 +352,9 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 }
 
 // loadPlan loads the district's current file with the changes of a plan.
-func (e *Engine) loadPlan(ctx context.Context, p *plan, opts loadOptions) (loaded, error) {
+func (e *Engine) loadPlan(ctx context.Context, p *plan, opts LoadOptions) (loaded, error) {
 	file := p.File
-	if opts.by, opts.isAlone, opts.planned = p.By, p.IsAlone, true; p.Base != nil {
+	if opts.By, opts.isAlone, opts.isPlanned = p.By, p.IsAlone, true; p.Base != nil {
 		current, position, err := e.currentFile(ctx, p.note.District)
 		if err != nil {
 			return loaded{}, err
@@ -368,7 +367,7 @@ func (e *Engine) loadPlan(ctx context.Context, p *plan, opts loadOptions) (loade
 		if revision := read(p.File).Revision; revision > e.node.Districts.Cached(p.note.District).Revision {
 			merged.Revision = revision
 		}
-		file, opts.position = source.FormatDistrict(merged), position
+		file, opts.Position = source.FormatDistrict(merged), position
 	}
 	return e.load(ctx, opts, p.Name, file, p.lookup)
 }
@@ -438,7 +437,7 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 	if p == nil {
 		return nil
 	}
-	_, err = e.loadPlan(ctx, p, loadOptions{instead: func(*loaded, string) error { return nil }})
+	_, err = e.loadPlan(ctx, p, LoadOptions{instead: func(*loaded, string) error { return nil }})
 	if !errors.Is(err, ErrInvalid) && !errors.Is(err, ErrDenied) {
 		return err
 	}

@@ -25,33 +25,14 @@ type checkedFile struct {
 }
 
 // preview fills l with what recording a file now would do. It writes nothing.
-func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts loadOptions) error {
-	now, err := e.Now(ctx)
-	if err != nil {
-		return err
-	}
+func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts LoadOptions) error {
 	for _, log := range append([]string{f.District}, f.Continues...) {
-		state, err := e.node.Districts.Refresh(ctx, log)
-		if errors.Is(err, node.ErrNoDistrict) {
-			state, err = e.node.Districts.Empty(log), nil
-		}
+		state, next, records, err := e.tryFile(ctx, f, log, opts.By)
 		if err != nil {
-			return wrap(err)
-		}
-		file := f.File
-		if log != f.District {
-			file = f.ForContinued(log, state.Timeline.Latest())
-		}
-		records, err := state.RecordsForFile(file, f.calendar, f.framework, opts.by, calendar.Later(calendar.Later(now, virtualEpoch), state.At))
-		if err != nil {
-			return wrap(err)
-		}
-		next, err := state.With(records)
-		if err != nil {
-			return wrap(err)
+			return err
 		}
 		if log == f.District {
-			if err := checkIsCurrent(f.File, opts.position, state); err != nil {
+			if err := checkIsCurrent(f.File, opts.Position, state); err != nil {
 				return err
 			}
 			l.Records, l.Position = len(records), state.Position
@@ -59,7 +40,7 @@ func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts loa
 				return err
 			}
 		}
-		if !opts.dryRun || state.Position == 0 || len(records) == 0 {
+		if !opts.DryRun || state.Position == 0 || len(records) == 0 {
 			continue
 		}
 		adjusted, err := e.node.Foresee(ctx, state, next)
@@ -68,6 +49,27 @@ func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts loa
 		}
 	}
 	return nil
+}
+
+// tryFile returns the register of a file's district, or of one that it continues, before and after the records
+// that the file would add now.
+func (e *Engine) tryFile(ctx context.Context, f checkedFile, district, by string) (before, after *register.State, records []register.Record, err error) {
+	now, err := e.Now(ctx)
+	if err == nil {
+		before, err = e.registerToChange(ctx, district)
+	}
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	file := f.File
+	if district != f.District {
+		file = f.ForContinued(district, before.Timeline.Latest())
+	}
+	records, err = before.RecordsForFile(file, f.calendar, f.framework, by, calendar.Later(calendar.Later(now, virtualEpoch), before.At))
+	if err == nil {
+		after, err = before.With(records)
+	}
+	return before, after, records, wrap(err)
 }
 
 // describeChanges says in l what a file changes. records are those that lead to the register next.

@@ -66,7 +66,7 @@ func (o *organisations) inForce(f *organisation.File) (versions map[string]int, 
 }
 
 // chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
-// those that were withdrawn. It warns where the file says otherwise. isAlone is as in loadOptions.
+// those that were withdrawn. It warns where the file says otherwise. isAlone is as in LoadOptions.
 func (o *organisations) chooseVersions(file source.DistrictFile, local node.Lookup, isAlone bool) (warnings source.Faults) {
 	f := file.File
 	running, adoptions := o.inForce(f)
