@@ -83,7 +83,7 @@ type response[O any] struct {
 // handle adapts a handler that returns a document to the mount function of an operation.
 func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
-		hasTexts := holdsText(reflect.TypeFor[O](), map[reflect.Type]bool{})
+		isBilingual := view.IsBilingual(reflect.TypeFor[O]())
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
 			c := ctx.Value(callKey{}).(*call)
 			err := c.prepare(in)
@@ -94,8 +94,8 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			if err != nil {
 				return nil, c.toProblem(err)
 			}
-			if hasTexts && c.lang == i18n.EN && !c.zone("").IsVietnam() {
-				out.Body = inEnglish(out.Body)
+			if isBilingual && c.lang == i18n.EN && !c.zone("").IsVietnam() {
+				out.Body = view.InEnglish(out.Body).(O)
 			}
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID

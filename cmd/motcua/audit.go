@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -114,12 +113,7 @@ func (a *app) receivedUntil(ctx context.Context, seals seal.Archive, until strin
 	if seals == nil {
 		return nil, cli.MissingFlag("--seals")
 	}
-	var zone calendar.Zone // a database that cannot say is left to the audit
-	if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
-		zone, _ = s.engine.Zone(ctx, "")
-		s.close()
-	}
-	at, err := view.ParseAsOf(until, zone)
+	at, err := view.ParseAsOf(until, a.storeZone(ctx))
 	return seal.Until(seals, at), err
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"strconv"
@@ -23,7 +24,8 @@ func calendarFlag(a *app, cmd *cobra.Command) func(context.Context) (*calendar.C
 	var name *string
 	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu; mặc định là vietnam, trừ khi --db ở nước khác",
 		"Use this calendar: a built-in one such as england, a file, or a version named in a journal; defaults to vietnam, unless --db is in another country")
-	return func(ctx context.Context) (*calendar.Calendar, error) {
+	return func(ctx context.Context) (cal *calendar.Calendar, err error) {
+		a.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
 		if name == nil {
 			return a.defaultCalendar(ctx)
 		}
@@ -48,18 +50,16 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 // defaultCalendar returns that of Viet Nam, unless --db has a district in another country. Then it is that of its only
 // district. These verbs need no database, so one that cannot be read counts as none.
 func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
-	s, err := a.open(ctx, a.DB, cli.ReadOnly)
-	if err != nil {
+	if a.storeZone(ctx).IsVietnam() {
 		return loadCalendar("vietnam")
 	}
+	s, err := a.open(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return nil, err
+	}
 	defer s.close()
-	all, err := s.Districts(ctx)
-	zone, _ := s.engine.Zone(ctx, "")
-	switch {
-	case err != nil || len(all.Districts) == 0 || zone.IsVietnam():
-		return loadCalendar("vietnam")
-	case len(all.Districts) > 1:
-		return nil, cli.MissingFlag("--calendar")
+	if all, err := s.Districts(ctx); err != nil || len(all.Districts) > 1 {
+		return nil, cmp.Or(err, cli.MissingFlag("--calendar"))
 	}
 	return s.Calendar(ctx, "")
 }

@@ -21,6 +21,7 @@ var program = cli.Program{
 	},
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}
+		a.IsAbroad = func() bool { return !a.storeZone(root.Context()).IsVietnam() }
 		root.Args, root.RunE = existingPaths, a.runWithoutVerb
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
 		root.AddCommand(

@@ -99,6 +99,19 @@ func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session,
 	return a.newSession(ctx, st, papers)
 }
 
+// storeZone returns the local time of the first district of --db. It is that of Viet Nam if there is none, or if the
+// database cannot be read.
+func (a *app) storeZone(ctx context.Context) calendar.Zone {
+	if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
+		defer s.close()
+		isEmpty, _ := s.engine.IsEmpty(ctx) // if it fails, so does Zone
+		if zone, err := s.engine.Zone(ctx, ""); err == nil && !isEmpty {
+			return zone
+		}
+	}
+	return calendar.Vietnam.Zone()
+}
+
 // openInMemory opens an empty database that nothing outlives.
 func (a *app) openInMemory(ctx context.Context) (*session, error) {
 	return a.newSession(ctx, memory.New(memory.Config{}), nil)

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"reflect"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -40,7 +41,8 @@ type App struct {
 	PapersAt string // --papers: a folder, or the address of a bucket; "" means next to DB
 	Unsafe   bool   // --unsafe: accept a PostgreSQL server with unsafe settings
 
-	Getenv func(string) string // the environment
+	Getenv   func(string) string // the environment
+	IsAbroad func() bool         // if set, reports whether the verb is about a place outside Viet Nam
 }
 
 // Run parses args, runs one verb and returns the exit status. With --json, a verb that refuses a faulty file prints
@@ -129,10 +131,18 @@ func (a *App) PrintJSON(v any) error {
 // Print prints a document: its JSON with --json, otherwise its text.
 func (a *App) Print(d view.Document) error {
 	if a.JSON {
-		return a.PrintJSON(d)
+		return a.PrintJSON(a.localised(d))
 	}
 	_, err := io.WriteString(a.Out, d.Text(a.Lang))
 	return err
+}
+
+// localised returns a document as its JSON is printed. Outside Viet Nam, whoever asks for English gets no Vietnamese.
+func (a *App) localised(doc any) any {
+	if a.Lang == i18n.EN && a.IsAbroad != nil && view.IsBilingual(reflect.TypeOf(doc)) && a.IsAbroad() {
+		return view.InEnglish(doc)
+	}
+	return doc
 }
 
 // PrintEither prints v with --json, and text otherwise. It is for small results that have no view.

@@ -100,7 +100,7 @@ func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 		_, message := classify(err)
 		return map[string]string{"error": message.In(a.Lang)}
 	}
-	return doc
+	return a.localised(doc)
 }
 
 // readLine appends the next line, including its end. It keeps only enough of an overlong line to detect that.

@@ -1,4 +1,4 @@
-package httpapi
+package view
 
 import (
 	"iter"
@@ -7,12 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Some documents give each text in both languages. A caller outside Viet Nam who asks for English gets
-// English in both halves, as for the texts of their own files, so the shape stays the same.
-
 var textType = reflect.TypeFor[i18n.Text]()
 
-// holdsText reports whether the JSON of a type can have an i18n.Text. seen are the types already searched.
+// IsBilingual reports whether the JSON of a type can have an [i18n.Text], and so both languages.
+func IsBilingual(t reflect.Type) bool { return holdsText(t, map[reflect.Type]bool{}) }
+
+// holdsText is IsBilingual without the types already seen.
 func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if t == textType || seen[t] {
 		return t == textType
@@ -41,20 +41,19 @@ func encodedFields(t reflect.Type) iter.Seq[reflect.StructField] {
 	}
 }
 
-// inEnglish returns a copy of a document without its Vietnamese halves.
-func inEnglish[T any](doc T) T {
-	translate(reflect.ValueOf(&doc).Elem())
-	return doc
+// InEnglish returns a copy of a document in which each text has English in both halves. It is for a
+// program outside Viet Nam, which should get no Vietnamese and yet JSON of the same shape. doc must not be nil.
+func InEnglish(doc any) any { return translated(reflect.ValueOf(doc)).Interface() }
+
+func translated(original reflect.Value) reflect.Value {
+	copied := reflect.New(original.Type()).Elem()
+	copied.Set(original)
+	translate(copied)
+	return copied
 }
 
-// translate is inEnglish for a settable value. It copies what that points to, which caches may share.
+// translate is InEnglish for a settable value. It copies what that points to, which caches may share.
 func translate(v reflect.Value) {
-	translated := func(original reflect.Value) reflect.Value {
-		copied := reflect.New(original.Type()).Elem()
-		copied.Set(original)
-		translate(copied)
-		return copied
-	}
 	switch kind := v.Kind(); {
 	case v.IsZero():
 	case v.Type() == textType:
@@ -63,7 +62,7 @@ func translate(v reflect.Value) {
 		for f := range encodedFields(v.Type()) {
 			translate(v.FieldByIndex(f.Index))
 		}
-	case !holdsText(v.Type(), map[reflect.Type]bool{}):
+	case !IsBilingual(v.Type()):
 	case kind == reflect.Pointer:
 		v.Set(translated(v.Elem()).Addr())
 	case kind == reflect.Slice:
