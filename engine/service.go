@@ -37,7 +37,7 @@ type Service struct {
 	Procedures []string
 	// Tasks are the names of the tasks that it does.
 	Tasks []string
-	// ForOfficers lets it act for the officers who work on cases, except as ForHeads says.
+	// ForOfficers lets it act for the officers who work on cases, but not for heads or their substitutes.
 	ForOfficers bool
 	// ForHeads lets it also act for the heads of units and their substitutes, and make the moves that
 	// need a second person (not_by). Second factors and the separation of duties then rest on its own
@@ -155,7 +155,8 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 	if err == nil && (p.isHead || slices.ContainsFunc(p.org.StandsInFor(who.Officer, now), p.org.HeadsAnyUnit)) {
 		return newError(ErrDenied, "dịch vụ này không được làm thay người đứng đầu đơn vị, hay người đang thay họ",
 			"this service may not act for the head of a unit, or for a head's substitute").
-			withHint("người ấy tự đăng nhập", "they must sign in themselves")
+			withHint("người ấy tự đăng nhập, hoặc người vận hành cho dịch vụ làm thay cả người đứng đầu",
+				"they must sign in themselves, unless the operator lets the service act for heads")
 	}
 	return err
 }
