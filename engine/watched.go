@@ -103,20 +103,22 @@ func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 	if err != nil {
 		return doc, err
 	}
-	framework, err := Framework("lists")
-	if err != nil {
-		return doc, err
-	}
 	if c.isRewound() {
 		stored = slices.DeleteFunc(slices.Clone(stored), func(n listNote) bool { return n.Day > d.Calendar().DateOf(q.now) })
 	}
 	lists, notes := currentLists(stored)
-	m, err := watch.Read(lists, d.Calendar(), framework, time.Time{})
+	m, err := readLists(lists, d, time.Time{})
 	if err != nil {
 		return doc, newError(ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
 	}
 	m.Place, m.Notes = d.Title(), notes
 	return view.NewMorning(m), nil
+}
+
+// readLists is [watch.Read] with the calendar of a district and the shipped indicators.
+func readLists(lists []watch.List, d *describe.District, at time.Time) (*watch.Morning, error) {
+	framework, _ := Framework("lists") // embedded: cannot fail
+	return watch.Read(lists, d.Calendar(), framework, at)
 }
 
 // currentLists returns the lists of the systems that have one of the latest day, without applicants, and
@@ -175,14 +177,10 @@ func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([
 		}
 		lists[l.System] = append(lists[l.System], l.List)
 	}
-	framework, err := Framework("lists")
-	if err != nil {
-		return nil, err
-	}
 	var all []describe.Dossier
 	staff := describe.NewStaff(d)
 	for _, system := range sortedKeys(lists) {
-		m, err := watch.Read(lists[system], cal, framework, at)
+		m, err := readLists(lists[system], d, at)
 		if err != nil { // the system has no list up to that instant
 			continue
 		}

@@ -20,10 +20,6 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 	if err != nil {
 		return nil, err
 	}
-	framework, err := Framework("lists")
-	if err != nil {
-		return nil, err
-	}
 	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old listNote) bool {
 		return slices.ContainsFunc(incoming, func(n listNote) bool { return n.id() == old.id() })
 	}))
@@ -33,7 +29,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 			warnings = append(warnings, n.checkWard(d.Names.District, slices.Concat(stored, incoming[:i]))...)
 		}
 		if all := listsOf(after, n.System); effect != view.ListUnchanged && latestDay(all) == n.Day {
-			m, err := watch.Read(all, d.Calendar(), framework, time.Time{})
+			m, err := readLists(all, d, time.Time{})
 			if err != nil {
 				return nil, invalid(err)
 			}

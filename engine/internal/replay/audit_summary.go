@@ -52,7 +52,7 @@ func (ca *caseAudit) auditSummary() error {
 			break
 		}
 	}
-	month, _ := got.Group().Settlement() // its unit rests on findings, which leave that is recorded later may refute
+	month, _ := got.Group().Settlement() // the unit is not checked: an absence that is recorded later may refute its findings
 	if !want.Settled.IsZero() {
 		want.Month = ca.state.LatestCalendar().Local(want.Settled).Format("2006-01")
 	}
