@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -124,16 +123,10 @@ func (c *change) someOf(titles []string) string {
 	return c.say("%s và %d thủ tục khác", "%s and %d more", shortest, len(titles)-1)
 }
 
-// reservedIDs cannot be those of officers.
-var reservedIDs = []string{engine.Applicant, engine.Program, casefile.Parent}
-
 // usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
 // newcomer with the id of a leaver would get their history.
 func (c *change) usedIDs() (func(string) bool, error) {
 	used := map[string]bool{}
-	for _, id := range reservedIDs {
-		used[id] = true
-	}
 	for _, p := range c.file.People() {
 		used[p.Login] = true
 	}

@@ -204,7 +204,7 @@ func (s *setup) addMember(row staffRow) {
 	if i := slices.IndexFunc(s.staff, func(o staffMember) bool { return o.Name == row.Name && o.Email == row.Email }); i >= 0 && row.Email != "" {
 		m.Login = s.staff[i].Login
 	} else {
-		m.Login = organisation.NewID(row.Name, func(id string) bool { return slices.Contains(reservedIDs, id) || s.file.HasOfficer(id) })
+		m.Login = organisation.NewID(row.Name, s.file.HasOfficer)
 	}
 	s.file.SetPost(m.unit, m.Login, nil)
 	s.file.SetPerson(m.Login, organisation.Person{Name: row.Name, Login: m.Login, Email: row.Email})

@@ -123,7 +123,7 @@ func (c *checker) checkUnit(u *Unit) {
 			c.fault(path+".officers."+o.ID, "mã công chức %q không hợp lệ; dùng tối đa 128 byte ký tự in được, có chữ hoặc số, không có dấu cách và «:»",
 				"%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", o.ID)
 		}
-		if o.ID == "applicant" || o.ID == "parent" || o.ID == "program" {
+		if isReserved(o.ID) {
 			c.fault(path+".officers."+o.ID, "«%s» là từ dành riêng, không phải tên công chức; chọn tên khác",
 				"«%s» is reserved and cannot be an officer's id; choose another", o.ID)
 		}

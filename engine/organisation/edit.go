@@ -136,7 +136,7 @@ func withoutRepeats(list []string) (first []string) {
 }
 
 // NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ
-// Thị My, followed by a number from 2 while isTaken reports true.
+// Thị My, followed by a number from 2 while the id is reserved or isTaken reports true.
 func NewID(name string, isTaken func(id string) bool) string {
 	var last, initials string
 	for word := range strings.FieldsSeq(name) {
@@ -155,7 +155,7 @@ func NewID(name string, isTaken func(id string) bool) string {
 		stem = "id"
 	}
 	id := stem
-	for n := 2; isTaken(id); n++ {
+	for n := 2; isReserved(id) || isTaken(id); n++ {
 		id = stem + strconv.Itoa(n)
 	}
 	return id

@@ -101,7 +101,7 @@ func TestARoleFollowsItsOfficers(t *testing.T) {
 }
 
 func TestNewID(t *testing.T) {
-	for name, want := range map[string]string{"Đỗ Thị My": "mydt", " Lê  An ": "anl2", "李": "id", "O'Neil, Mary": "maryo"} {
+	for name, want := range map[string]string{"Đỗ Thị My": "mydt", " Lê  An ": "anl2", "李": "id", "Parent": "parent2", "O'Neil, Mary": "maryo"} {
 		if got := organisation.NewID(name, func(id string) bool { return id == "anl" }); got != want {
 			t.Errorf("%q: %q", name, got)
 		}

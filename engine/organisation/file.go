@@ -191,6 +191,9 @@ func IsOfficerID(id string) bool {
 		strings.ContainsFunc(id, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
 }
 
+// isReserved reports whether id names an actor who is no officer.
+func isReserved(id string) bool { return id == "applicant" || id == "parent" || id == "program" }
+
 // Person is an officer's display name, login and e-mail address. Each may be empty.
 type Person struct {
 	Name  string `json:"name,omitempty"`
