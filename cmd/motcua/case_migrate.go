@@ -60,10 +60,7 @@ func (s *session) migrateCases(ctx context.Context, m engine.Migration, district
 	if at != "" && !m.Apply {
 		return cli.BadInput("--at chỉ dùng cùng --apply", "--at needs --apply")
 	}
-	instant, err := s.commandTime(ctx, at)
-	if err == nil && !instant.IsZero() {
-		err = s.engine.Advance(ctx, instant)
-	}
+	err := s.advanceTo(ctx, at)
 	if err == nil && district != "" {
 		err = s.within(ctx, &district)
 	}

@@ -23,10 +23,7 @@ to run the command again.`),
 		Example: "  motcua case reassign --as minh --from nga --to dung --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: a.update(func(ctx context.Context, s *session, _ []string) error {
-			instant, err := s.commandTime(ctx, at)
-			if err == nil && !instant.IsZero() {
-				err = s.engine.Advance(ctx, instant)
-			}
+			err := s.advanceTo(ctx, at)
 			if err == nil {
 				err = s.within(ctx, &district)
 			}

@@ -105,7 +105,7 @@ func (l *districtLoad) readFiles(args []string) error {
 	return nil
 }
 
-// zoneOf returns the local time of the first district file, or else of the database. Faults are left to the load.
+// zoneOf returns the local time of the first district file, or else of the session. Faults are left to the load.
 func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.Zone {
 	for _, file := range districts {
 		f := source.District(file.Name, file.Text).File
@@ -122,7 +122,7 @@ func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.
 			return cal.Zone()
 		}
 	}
-	zone, _ := s.engine.Zone(ctx, "")
+	zone, _ := s.engine.Zone(ctx, s.home)
 	return zone
 }
 

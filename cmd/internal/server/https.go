@@ -23,7 +23,7 @@ import (
 // Words that [Settings] accept in place of addresses.
 const (
 	Off         = "off"         // for HTTPS
-	LetsEncrypt = "letsencrypt" // for ACME
+	letsEncrypt = "letsencrypt" // for ACME
 )
 
 func (s *Settings) checkHTTPS() (faults []i18n.Text) {
@@ -44,7 +44,7 @@ func (s *Settings) checkHTTPS() (faults []i18n.Text) {
 	if s.ACME == "" {
 		return faults
 	}
-	if s.ACME != LetsEncrypt && parseWebURL(s.ACME) == nil {
+	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
 		fault("--acme phải là letsencrypt, hoặc địa chỉ directory của nơi cấp", "--acme must be letsencrypt, or the URL of an authority's directory")
 	}
 	if !ok || net.ParseIP(public.Hostname()) != nil || !strings.Contains(public.Hostname(), ".") {
@@ -131,7 +131,7 @@ func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
 		return err
 	}
 	m := &autocert.Manager{Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(host), Cache: autocert.DirCache(s.Certificates)}
-	if s.ACME != LetsEncrypt {
+	if s.ACME != letsEncrypt {
 		m.Client = &acme.Client{DirectoryURL: s.ACME}
 	}
 	l.config = m.TLSConfig()

@@ -20,7 +20,7 @@ type Settings struct {
 	ManageListen      string   // the address of health and metrics; "" means Listen, for this machine only
 	Certificate, Key  string   // PEM files; without them the server uses HTTP
 	HTTPS             string   // a second address, served with a certificate that the server gets or makes; see [Settings.ListenHTTPS]
-	ACME              string   // the directory of the authority that issues it, or LetsEncrypt; "" means one of the server's own
+	ACME              string   // the directory of the authority that issues it, or "letsencrypt"; "" means one of the server's own
 	Certificates      string   // the folder that keeps it
 	TrustedProxies    []string // IP addresses or ranges
 	WebhookRanges     []string // likewise; the internal addresses that webhooks may reach
