@@ -40,6 +40,8 @@ const (
 type connector struct {
 	inner driver.Connector
 	setup string // sent once on every new connection
+	// prepares lets its connections prepare statements; see [preparingConn].
+	prepares bool
 	// check, if not nil, vets each new connection.
 	check func(ctx context.Context, c driver.QueryerContext) error
 }
@@ -126,18 +128,26 @@ func isRemote(host string) bool {
 
 // Connect implements [driver.Connector].
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	conn, err := c.inner.Connect(ctx)
+	var socket net.Conn
+	conn, err := c.inner.Connect(context.WithValue(ctx, socketKey{}, &socket))
 	if err != nil {
 		return nil, err
 	}
-	if err := c.prepare(ctx, conn); err != nil {
+	if err := c.initialise(ctx, conn); err != nil {
 		_ = conn.Close()
 		return nil, err
 	}
-	return conn, nil
+	if socket == nil { // it is borrowed
+		return conn, nil
+	}
+	return &preparingConn{pqConn: conn.(pqConn), connector: c, socket: socket, statements: map[string]*statement{}}, nil
 }
 
-func (c *connector) prepare(ctx context.Context, conn driver.Conn) error {
+// socketKey is the context key of a *net.Conn, in which the dialer leaves what it has opened last.
+type socketKey struct{}
+
+// initialise sets up and checks a new connection.
+func (c *connector) initialise(ctx context.Context, conn driver.Conn) error {
 	if c.setup != "" {
 		if _, err := conn.(driver.ExecerContext).ExecContext(ctx, c.setup, nil); err != nil {
 			return err
@@ -173,6 +183,9 @@ func (d dialer) DialContext(ctx context.Context, network, address string) (net.C
 	conn, err := inner.DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err
+	}
+	if socket, ok := ctx.Value(socketKey{}).(*net.Conn); ok {
+		*socket = conn
 	}
 	return &deadlineConn{Conn: conn, timeout: d.timeout}, nil
 }

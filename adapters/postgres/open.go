@@ -185,6 +185,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	if owner {
 		conn.setup = sqlRole + "; " + conn.setup
 	}
+	conn.prepares = !distributed // Citus plans each call anew, and keeps memory for a generic plan
 	s := &Store{config: c, connector: conn, db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, distributed: distributed, apart: distributed, wall: c.Now}
 	s.shares.pool = c.Conns
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
@@ -244,7 +245,7 @@ func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 	}
 	var f facts
 	err = first.Raw(func(raw any) error {
-		if err := conn.prepare(ctx, raw.(driver.Conn)); err != nil {
+		if err := conn.initialise(ctx, raw.(driver.Conn)); err != nil {
 			return err
 		}
 		f, err = readFacts(ctx, raw.(driver.QueryerContext), sqlFacts)

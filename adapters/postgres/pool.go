@@ -78,6 +78,7 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 type pqConn interface {
 	driver.Conn
 	driver.ConnBeginTx
+	driver.ConnPrepareContext
 	driver.ExecerContext
 	driver.QueryerContext
 	driver.NamedValueChecker

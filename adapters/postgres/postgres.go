@@ -9,8 +9,9 @@
 //
 // The store never retries a write that may have happened. If a connection breaks, the outcome is
 // unknown and the caller sends the same batch again. It does retry what the server has certainly
-// rolled back, such as a deadlock or a lock timeout. It relies on no session state, so it works
-// through a pooler in transaction mode, unless the URL is the owner's.
+// rolled back, such as a deadlock or a lock timeout. It prepares statements only on a connection that
+// ends at the server itself, so it works through a pooler in transaction mode, unless the URL is the
+// owner's.
 //
 //	s, err := postgres.Open(ctx, postgres.Config{URL: "postgres://motcua@db/motcua", Mode: postgres.Create})
 //	if err != nil { … }

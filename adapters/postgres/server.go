@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -138,18 +139,26 @@ func (s *Store) CheckServer(ctx context.Context) error {
 // were restored under a node, until that has begun its epochs.
 func (s *Store) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
 	known := s.gate.tables.Load()
-	value, err := s.Reader.Note(ctx, kind, district, name)
-	if err != nil || known == 0 {
-		return value, err
-	}
-	var tables int64
-	if err := s.get(ctx, &tables, sqlTables); err != nil {
-		return nil, err
-	}
-	if tables != known {
+	note, err := s.readNote(ctx, kind, district, name)
+	if err == nil && known != 0 && note.Tables != known {
 		return nil, s.replaced(ctx)
 	}
-	return value, nil
+	return note.Value, err
+}
+
+// noteRow is the value of a note, and the result of sqlTables after it was read.
+type noteRow struct {
+	Value  []byte
+	Tables int64
+}
+
+func (s *Store) readNote(ctx context.Context, kind, district, name string) (note noteRow, err error) {
+	if !s.distributed {
+		err = s.get(ctx, &note, sqlNoteAndTables, sqlstore.DistrictID(district), kind, name)
+	} else if note.Value, err = s.Reader.Note(ctx, kind, district, name); err == nil { // a worker has other tables
+		err = s.get(ctx, &note.Tables, sqlTables)
+	}
+	return note, err
 }
 
 // ifSameTables makes a commit statement do nothing, and return no row, in tables that the nodes are

@@ -36,6 +36,7 @@ const (
 	sqlServer         = `select o_name as name, o_value as value from motcua.server_v1() union all select 'tables', (` + sqlTables + `)::text`
 	sqlTables         = `select coalesce(to_regclass('motcua.server')::oid::bigint, 0)`
 	sqlRecordedServer = `select system, timeline, lossless, at from motcua.server where one = 1`
+	sqlNoteAndTables  = `select value, (` + sqlTables + `) as tables from motcua.note where district_id = $1 and kind = $2 and name = $3`
 	sqlRecordServer   = `select motcua.remember_v1($1, $2, $3)`
 
 	// Papers are copied between the statements of a restore. The query in sqlEnd fails if the
@@ -55,6 +56,8 @@ const (
 	sqlHealth = `select o_what, o_since, o_holds, o_now, o_seen from motcua.health_v1()`
 	sqlWall   = `select clock_timestamp()`
 	// Both addresses are null on a Unix socket.
+	sqlEnds = `select 'client', host(inet_client_addr()) || ' ' || inet_client_port()
+		union all select 'server', host(inet_server_addr()) || ' ' || inet_server_port()`
 	sqlIsElsewhere = `select coalesce(inet_server_addr() <> inet_client_addr() and not inet_client_addr() << '127.0.0.0/8', false)`
 
 	sqlAppend = `select motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`

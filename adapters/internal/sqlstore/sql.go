@@ -65,3 +65,6 @@ const (
 	sqlOutdated = `select case_id from motcua.summary
 		where district_id = $1 and (edition, again_at) <= ($2, $3) order by edition, again_at limit $4`
 )
+
+// Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
+var Lookups = []string{sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlLog, SQLCommand, sqlPrivate, sqlNote, sqlCursor}

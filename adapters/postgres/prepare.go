@@ -1,0 +1,138 @@
+package postgres
+
+import (
+	"context"
+	"database/sql/driver"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+)
+
+const (
+	// prepareAfter is how often a connection sends a statement as text, within one planLife, before it
+	// prepares it. So a quiet connection never pays the extra round trips.
+	prepareAfter = 8
+	// planLife is how long a statement stays prepared. The server keeps a plan until the table is
+	// next analysed, and one that suits a small table could ruin a table that grows fast.
+	planLife = 5 * time.Second
+)
+
+// mayPrepare reports whether one plan of a statement suits all its parameters: it calls a function, or
+// reads by a key.
+func mayPrepare(statement string) bool {
+	return strings.HasPrefix(statement, "select motcua.") || slices.Contains(lookups, statement)
+}
+
+var lookups = append([]string{sqlRows, sqlMixedRows, sqlNoteAndTables}, sqlstore.Lookups...)
+
+// preparingConn is a connection that prepares the statements which it sends often, so that the server
+// need not parse and plan each call.
+//
+// It does so only if it ends at the server itself. The driver names statements by number, so behind a
+// pooler a name could stand for another client's statement.
+type preparingConn struct {
+	pqConn
+	connector *connector
+	socket    net.Conn
+
+	route      route
+	since      time.Time // when statements were last forgotten
+	statements map[string]*statement
+}
+
+// route says what a connection leads to.
+type route uint8
+
+const (
+	unknownRoute route = iota
+	direct
+	indirect
+)
+
+// statement is how a connection has used a statement in the current planLife.
+type statement struct {
+	uses     int
+	prepared driver.Stmt // nil while it is sent as text
+}
+
+// QueryContext implements [driver.QueryerContext].
+func (c *preparingConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	prepared, err := c.preparedIfFrequent(ctx, query)
+	switch {
+	case err != nil:
+		return nil, err
+	case prepared == nil:
+		return c.pqConn.QueryContext(ctx, query, args)
+	}
+	return prepared.(driver.StmtQueryContext).QueryContext(ctx, args)
+}
+
+// preparedIfFrequent counts a use of a query, and returns its prepared statement, or nil.
+func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (_ driver.Stmt, err error) {
+	if !c.connector.prepares || c.route == indirect || !mayPrepare(query) {
+		return nil, nil
+	}
+	if now := time.Now(); now.Sub(c.since) > planLife {
+		if err := c.forget(); err != nil {
+			return nil, err
+		}
+		c.since = now
+	}
+	s := c.statements[query]
+	if s == nil {
+		s = new(statement)
+		c.statements[query] = s
+	}
+	if s.uses++; s.prepared != nil || s.uses <= prepareAfter {
+		return s.prepared, nil
+	}
+	if c.route == unknownRoute {
+		c.route, err = c.findRoute(ctx)
+	}
+	if c.route != direct {
+		return nil, err
+	}
+	prepared, err := c.PrepareContext(ctx, query)
+	if err == nil {
+		s.prepared = prepared
+	}
+	return s.prepared, err
+}
+
+// forget closes the prepared statements.
+func (c *preparingConn) forget() error {
+	for query, s := range c.statements {
+		delete(c.statements, query)
+		if s.prepared != nil {
+			if err := s.prepared.Close(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// findRoute asks the server for both ends of its connection. If they are those of the socket, nothing
+// stands between. A Unix socket has no such ends, and counts as indirect.
+func (c *preparingConn) findRoute(ctx context.Context) (route, error) {
+	ends, err := readFacts(ctx, c.pqConn, sqlEnds)
+	if err != nil {
+		return unknownRoute, err
+	}
+	if isAddress(ends["client"], c.socket.LocalAddr()) && isAddress(ends["server"], c.socket.RemoteAddr()) {
+		return direct, nil
+	}
+	return indirect, nil
+}
+
+// isAddress reports whether an IP address and a port, with a space between, are those of a TCP socket.
+func isAddress(text string, address net.Addr) bool {
+	host, port, _ := strings.Cut(text, " ")
+	told, err := netip.ParseAddrPort(net.JoinHostPort(host, port))
+	own, isTCP := address.(*net.TCPAddr)
+	return err == nil && isTCP && told.Addr().Unmap() == own.AddrPort().Addr().Unmap() && int(told.Port()) == own.Port
+}

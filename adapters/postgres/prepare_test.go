@@ -1,0 +1,78 @@
+package postgres
+
+import (
+	"errors"
+	"os"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// preparedAfter opens a store with one connection, reads a note so many times, and returns the store and a
+// function that counts the prepared statements of its session.
+func preparedAfter(t *testing.T, address string, reads int) (*Store, func() int) {
+	t.Helper()
+	s, err := Open(ctx, Config{URL: address, Conns: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	for range reads {
+		if value, err := s.Note(ctx, "kind", "d1", "name"); err != nil || string(value) != "\x00\\x" {
+			t.Fatalf("%q, %v", value, err)
+		}
+	}
+	return s, func() (n int) {
+		if err := s.db.Get(&n, "select count(1) from pg_prepared_statements"); err != nil {
+			t.Fatal(err)
+		}
+		return n
+	}
+}
+
+// driverConn returns the one connection of an idle store.
+func driverConn(t *testing.T, s *Store) (c *preparingConn) {
+	t.Helper()
+	conn, err := s.db.Conn(ctx)
+	if err == nil {
+		err = errors.Join(conn.Raw(func(raw any) error { c = raw.(*preparingConn); return nil }), conn.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestOnlyADirectConnectionPreparesWhatItSendsOften(t *testing.T) {
+	first := fresh(t, false)
+	if err := first.PutNotes(ctx, "d1", []store.Note{{Kind: "kind", Name: "name", Value: []byte("\x00\\x")}}); err != nil {
+		t.Fatal(err)
+	}
+	own := address(first)
+	t.Run("seldom", func(t *testing.T) {
+		if _, count := preparedAfter(t, own, prepareAfter); count() != 0 {
+			t.Error("a statement is prepared")
+		}
+	})
+	t.Run("through a pooler", func(t *testing.T) {
+		pooled := pgtest.Bouncer(t, own, userOf(t, login(t, own, "in role motcua_app")))
+		if _, count := preparedAfter(t, pooled, 4*prepareAfter); count() != 0 {
+			t.Error("a statement is prepared")
+		}
+	})
+	t.Run("often", func(t *testing.T) {
+		s, count := preparedAfter(t, own, 4*prepareAfter)
+		c := driverConn(t, s)
+		if c.route == indirect && os.Getenv(pgtest.EnvDSN) != "" {
+			t.Skip("something stands between this test and its server")
+		}
+		if n := count(); n != 1 {
+			t.Fatalf("%d statements are prepared, want 1", n)
+		}
+		c.since = c.since.Add(-2 * planLife)
+		if _, err := s.Note(ctx, "kind", "d1", "none"); !errors.Is(err, store.ErrNotFound) || count() != 0 {
+			t.Errorf("a plan has outlived its time: %v", err)
+		}
+	})
+}
