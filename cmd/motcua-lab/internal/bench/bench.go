@@ -296,7 +296,7 @@ func (o Options) stepCount() int {
 		each += timerSteps
 	}
 	if o.City > 0 {
-		each += 1 + len(o.Callers)*queryCount
+		each += 1 + len(o.Callers)*(queryCount+o.Rounds)
 	}
 	all := each * len(o.Stores)
 	if o.Events > 0 {

@@ -131,7 +131,7 @@ func newFixture(ctx context.Context, o Options, p database, districts int) (*fix
 	}
 	// Move enough cases for the ceiling to learn their typical size.
 	for moved := 0; moved < len(c.cases); {
-		l, err := runLoad(ctx, 256, 0, o.Time, c.moveRandomCase(ctx, direct(e)))
+		l, err := runLoad(ctx, 256, 0, o.Time, moveRandomCase(ctx, c.cases, direct(e)))
 		if err != nil {
 			return nil, err
 		}
@@ -191,7 +191,7 @@ func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Dura
 	}
 	defer s.Close()
 	reconnect(c.store, s)
-	return runLoad(ctx, callers, warm, measured, c.moveRandomCase(ctx, direct(c.engine)))
+	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, direct(c.engine)))
 }
 
 // mover sends a command, directly or over HTTP.
@@ -205,11 +205,11 @@ func direct(e *engine.Engine) mover {
 }
 
 // moveRandomCase returns an action that moves a random case that no other caller is moving.
-func (c *fixture) moveRandomCase(ctx context.Context, do mover) func(int) error {
+func moveRandomCase(ctx context.Context, cases []benchCase, do mover) func(int) error {
 	return func(int) error {
-		k := &c.cases[rand.IntN(len(c.cases))]
+		k := &cases[rand.IntN(len(cases))]
 		for !k.mu.TryLock() {
-			k = &c.cases[rand.IntN(len(c.cases))]
+			k = &cases[rand.IntN(len(cases))]
 		}
 		defer k.mu.Unlock()
 		return k.move(ctx, do)

@@ -31,6 +31,8 @@ type ServerResult struct {
 	// Peak is the server's peak memory in bytes, or null if the system does not report it.
 	Peak      *int64    `json:"peak_bytes"`
 	Latencies []Latency `json:"answers"`
+	// Moves compares moves over HTTP with those through the library, for each number of callers.
+	Moves []MoveRatio `json:"moves"`
 	// Memory holds the samples of the steady load, in order.
 	Memory []MemorySample `json:"memory,omitempty"`
 	// Behind is the number of seconds that the readers needed to catch up after the steady load. It is left out if that
@@ -48,11 +50,20 @@ type Latency struct {
 	P99       float64 `json:"p99_ms"`
 }
 
+// MoveRatio is the rate of moves over HTTP, relative to that through the library in the same round: the median,
+// lowest and highest of the rounds. The callers share the machine with the server.
+type MoveRatio struct {
+	Callers int     `json:"callers"`
+	Ratio   float64 `json:"ratio"`
+	Lowest  float64 `json:"ratio_lowest"`
+	Highest float64 `json:"ratio_highest"`
+}
+
 const (
 	cityDistricts = 120
 	busyDistricts = 8 // the districts with real cases
 	fullPage      = 5000
-	queryCount    = 14
+	queryCount    = 13
 )
 
 // measureServer fills a city, starts the server on it, and measures typical queries.
@@ -128,6 +139,9 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 			steps.step()
 		}
 	}
+	if err := s.compareMoves(ctx, o, c, w, steps); err != nil {
+		return s, fmt.Errorf("move: %w", err)
+	}
 	if o.Steady > 0 {
 		if s.Memory, err = w.runSteadyLoad(ctx, c, c.queries(w, lookup)[2:], o.Steady); err != nil {
 			return s, fmt.Errorf("steady load: %w", err)
@@ -138,6 +152,46 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 	}
 	s.Peak = peakMemory(program.Process.Pid)
 	return s, nil
+}
+
+// servedCases returns the cases that only the server moves. The library moves those before them.
+func (c *fixture) servedCases() []benchCase { return c.cases[len(c.cases)/2:] }
+
+// compareMoves measures moves through the library and over HTTP, in turns. A node is faster with a case that it
+// wrote last, so each has its own cases, and has moved all of them before.
+func (s *ServerResult) compareMoves(ctx context.Context, o Options, c *fixture, w *client, steps *progress) error {
+	served := c.servedCases()
+	if err := inParallel(len(served), func(i int) error { return served[i].move(ctx, w.move) }); err != nil {
+		return err
+	}
+	for _, callers := range o.Callers {
+		ways := []struct {
+			over string
+			move func(int) error
+			contender
+		}{
+			{over: "engine", move: moveRandomCase(ctx, c.cases[:len(c.cases)-len(served)], direct(c.engine))},
+			{over: "http", move: moveRandomCase(ctx, served, w.move)},
+		}
+		for round := range o.Rounds {
+			for i := range ways {
+				way := &ways[(i+round)%len(ways)]
+				l, err := runLoad(ctx, callers, o.Time/4, o.Time, way.move)
+				if err != nil {
+					return err
+				}
+				way.samples = append(way.samples, l)
+			}
+			steps.step()
+		}
+		var r Row
+		for _, way := range ways {
+			r = way.summarise(ways[0].samples)
+			s.Latencies = append(s.Latencies, Latency{"move", way.over, callers, r.PerSecond, r.P50, r.P99})
+		}
+		s.Moves = append(s.Moves, MoveRatio{callers, r.Ratio, r.RatioLowest, r.RatioHighest})
+	}
+	return nil
 }
 
 // growToCity adds the remaining districts, and about as many summaries as rows. It returns the number of summaries.
@@ -255,7 +309,5 @@ func (c *fixture) queries(w *client, lookup string) []query {
 			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/cases/"+k.id, "")
 		}},
 		{"look-up page", nil, get("an", lookup)},
-		{"move", func(ctx context.Context) error { return c.moveRandomCase(ctx, direct(c.engine))(0) },
-			func(ctx context.Context) error { return c.moveRandomCase(ctx, w.move)(0) }},
 	}
 }

@@ -41,7 +41,7 @@ func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, dur
 			}
 		})
 	}
-	move := c.moveRandomCase(ctx, w.move)
+	move := moveRandomCase(ctx, c.servedCases(), w.move)
 	began, answered := time.Now(), 0
 	for next := time.Duration(0); ; answered++ {
 		if passed := time.Since(began); passed >= next {

@@ -81,6 +81,10 @@ func printServed(p *view.Printer, s *ServerResult) {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Question, x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
 	}
 	w.Flush()
+	for _, m := range s.Moves {
+		fmt.Fprintf(p, p.Say("chuyển qua HTTP so với qua thư viện, %d người gọi: %.2f (%.2f–%.2f)\n", "moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f)\n"),
+			m.Callers, m.Ratio, m.Lowest, m.Highest)
+	}
 	for _, m := range s.Memory {
 		fmt.Fprintf(p, p.Say("sau %4.0f s, %d yêu cầu: heap %d MB, bộ nhớ %d MB\n", "after %4.0f s, %d requests: heap %d MB, resident %d MB\n"),
 			m.Seconds, m.Requests, m.Heap/1_000_000, m.Resident/1_000_000)
