@@ -29,20 +29,16 @@ type Names interface {
 	Local(time.Time) time.Time
 }
 
-// Explain describes the finding in one sentence in both languages, by filling in the
-// message of x, its indicator.
-func (f *Finding) Explain(x *Indicator, names Names) i18n.Text {
-	fill := func(text string, in i18n.Lang) string {
-		at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(in) }
-		text = optionalPattern.ReplaceAllStringFunc(text, func(part string) string {
-			if slices.ContainsFunc(placeholderPattern.FindAllString(part, -1), func(p string) bool { return at(p) == "" }) {
-				return ""
-			}
-			return strings.Trim(part, "[]")
-		})
-		return placeholderPattern.ReplaceAllStringFunc(text, at)
-	}
-	return i18n.Text{VI: fill(x.Message.VI, i18n.VI), EN: fill(x.Message.EN, i18n.EN)}
+// Explain describes the finding in one sentence, by filling in the message of x, its indicator.
+func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
+	at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(lang) }
+	text := optionalPattern.ReplaceAllStringFunc(x.Message.In(lang), func(part string) string {
+		if slices.ContainsFunc(placeholderPattern.FindAllString(part, -1), func(p string) bool { return at(p) == "" }) {
+			return ""
+		}
+		return strings.Trim(part, "[]")
+	})
+	return placeholderPattern.ReplaceAllStringFunc(text, at)
 }
 
 // partByPlaceholder maps the placeholders that name parties to their part. "units" is

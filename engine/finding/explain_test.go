@@ -20,11 +20,14 @@ func (plain) Local(t time.Time) time.Time     { return t.UTC() }
 func TestOptionalParts(t *testing.T) {
 	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {hub}]", EN: "{sender}[ through {hub}]"}}
 	f := finding.Finding{Parties: []finding.Party{{Part: finding.Sent, Unit: "a"}, {Part: finding.Sent, Unit: "b"}}}
-	if got := f.Explain(&x, plain{}); got.VI != "a, b" || got.EN != "a, b" {
+	explain := func() i18n.Text {
+		return i18n.Text{VI: f.Explain(&x, plain{}, i18n.VI), EN: f.Explain(&x, plain{}, i18n.EN)}
+	}
+	if got := explain(); got.VI != "a, b" || got.EN != "a, b" {
 		t.Errorf("%q", got)
 	}
 	f.Parties = append(f.Parties, finding.Party{Part: finding.Routed, Unit: "o"})
-	if got := f.Explain(&x, plain{}); got.VI != "a, b qua o" || got.EN != "a, b through o" {
+	if got := explain(); got.VI != "a, b qua o" || got.EN != "a, b through o" {
 		t.Errorf("%q", got)
 	}
 }

@@ -141,7 +141,8 @@ func (m *Morning) findSigns(d []Snapshot) (all []Sign) {
 	found := finding.Find(m.system, h, false)
 	for i, f := range found {
 		x := m.system.Indicators.Indicator(f.Indicator)
-		s := Sign{Code: d[0].Code, ID: finding.ID(found, i), Finding: f, Title: x.Title, Message: f.Explain(x, m.system), Severity: x.Severity}
+		message := i18n.Text{VI: f.Explain(x, m.system, i18n.VI), EN: f.Explain(x, m.system, i18n.EN)}
+		s := Sign{Code: d[0].Code, ID: finding.ID(found, i), Finding: f, Title: x.Title, Message: message, Severity: x.Severity}
 		for _, seq := range f.Cites {
 			s.Days = append(s.Days, d[seq-1].Day)
 		}
