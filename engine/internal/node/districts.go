@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -127,10 +128,33 @@ func (d *Districts) forget() {
 // registerTTL is how long a register that was read for a query stays valid for that query.
 const registerTTL = time.Second
 
-// registerCache remembers when one query read each register.
+// registerCache remembers what one query knows of each register. It is safe for concurrent use.
 type registerCache struct {
-	readAt sync.Map
-	epochs sync.Map // by registerKey: the id of the epoch; see PinEpoch
+	mu     sync.Mutex
+	readAt map[registerKey]time.Time
+	pins   []epochPin // only appended to
+}
+
+// epochPin is the id of the epoch in which a caller was let in; see PinEpoch.
+type epochPin struct {
+	registerKey
+	epoch string
+}
+
+func (c *registerCache) isFresh(k registerKey) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	at, ok := c.readAt[k]
+	return ok && time.Since(at) < registerTTL
+}
+
+func (c *registerCache) noteRead(k registerKey) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.readAt == nil {
+		c.readAt = map[registerKey]time.Time{}
+	}
+	c.readAt[k] = time.Now()
 }
 
 // registerCacheKey is the context key of a *registerCache.
@@ -156,8 +180,15 @@ func WithRegisterCache(ctx context.Context) context.Context {
 // [WithRegisterCache], a later command then fails with store.ErrUnavailable if another epoch has begun,
 // because that ends sessions and suspends tokens.
 func (d *Districts) PinEpoch(ctx context.Context, state *register.State) {
-	if cache, ok := ctx.Value(registerCacheKey{}).(*registerCache); ok {
-		cache.epochs.LoadOrStore(registerKey{d, state.District}, state.Epoch().ID)
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
+		return
+	}
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	k := registerKey{d, state.District}
+	if !slices.ContainsFunc(cache.pins, func(p epochPin) bool { return p.registerKey == k }) {
+		cache.pins = append(cache.pins, epochPin{k, state.Epoch().ID})
 	}
 }
 
@@ -168,17 +199,20 @@ func (d *Districts) checkPins(ctx context.Context, known *register.State) (err e
 	if !ok {
 		return nil
 	}
-	for key, epoch := range cache.epochs.Range {
-		if key.(registerKey).districts != d { // such as those of a trial run
+	cache.mu.Lock()
+	pins := cache.pins
+	cache.mu.Unlock()
+	for _, pin := range pins {
+		if pin.districts != d { // such as those of a trial run
 			continue
 		}
-		name, state := key.(registerKey).name, known
+		name, state := pin.name, known
 		if name != known.District {
 			if state, err = d.Get(ctx, name); err != nil {
 				return err
 			}
 		}
-		if state.Epoch().ID != epoch {
+		if state.Epoch().ID != pin.epoch {
 			return fmt.Errorf("%w: an epoch began in %q during the request", store.ErrUnavailable, name)
 		}
 	}
@@ -191,12 +225,12 @@ func (d *Districts) Recent(ctx context.Context, name string) (*register.State, e
 	if !ok {
 		return d.lately(ctx, name)
 	}
-	if at, ok := cache.readAt.Load(registerKey{d, name}); ok && time.Since(at.(time.Time)) < registerTTL {
+	if cache.isFresh(registerKey{d, name}) {
 		return d.Get(ctx, name)
 	}
 	state, err := d.lately(ctx, name)
 	if err == nil {
-		cache.readAt.Store(registerKey{d, name}, time.Now())
+		cache.noteRead(registerKey{d, name})
 	}
 	return state, err
 }
@@ -222,12 +256,11 @@ func (d *Districts) noteCurrent(ctx context.Context, all []store.District) {
 	if !ok {
 		return
 	}
-	now := time.Now()
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	for _, district := range all {
 		if state := d.known[district.Name]; state != nil && state.Position >= district.Register {
-			cache.readAt.Store(registerKey{d, district.Name}, now)
+			cache.noteRead(registerKey{d, district.Name})
 		}
 	}
 }
