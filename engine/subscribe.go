@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync/atomic"
@@ -131,42 +132,54 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	return event, wrap(err)
 }
 
-// callHandler calls a handler of the program, which may panic or never return. It reports the call to
-// Config.Observe, and its failure to Config.Log.
+// callHandler calls a handler of the program, which may panic, end its goroutine or never return. A goroutine
+// for each call would be simpler, but costs as much as the event.
 func (e *Engine) callHandler(outer context.Context, name string, d node.Delivery, h func(context.Context) error) (err error) {
 	ctx, cancel := context.WithTimeout(outer, e.config.HandlerTimeout)
 	defer cancel()
-	start, returned := time.Now(), make(chan error, 1)
-	go func() {
-		err := errors.New("the handler ended its goroutine")
-		defer func() {
-			if p := recover(); p != nil {
-				err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
-			}
-			returned <- err
-		}()
-		err = h(ctx)
-	}()
-	select {
-	case err = <-returned:
-	case <-ctx.Done():
-		select {
-		case err = <-returned:
-		case <-time.After(min(handlerGrace, e.config.HandlerTimeout)):
-			err = fmt.Errorf("the handler did not return: %w", ctx.Err())
+	start := time.Now()
+	var isOver atomic.Bool
+	abandon := func(failure error) {
+		if !isOver.Swap(true) {
+			e.reportDelivery(ctx, name, d, start, failure, outer.Err() != nil)
+			d.Abandon(failure)
 		}
 	}
+	unwatch := context.AfterFunc(ctx, func() {
+		time.AfterFunc(min(handlerGrace, e.config.HandlerTimeout), func() { abandon(fmt.Errorf("the handler did not return: %w", ctx.Err())) })
+	})
+	defer unwatch()
+	hasReturned := false
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
+		} else if !hasReturned {
+			go abandon(errors.New("the handler ended its goroutine"))
+			return
+		}
+		if isOver.Swap(true) {
+			runtime.Goexit() // it was abandoned
+		}
+		e.reportDelivery(ctx, name, d, start, err, outer.Err() != nil)
+	}()
+	err = h(ctx)
+	hasReturned = true
+	return err
+}
+
+// reportDelivery reports the call of a handler to Config.Observe, and its failure to Config.Log unless the
+// engine has interrupted it.
+func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Delivery, start time.Time, err error, isInterrupted bool) {
 	if e.config.Observe != nil {
 		e.config.Observe(Observation{
 			Context: ctx, Kind: ObservedDelivery, Name: name, District: d.District, Case: d.Case.String(), Seq: d.Seq,
 			Attempt: d.Attempt, Start: start, Duration: time.Since(start), Err: err,
 		})
 	}
-	if err != nil && outer.Err() == nil {
+	if err != nil && !isInterrupted {
 		e.config.Log.WarnContext(ctx, "a handler failed, and its case is parked",
 			"subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
 	}
-	return err
 }
 
 // Retry makes the parked cases of a subscription due, whichever engine has it. name is that of

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -312,7 +313,7 @@ func TestAHungHandlerHoldsUpOnlyItsCase(t *testing.T) {
 		synctest.Wait()
 		other := now(c)
 		c.do(hung, "pass", "an", time.Time{})
-		synctest.Wait() // no time passes: a commit of this engine waits for no poll
+		time.Sleep(20 * time.Millisecond) // a commit of this engine waits for no poll
 		b.want(t, other, "opened")
 		b.want(t, hung, "")
 
@@ -323,6 +324,39 @@ func TestAHungHandlerHoldsUpOnlyItsCase(t *testing.T) {
 		time.Sleep(7 * time.Second)
 		b.want(t, hung, "opened moved")
 	})
+}
+
+// The work of a handler's goroutine goes on elsewhere, and only there, whatever becomes of that goroutine.
+func TestAnAbandonedHandlerIsNotHeardAgain(t *testing.T) {
+	for name, misbehave := range map[string]func(){
+		"returns late":       func() { time.Sleep(engine.DefaultHandlerTimeout + 3*time.Second) },
+		"panics late":        func() { time.Sleep(engine.DefaultHandlerTimeout + 3*time.Second); panic("late") },
+		"ends its goroutine": runtime.Goexit,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				time.Sleep(time.Until(monday))
+				c := liveCity(t, newCity(t, memory.New(memory.Config{}), nil).store)
+				var calls atomic.Int32
+				b := &inbox{}
+				must(t, c.On(t.Context(), "mail", func(ctx context.Context, e view.Event) error {
+					if calls.Add(1) <= 2 { // the first attempt, and a retry
+						misbehave()
+						return nil
+					}
+					return b.handle(ctx, e)
+				}))
+				defer running(t, c.Engine)()
+				synctest.Wait()
+				id := now(c)
+				c.do(id, "pass", "an", time.Time{})
+				time.Sleep(3 * engine.DefaultHandlerTimeout)
+				if b.want(t, id, "opened moved"); calls.Load() != 4 || len(c.parked()) > 0 {
+					t.Errorf("%d calls, and parked: %+v", calls.Load(), c.parked())
+				}
+			})
+		})
+	}
 }
 
 // The engine that holds a district's lease need not have the subscription, and any engine may ask for a retry.

@@ -122,6 +122,14 @@ func signal(c chan<- struct{}) {
 	}
 }
 
+// unsignal takes back a signal that nobody has received.
+func unsignal(c <-chan struct{}) {
+	select {
+	case <-c:
+	default:
+	}
+}
+
 // Settle works once in every district that has work, without leases. again reports whether
 // that may have caused more work. An error in one district stops no other; all errors are
 // returned together. Summaries may be left as old as summaryLag.

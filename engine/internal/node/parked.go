@@ -230,7 +230,8 @@ func (p *session) attempt(ctx context.Context, rec store.Record, row Parked) (ok
 	}
 	row.Request = p.latestRequest()
 	p.handled.Store(true)
-	if err = p.sub.Handle(ctx, Delivery{Record: rec, District: p.district, Attempt: row.Attempts + 1}); err == nil {
+	abandon := func(failure error) { p.drain(ctx, row.Case, p.endTurn(row.Case, p.park(ctx, row, failure))) }
+	if err = p.sub.Handle(ctx, Delivery{Record: rec, District: p.district, Attempt: row.Attempts + 1, Abandon: abandon}); err == nil {
 		return true, nil
 	}
 	return false, p.park(ctx, row, err)

@@ -95,15 +95,17 @@ func (s *subscriber) hasWork(now time.Time) bool {
 }
 
 // session is the work of a subscriber while it holds its claim. One goroutine reads the log and queues
-// the records by case. Each queue has a goroutine of its own, so a slow case holds up no other.
+// the records by case. Each queue is a task of the subscription's pool, so a slow case holds up no other.
 type session struct {
 	*subscriber
 	node     *Node
 	id       string // random
 	claim    claim
 	stop     context.CancelCauseFunc
-	handlers sync.WaitGroup
-	handled  atomic.Bool // a handler was called
+	handlers sync.WaitGroup // counts the queues that are in the pool
+	unbegun  sync.WaitGroup // counts those of them that wait there
+	added    int            // how many it has given to the pool
+	handled  atomic.Bool    // a handler was called
 
 	mu      sync.Mutex
 	queues  map[uuid.UUID][]turn // of the cases that have work; the first of each is under way
@@ -128,10 +130,7 @@ func (n *Node) follow(ctx context.Context, s *subscriber, started func(), linger
 	s.working.Lock()
 	defer s.working.Unlock()
 	s.waiting.Add(-1)
-	select {
-	case <-s.wakeup:
-	default:
-	}
+	unsignal(s.wakeup)
 	ctx, done := n.untilForgotten(ctx)
 	defer done()
 	p := &session{subscriber: s, node: n, id: randomID(), queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{}}
@@ -311,6 +310,10 @@ func (p *session) dispatch(ctx context.Context, started func(), lingers bool) er
 		select {
 		case <-ctx.Done():
 		case <-p.wakeup:
+			if delay := p.sub.pacer.delay(); delay > 0 {
+				sleep(ctx, delay)
+				unsignal(p.wakeup)
+			}
 		case <-idle.C:
 			if p.read == readAtTick && p.isIdle() {
 				return nil
@@ -327,43 +330,62 @@ func (p *session) isIdle() bool {
 	return len(p.queues) == 0
 }
 
-// enqueue adds a turn to the queue of its case. It waits while the subscription has too many cases under
-// way. On a virtual clock it does the work itself, so that a scenario runs the same way every time.
+// maxUnbegun is how many cases of a session may wait in the pool, so that a backlog fills neither the memory
+// nor the queue that all districts share.
+const maxUnbegun = 2 * maxHandlers
+
+// enqueue adds a turn to the queue of its case. It waits while too many cases wait in the pool. On a
+// virtual clock it waits until the turn is done, so that a scenario runs the same way every time.
 func (p *session) enqueue(ctx context.Context, t turn) {
+	id := t.Case
 	p.mu.Lock()
-	isUnderWay := len(p.queues[t.Case]) > 0
-	p.queues[t.Case], p.queued = append(p.queues[t.Case], t), max(p.queued, t.Position)
+	isUnderWay := len(p.queues[id]) > 0
+	p.queues[id], p.queued = append(p.queues[id], t), max(p.queued, t.Position)
 	p.mu.Unlock()
-	switch {
-	case isUnderWay:
-	case p.node.Virtual:
-		p.drain(ctx, t)
-	default:
-		end := p.sub.turns.take()
-		p.handlers.Go(func() {
-			defer end()
-			p.drain(ctx, t)
-		})
+	if isUnderWay {
+		return
+	}
+	if p.added++; p.added%maxUnbegun == 0 {
+		p.unbegun.Wait()
+	}
+	p.handlers.Add(1)
+	p.unbegun.Add(1)
+	p.sub.pool.add(func() {
+		p.unbegun.Done()
+		p.drain(ctx, id, true)
+	})
+	if p.node.Virtual {
+		p.handlers.Wait()
 	}
 }
 
-// drain works through the queue of a case, of which t is the first. If the session ends meanwhile, the
-// rest stays queued and holds back the cursor.
-func (p *session) drain(ctx context.Context, t turn) {
-	for more := true; more && ctx.Err() == nil; {
-		if err := p.take(ctx, t); err != nil {
-			p.stop(err)
-			return
-		}
+// drain works through the queue of a case while it has more, and then counts it as done. If the session ends
+// meanwhile, the rest stays queued and holds back the cursor. If an attempt is abandoned, the call never
+// returns, and another goes on in its place.
+func (p *session) drain(ctx context.Context, id uuid.UUID, hasMore bool) {
+	for hasMore && ctx.Err() == nil {
 		p.mu.Lock()
-		rest := p.queues[t.Case][1:]
-		if more = len(rest) > 0; more {
-			p.queues[t.Case], t = rest, rest[0]
-		} else {
-			delete(p.queues, t.Case)
-		}
+		t := p.queues[id][0]
 		p.mu.Unlock()
+		hasMore = p.endTurn(id, p.take(ctx, t))
 	}
+	p.handlers.Done()
+}
+
+// endTurn removes the first turn of a case, and reports whether there is more to do. An error of the turn
+// ends the session instead.
+func (p *session) endTurn(id uuid.UUID, err error) (hasMore bool) {
+	if err != nil {
+		p.stop(err)
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.queues[id] = p.queues[id][1:]; len(p.queues[id]) == 0 {
+		delete(p.queues, id)
+		return false
+	}
+	return true
 }
 
 // take does one turn. A handler's failure parks the case; an error means that not even this was possible.

@@ -19,8 +19,6 @@ const (
 	// subscribedKind is the kind of the note, under a subscription's name, which says that it has its
 	// cursors. It concerns the whole store. A district without a cursor is read from its beginning.
 	subscribedKind = "subscribed"
-	// maxHandlers is how many cases a subscription handles at a time, not counting slow ones.
-	maxHandlers = 32
 )
 
 // Subscription is a named reader of the logs of districts, which hands their entries to a function:
@@ -37,7 +35,8 @@ type Subscription struct {
 	// subscription reads the past of a ward that joins, and retries a parked case at each new entry.
 	ReadsPresent bool
 
-	turns turns
+	pacer pacer
+	pool  handlerPool
 }
 
 // Delivery is one attempt, counted from 1, to handle a record of a district's log.
@@ -45,6 +44,9 @@ type Delivery struct {
 	store.Record
 	District string
 	Attempt  int
+	// Abandon fails the attempt of a Handle that does not return, and goes on with the work of its goroutine.
+	// Handle must then never return; it may end that goroutine.
+	Abandon func(error)
 }
 
 // subscriptions are those of a node. Commits read them without a lock.
@@ -93,9 +95,6 @@ func (n *Node) ChangeSubscriptions(change func(map[string]*Subscription)) {
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		s := all[name]
-		if s.turns == nil {
-			s.turns = make(turns, maxHandlers)
-		}
 		if s.Districts == nil {
 			index[""] = append(index[""], s)
 		}
