@@ -7,6 +7,7 @@
 package mailtest
 
 import (
+	"crypto/tls"
 	"errors"
 	"io"
 	"log"
@@ -17,6 +18,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/emersion/go-sasl"
@@ -33,6 +35,8 @@ type Server struct {
 
 	t        testing.TB
 	address  string
+	tls      *tls.Config // nil without TLS
+	signIns  atomic.Int64
 	stop     func()
 	mu       sync.Mutex
 	messages []Message
@@ -42,10 +46,14 @@ type Server struct {
 type Message struct{ ID, From, To, Subject, Text string }
 
 // Start starts a server, which stops with the test.
-func Start(t testing.TB) *Server {
-	s := &Server{t: t, address: "127.0.0.1:0"}
+func Start(t testing.TB) *Server { return StartTLS(t, "smtp", nil) }
+
+// StartTLS is [Start] for a server that takes a password only over TLS: after STARTTLS with the scheme smtp, and
+// from the start with smtps.
+func StartTLS(t testing.TB, scheme string, config *tls.Config) *Server {
+	s := &Server{t: t, address: "127.0.0.1:0", tls: config, URL: scheme + "://motcua:" + Password + "@"}
 	s.Resume()
-	s.URL = "smtp://motcua:" + Password + "@" + s.address
+	s.URL += s.address
 	t.Cleanup(s.Stop)
 	return s
 }
@@ -61,7 +69,10 @@ func (s *Server) Resume() {
 		s.t.Fatal(err)
 	}
 	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{server: s}, nil }))
-	server.AllowInsecureAuth, server.ErrorLog = true, log.New(io.Discard, "", 0)
+	server.TLSConfig, server.AllowInsecureAuth, server.ErrorLog = s.tls, s.tls == nil, log.New(io.Discard, "", 0)
+	if strings.HasPrefix(s.URL, "smtps:") {
+		l = tls.NewListener(l, s.tls)
+	}
 	s.address, s.stop = l.Addr().String(), func() { _, _ = server.Close(), l.Close() }
 	go func() { _ = server.Serve(l) }() // it fails when it is stopped
 }
@@ -73,6 +84,9 @@ func (s *Server) Messages() []Message {
 	return slices.Clone(s.messages)
 }
 
+// SignIns counts the attempts to sign in, right or wrong.
+func (s *Server) SignIns() int { return int(s.signIns.Load()) }
+
 type session struct {
 	server     *Server
 	isSignedIn bool
@@ -82,6 +96,7 @@ type session struct {
 func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
 
 func (s *session) Auth(string) (sasl.Server, error) {
+	s.server.signIns.Add(1)
 	return sasl.NewPlainServer(func(_, _, password string) error {
 		if s.isSignedIn = password == Password; !s.isSignedIn {
 			return errors.New("wrong password")
