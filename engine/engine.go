@@ -115,18 +115,19 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 
 // Advance moves a virtual clock to an instant, records the district files that are planned
 // up to then, and settles everything that is due by then. Handlers get what was committed before
-// the clock moves, and what fell due after it has.
+// the clock moves.
 //
-// On the way it stops whenever a parked case is to be tried again, and settles what is due then.
-// After 100 stops, each leg is at least twice as long as the last, so that a handler that always
-// fails does not make a long jump slow.
+// If the engine has handlers or webhooks, it stops on the way at each timer, and whenever a parked case
+// is to be tried again. So they run at the times at which they would on a real clock. After 100 retries,
+// each wait for the next is at least twice as long as the last, so that a handler that always fails does
+// not make a long jump slow.
 //
 // It leaves summaries to Settle or Run; until then, queries compute what the summaries
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	_, err := e.settleSubscriptions(ctx)
 	if err == nil && e.virtual {
-		err = e.advanceThroughRetries(ctx, to)
+		err = e.advanceThroughStops(ctx, to)
 	}
 	return errors.Join(err, e.jump(ctx, to))
 }
@@ -134,34 +135,54 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 // exactRetryStops is how often one Advance stops at the very instant of a retry.
 const exactRetryStops = 100
 
-// advanceThroughRetries moves a virtual clock from one retry to the next, while they are before end.
-func (e *Engine) advanceThroughRetries(ctx context.Context, end time.Time) error {
+// advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end.
+func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 	var minLeg time.Duration
-	for stops := 1; ; stops++ {
-		parked, err := e.ownParked(ctx)
-		if err != nil || len(parked) == 0 {
-			return err
-		}
+	for retries := 0; ; {
 		now, err := e.Now(ctx)
 		if err != nil {
 			return err
 		}
-		leg := end.Sub(now)
-		for _, p := range parked {
-			if wait := p.NextTry.Sub(now); wait > 0 { // one that is due already is another engine's work
-				leg = min(leg, max(wait, minLeg))
-			}
-		}
-		if leg == end.Sub(now) {
-			return nil
-		}
-		if err := e.jump(ctx, now.Add(leg)); err != nil {
+		parked, err := e.ownParked(ctx)
+		if err != nil {
 			return err
 		}
-		if stops >= exactRetryStops {
-			minLeg = 2 * leg
+		stop := end
+		for _, p := range parked { // one that is due already is another engine's work
+			if at := calendar.Later(p.NextTry, now.Add(minLeg)); p.NextTry.After(now) && at.Before(stop) {
+				stop = at
+			}
+		}
+		timer, err := e.nextHandledTimer(ctx)
+		switch {
+		case err != nil:
+			return err
+		case timer.After(now) && timer.Before(stop):
+			stop = timer
+		case stop.Equal(end):
+			return nil
+		default:
+			if retries++; retries >= exactRetryStops {
+				minLeg = 2 * stop.Sub(now)
+			}
+		}
+		if err := e.jump(ctx, stop); err != nil {
+			return err
 		}
 	}
+}
+
+// nextHandledTimer settles what is due, and returns when the next timer may be. It returns zero if there is
+// none, or no handler to see it. Notices do not count: they say only what is true when they are sent.
+func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
+	for name := range e.node.Subscriptions() {
+		if name != noticeSubscription {
+			_ = e.settle(ctx, math.MaxInt64) // the last jump meets the error again
+			next, err := e.node.NextTimer(ctx)
+			return next, wrap(err)
+		}
+	}
+	return time.Time{}, nil
 }
 
 // jump moves a virtual clock straight to an instant, and settles what is due by then.

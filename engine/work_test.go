@@ -10,6 +10,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -130,6 +132,21 @@ func TestAdvanceStopsAtEachRetry(t *testing.T) {
 	must(t, c.Advance(ctx, monday.Add(3*time.Hour))) // past the limit of the step
 	if v := c.caseOf("ward", id); v.Values["size"] != "7" || !slices.Equal(calls, []time.Duration{0, 5 * time.Second, 15 * time.Second}) {
 		t.Errorf("the values are %v after calls at %v", v.Values, calls)
+	}
+	c.checkAudit()
+}
+
+// A timer leads to the program's step, whose own limit also lies within the jump.
+func TestAdvanceStopsAtEachTimer(t *testing.T) {
+	permit := strings.Replace(withTask.Replace(files["permit"]), "      verify: {title: Tra cứu | Look up,", "      verify: {title: Tra cứu | Look up, after: expiry,", 1)
+	c, ctx := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit), t.Context()
+	must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
+	id := c.open("").Case
+	due := c.row("ward", id).Visit.Due
+	must(t, c.Advance(ctx, monday.AddDate(0, 1, 0)))
+	journal := c.journal("ward", id)
+	if i := slices.IndexFunc(journal, func(e casefile.Entry) bool { return e.Event == "found" }); i < 0 || journal[i].At.Sub(due) > time.Millisecond {
+		t.Errorf("the step was due at %s: %s", due, c.caseOf("ward", id).Text(i18n.EN))
 	}
 	c.checkAudit()
 }

@@ -150,6 +150,14 @@ func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) (again bool
 	return slices.Contains(progressed, true), errors.Join(append(errs, planErr)...)
 }
 
+// NextTimer returns an instant after now before which no other timer falls due, or zero if none is set.
+// It leaves out the districts that do not answer, and those with a timer that is due already.
+func (n *Node) NextTimer(ctx context.Context) (time.Time, error) {
+	_, next, err := n.plan(ctx, math.MaxInt64)
+	_, err = Missing(err)
+	return next, err
+}
+
 // plan returns the districts that have work, sorted, and the next instant at which a timer falls
 // due in any other. As a rule it makes a few store calls, however many districts there are. With a
 // *MissingError it returns the plan of the districts that answer.
