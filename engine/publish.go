@@ -27,7 +27,8 @@ type File struct {
 	// It may be nil.
 	Beside Lookup
 	// IsNational asks of a procedure what the catalogue of all districts does: every state has
-	// the status code that the national portal shows (C44). Only the operator may publish without.
+	// the status code that the national portal shows (C44). Only the operator may publish without,
+	// unless the procedure has no Vietnamese texts.
 	IsNational bool
 }
 
@@ -145,7 +146,7 @@ func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
 }
 
 // missingStatuses returns a fault (C44) for each file with a state that lacks the status code
-// which the national portal shows.
+// which the national portal shows. That portal is Viet Nam's, so other procedures need none.
 func missingStatuses(files []File) source.Faults {
 	var codes []i18n.Text
 	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
@@ -160,7 +161,7 @@ func missingStatuses(files []File) source.Faults {
 				missing = append(missing, s.Name)
 			}
 		}
-		if missing == nil {
+		if missing == nil || !d.HasVietnamese() {
 			continue
 		}
 		path, names := "states."+missing[0], "«"+strings.Join(missing, "», «")+"»"

@@ -78,8 +78,8 @@ type faultLine struct {
 	Cell, Place string // the id and the name of its cell in the table, if it has one
 }
 
-// placeholderName is the initial name of a new procedure.
-const placeholderName = "thu-tuc-moi"
+// The initial name of a new procedure, in Viet Nam and abroad.
+const placeholderName, plainPlaceholderName = "thu-tuc-moi", "new-procedure"
 
 // editedFile returns the file being edited: the submitted text with the changes of its table, or
 // a copy of a published procedure (?from) as its next version, or a skeleton.
@@ -93,6 +93,8 @@ func (req *request) editedFile() (_ engine.File, err error) {
 	case q.Get("from") != "":
 		version, _ := strconv.Atoi(q.Get("version")) // 0 means the usual one
 		return req.nextVersion(q.Get("from"), version)
+	case req.lang == i18n.EN && !req.cal.Zone().IsVietnam():
+		return newProcedureFile(procedures.PlainSkeleton(plainPlaceholderName)), nil
 	default:
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
@@ -302,7 +304,10 @@ func isPlaceholderTitle(title string) bool {
 // published.
 func placeholderFaults(f engine.File) (faults []source.Fault) {
 	d, positions, _ := source.Parse(f.Name, f.Text)
-	skeleton := placeholders()
+	skeleton, plain := placeholders(), source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
+	isBasis := func(basis []string) bool {
+		return slices.Equal(basis, skeleton.Legal.Basis) || slices.Equal(basis, plain.Legal.Basis)
+	}
 	add := func(path string, same bool) {
 		if same {
 			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
@@ -310,12 +315,12 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 					"chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still the template's placeholder; fill it in before you publish")})
 		}
 	}
-	add("procedure", d.Name == skeleton.Name)
+	add("procedure", d.Name == skeleton.Name || d.Name == plain.Name)
 	add("title", isPlaceholderTitle(d.Title.VI))
-	add("legal.basis", slices.Equal(d.Legal.Basis, skeleton.Legal.Basis))
+	add("legal.basis", isBasis(d.Legal.Basis))
 	for _, k := range d.Clocks {
 		_, isWritten := positions["clocks."+k.Name] // and not added by a template
-		add("clocks."+k.Name+".basis", isWritten && slices.Equal(k.Basis, skeleton.Legal.Basis))
+		add("clocks."+k.Name+".basis", isWritten && isBasis(k.Basis))
 	}
 	return faults
 }

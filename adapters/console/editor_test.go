@@ -6,11 +6,13 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -141,4 +143,14 @@ func TestPackedFormMayHaveAnEmptyField(t *testing.T) {
 	p.check(json.NewEncoder(w).Encode(form))
 	p.check(w.Close())
 	p.expect(p.get("an", "/editor/walk?form="+base64.RawURLEncoding.EncodeToString(packed.Bytes())), 200, "Cần xem lại: chủ hộ.")
+}
+
+func TestTheEditorAbroadBeginsInPlainEnglish(t *testing.T) {
+	act := newFixture(t)
+	act.load(strings.NewReplacer("xa-a", "shire", "calendar: vietnam", "calendar: england").Replace(wardFile))
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/editor", nil)
+	r.Header.Set("Accept-Language", "en")
+	if text := formOf(act.send("shire:an", r), nil).Get("text"); !strings.Contains(text, "procedure: new-procedure") || i18n.Verbatim(text).HasVietnamese() {
+		t.Errorf("it begins with %s", text)
+	}
 }

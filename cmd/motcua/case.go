@@ -29,7 +29,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "open PROCEDURE",
 		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
-		Example: `  motcua case open birth-registration --as diep --set requester="Lê An" --set child_name="Lê Na" --doc declaration=scan.pdf`,
+		Example: `  motcua case open birth-registration --as diep --set requester=` + a.Say(`"Lê An"`, `"Ann Lee"`) + ` --set child_name=` + a.Say(`"Lê Na"`, `"Nina Lee"`) + ` --doc declaration=scan.pdf`,
 		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, ""); err != nil {

@@ -19,7 +19,7 @@ func caseEraseCmd(a *app) *cobra.Command {
 		Use: "erase CASE FIELD --reason TEXT",
 		Short: a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
 			`Erase a personal value: a field, "applicant", or "reason" for all reasons and notes`),
-		Example: `  motcua case erase 0001 requester --as minh --reason "Theo yêu cầu của người nộp"`,
+		Example: `  motcua case erase 0001 requester --as minh --reason ` + a.Say(`"Theo yêu cầu của người nộp"`, `"At the applicant's request"`),
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if f.Field = args[1]; why != "" {
@@ -48,7 +48,7 @@ the findings of the case that ask this person, and is shown wherever they are.
 
 FINDING is needed only to say more about one that has an answer. It is the finding's title, its
 indicator, or the number of an entry that it cites. motcua case show lists them.`),
-		Example: `  motcua case answer 0001 --as minh --text "Cơ sở dữ liệu hộ tịch tạm ngừng"`,
+		Example: `  motcua case answer 0001 --as minh --text ` + a.Say(`"Cơ sở dữ liệu hộ tịch tạm ngừng"`, `"The civil register was down"`),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if strings.TrimSpace(text) == "" {

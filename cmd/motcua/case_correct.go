@@ -15,8 +15,8 @@ func caseCorrectCmd(a *app) *cobra.Command {
 	return newCorrectionFlags(engine.Correct).verb(a, &cobra.Command{
 		Use:   "correct CASE --reason TEXT",
 		Short: a.Say("Sửa nội dung (--set) hoặc giấy tờ (--doc) nhập sai", "Correct a value (--set) or a paper (--doc) that was entered wrongly"),
-		Example: `  motcua case correct 0001 --as diep --set requester="Mai Thị Hoa" --reason "Gõ nhầm tên"
-  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason "Đính nhầm tệp"`,
+		Example: `  motcua case correct 0001 --as diep --set requester=` + a.Say(`"Mai Thị Hoa"`, `"Mary Hall"`) + ` --reason ` + a.Say(`"Gõ nhầm tên"`, `"The name was mistyped"`) + `
+  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + a.Say(`"Đính nhầm tệp"`, `"The wrong file"`),
 	})
 }
 
@@ -25,7 +25,7 @@ func caseVoidCmd(a *app) *cobra.Command {
 	c := f.verb(a, &cobra.Command{
 		Use:     "void CASE --reason TEXT",
 		Short:   a.Say("Đề nghị hủy hồ sơ tiếp nhận nhầm hoặc trùng", "Ask to void a case that was entered by mistake or twice"),
-		Example: `  motcua case void 0002 --as diep --twin 0001 --reason "Nhập hai lần"`,
+		Example: `  motcua case void 0002 --as diep --twin 0001 --reason ` + a.Say(`"Nhập hai lần"`, `"Entered twice"`),
 	})
 	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "hồ sơ nhập trước mà hồ sơ này trùng", "Name the earlier case that this one duplicates")
 	return c
@@ -37,7 +37,7 @@ func caseConfirmCmd(a *app) *cobra.Command {
 		Use:   "confirm CASE [--decline]",
 		Short: a.Say("Xác nhận, hoặc không chấp nhận, đề nghị sửa sai sót đang chờ", "Confirm or decline the correction that waits for a head"),
 		Example: `  motcua case confirm 0002 --as minh
-  motcua case confirm 0002 --as minh --decline --reason "Hai hồ sơ khác nhau"`,
+  motcua case confirm 0002 --as minh --decline --reason ` + a.Say(`"Hai hồ sơ khác nhau"`, `"These are two cases"`),
 	})
 	a.Flags(c).Add(&f.declines, "--decline", "không chấp nhận, kèm lý do; người đề nghị dùng để rút đề nghị",
 		"Decline it, with a reason; whoever asked for it withdraws it this way")

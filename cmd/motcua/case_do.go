@@ -17,7 +17,7 @@ func caseDoCmd(a *app) *cobra.Command {
 		Example: `  motcua case do 0001 accept --as diep
   motcua case do 0001 assign --as minh --officer nga
   motcua case do 0001 send_reminder --as minh
-  motcua case do 0001 ask_explanation --as minh --set reason="Vì sao chậm?"
+  motcua case do 0001 ask_explanation --as minh --set reason=` + a.Say(`"Vì sao chậm?"`, `"Why is it late?"`) + `
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.ExactArgs(2),
 		RunE: a.update(f.do),
@@ -69,7 +69,7 @@ func caseForwardCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "forward CASE --unit UNIT",
 		Short:   a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Forward a case to another unit within the same step"),
-		Example: `  motcua case forward 0002 --as phong --unit do-thi --set reason="Thuộc lĩnh vực đô thị"`,
+		Example: `  motcua case forward 0002 --as phong --unit do-thi --set reason=` + a.Say(`"Thuộc lĩnh vực đô thị"`, `"A matter of planning"`),
 		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if f.Unit == "" {
@@ -88,7 +88,7 @@ func caseExtendCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "extend CASE CLOCK",
 		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
-		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --set reason="Cần xác minh"`,
+		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --set reason=` + a.Say(`"Cần xác minh"`, `"It must be verified"`),
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if add != "" && to != "" {

@@ -24,7 +24,7 @@ func caseListCmd(a *app) *cobra.Command {
 		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases with their holders and deadlines"),
 		Example: `  motcua case list --overdue
   motcua case list --open --unit ho-tich --order due --limit 20
-  motcua case list --sample 20 --seed "xổ số 03/12: 48213" --seal seal.txt`,
+  motcua case list --sample 20 --seed ` + a.Say(`"xổ số 03/12: 48213"`, `"lottery 03/12: 48213"`) + ` --seal seal.txt`,
 		Args: cobra.NoArgs,
 		PreRunE: func(c *cobra.Command, _ []string) (err error) {
 			f.Sample, err = sample.parse(c)

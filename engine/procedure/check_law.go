@@ -20,11 +20,16 @@ const (
 
 var legalRules = []LegalRule{OneNewDate, OneSupplement, TimelyApology}
 
+// HasVietnamese reports whether the procedure's title, or a title or duty of one of its states, is in
+// Vietnamese. If not, no rule or word of Viet Nam applies to it.
+func (d *Definition) HasVietnamese() bool {
+	return d.Title.HasVietnamese() || slices.ContainsFunc(d.States, func(s StateDef) bool { return s.Title.HasVietnamese() || s.Duty.HasVietnamese() })
+}
+
 // checkLaw checks the general rules (L01 to L03). They are Vietnamese law, so a procedure is held
 // to them only if it has Vietnamese texts, or names one of the rules.
 func (c *compiler) checkLaw() {
-	inVietnamese := func(s StateDef) bool { return s.Title.HasVietnamese() || s.Duty.HasVietnamese() }
-	if len(c.def.Legal.Differs) == 0 && !c.def.Title.HasVietnamese() && !slices.ContainsFunc(c.def.States, inVietnamese) {
+	if len(c.def.Legal.Differs) == 0 && !c.def.HasVietnamese() {
 		return
 	}
 	c.checkRule(OneSupplement, c.m.repeatedIssues(SupplementRequest, "L01"))

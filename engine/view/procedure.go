@@ -178,15 +178,10 @@ var feeInDong = regexp.MustCompile(`^([0-9,]+) VND$`)
 
 // shownFee returns a procedure's fee. A number has no unit unless the procedure is written in Vietnamese.
 // The machine keeps the unit, because the hash of its wording is in journals.
-func shownFee(m *procedure.Machine) i18n.Text {
+func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	match := feeInDong.FindStringSubmatch(m.Fee.EN)
-	if match == nil || !m.Fee.HasVietnamese() || m.Title.HasVietnamese() {
+	if match == nil || !m.Fee.HasVietnamese() || d.HasVietnamese() {
 		return m.Fee
-	}
-	for _, s := range m.States {
-		if s.Title.HasVietnamese() || s.Duty.HasVietnamese() {
-			return m.Fee
-		}
 	}
 	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
 }
@@ -195,7 +190,7 @@ func shownFee(m *procedure.Machine) i18n.Text {
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code,
-		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(shownFee(m)), Confidential: m.Confidential,
+		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(shownFee(m, d)), Confidential: m.Confidential,
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
 		Open: newMove(m, m.Open), Machine: m, Definition: d,

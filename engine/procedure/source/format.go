@@ -21,7 +21,7 @@ func Format(d *procedure.Definition) []byte {
 	top.set("code", scalar(d.Code))
 	top.set("title", phrase(d.Title))
 	top.nest("legal", formatLegal(d.Legal))
-	top.set("fee", phrase(d.Fee))
+	top.set("fee", formatFee(d))
 	top.set("confidential", truth(d.Confidential))
 	top.nest("roles", formatNamed(d.Roles))
 	var documents, data, clocks, states form
@@ -96,6 +96,15 @@ func scalar(s string) string {
 }
 
 func phrase(t i18n.Text) string { return scalar(t.String()) }
+
+// formatFee writes the fee. Abroad, one that was read from a number stays a number, so that it gains no currency.
+func formatFee(d *procedure.Definition) string {
+	n, err := strconv.Atoi(strings.ReplaceAll(strings.TrimSuffix(d.Fee.EN, " VND"), ",", ""))
+	if err == nil && d.Fee == feeOf(strconv.Itoa(n)) && !d.HasVietnamese() {
+		return strconv.Itoa(n)
+	}
+	return phrase(d.Fee)
+}
 
 func number(n int) string {
 	if n == 0 {

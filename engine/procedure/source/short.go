@@ -173,10 +173,12 @@ func (s *shortForm) origin(path string) string {
 // fee reads a fee: a text, or a whole number of đồng.
 func (r *reader) fee(n *node, path string) i18n.Text {
 	if n.kind == intNode {
-		return i18n.Textf("%s đồng", "%s VND", i18n.Number(n.text))
+		return feeOf(n.text)
 	}
 	return r.text(n, path)
 }
+
+func feeOf(digits string) i18n.Text { return i18n.Textf("%s đồng", "%s VND", i18n.Number(digits)) }
 
 // codes reads one national code or a list of them, which it joins with commas.
 func (r *reader) codes(n *node, path string) string {
