@@ -602,7 +602,7 @@ func (e *Engine) appendAt(
 			return out, wrap(err)
 		default:
 			out.Records, out.Position, out.At = len(records), next.Position, next.At
-			return out, e.advancePast(ctx, next.ChangedAt)
+			return out, errors.Join(e.advancePast(ctx, next.ChangedAt), e.alertOfPowers(ctx, state, next, records[0].By))
 		}
 	}
 	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").

@@ -38,6 +38,7 @@ import (
 //
 // At any hour, and whatever they have chosen, an officer is told when this engine issues an invitation that can
 // replace their password, or changes their login or e-mail address. That goes to the address they had before.
+// They are also told when an administrator names a substitute for them, or takes a role or a head's powers in their unit.
 //
 // A notice is true when it is sent. One that fails is tried again for as long as it stays true, an
 // applicant's for up to 30 days. After a crash one may come twice, with the same ID. Confidential cases
@@ -155,10 +156,9 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 	if err != nil || l.machine.Confidential {
 		return err
 	}
-	hasAddress := l.Parent.Case == "" && slices.ContainsFunc(l.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
 	var notes []store.Note
 	for _, topic := range topicsOf(&entry, l.machine) {
-		if hasAddress || slices.Contains(view.OfficerTopics, topic) {
+		if hasAddress(l.Case) || slices.Contains(view.OfficerTopics, topic) {
 			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
 			notes = append(notes, jsonNote(newsKind, n.name(), n))
 		}
@@ -278,7 +278,7 @@ func (r *round) hold(ctx context.Context) error {
 	}
 	r.site = strings.TrimSuffix(r.config.Notices.URL, "/")
 	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
-		if err := r.readNews(ctx); err != nil {
+		if err := r.readNews(ctx, now); err != nil {
 			return err
 		}
 		return errors.Join(r.tellOfficers(ctx), r.tellApplicants(ctx))
@@ -308,8 +308,9 @@ func (r *round) comeBack(at time.Time) {
 	}
 }
 
-// readNews reads the news of the ward, in the order of cases and entries.
-func (r *round) readNews(ctx context.Context) error {
+// readNews reads the news of the ward, in the order of cases and entries. An officer's news that is later than now
+// waits: its entry comes from an engine whose clock is ahead, and no query sees it yet.
+func (r *round) readNews(ctx context.Context, now time.Time) error {
 	logs, err := r.logs(ctx, r.ward)
 	for _, log := range logs {
 		notes, err := r.store.Notes(ctx, newsKind, log)
@@ -328,6 +329,10 @@ func (r *round) readNews(ctx context.Context) error {
 			if err := json.Unmarshal(note.Value, &n); err != nil {
 				return wrap(note.Unreadable(err))
 			}
+			if n.At.After(now) && slices.Contains(view.OfficerTopics, n.Topic) {
+				r.comeBack(n.At)
+				continue
+			}
 			n.mayRecur = n.Position > handled
 			r.news = append(r.news, n)
 		}
@@ -336,9 +341,12 @@ func (r *round) readNews(ctx context.Context) error {
 	return err
 }
 
-// dropNews removes news that is told or no longer true.
-func (r *round) dropNews(ctx context.Context, all []news) error {
+// dropNews removes news that is told or no longer true. The notes of what was sent go to the log of the first.
+func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Note) error {
 	byLog := map[string][]store.Note{}
+	if len(sent) > 0 {
+		byLog[all[0].log] = sent
+	}
 	for _, n := range all {
 		byLog[n.log] = append(byLog[n.log], store.Note{Kind: newsKind, Name: n.name()})
 	}

@@ -19,12 +19,15 @@ import (
 // alertKind is the kind of the notes that hold alerts.
 const alertKind = "alert"
 
-// alert tells an officer of a change with which somebody could take over their account. It is the only notice
-// that is stored with its address, because that may be what has changed.
+// alert tells an officer of a change with which somebody could take over their account or their powers. It is
+// the only notice that is stored with its address, because that may be what has changed.
 type alert struct {
 	To view.Recipient
 	// Login is the login that they had. It is set only if the login or the e-mail address has changed.
 	Login string `json:",omitempty"`
+	// Leave is set if it gives them a substitute. Units are those in which By has given themselves more power.
+	Leave *organisation.Leave `json:",omitempty"`
+	Units []string            `json:",omitempty"`
 	// By is the author as the register has them.
 	By string
 	At time.Time
@@ -94,6 +97,68 @@ func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []s
 	return alerts, nil
 }
 
+// alertOfPowers stores the alerts for the records that by has added to a register. An administrator may give any
+// post, so nothing is refused. The operator's changes need none.
+func (e *Engine) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
+	was, is := before.Timeline.Latest(), after.Timeline.Latest()
+	if !e.config.Notices.isOn() || by == register.CommandLine || before.Position == 0 || is == was || is.ContinuedBy() != "" {
+		return nil
+	}
+	var alerts []alert
+	known := was.Leave()
+	for _, l := range is.Leave() {
+		isKnown := slices.ContainsFunc(known, func(old organisation.Leave) bool {
+			return old.Officer == l.Officer && old.Substitute == l.Substitute && old.From <= l.From && l.To <= old.To &&
+				(len(old.Hours) == 0 || slices.Equal(old.Hours, l.Hours))
+		})
+		if l.Substitute != "" && l.Officer != by && !isKnown && l.To >= after.LatestCalendar().DateOf(after.At) {
+			alerts = append(alerts, alert{To: view.Recipient{Officer: l.Officer}, Leave: &l})
+		}
+	}
+	for head, units := range gainedUnder(was, is, by) {
+		alerts = append(alerts, alert{To: view.Recipient{Officer: head}, Units: units})
+	}
+	for i, a := range alerts {
+		var p organisation.Person // as they were: a file's names are stored after its records
+		err := e.readNote(ctx, node.NameKind, after.District, a.To.Officer, &p)
+		a.To.Email, a.By, a.At = p.Email, by, after.At
+		notes, notesErr := e.alertNotes(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
+		if err = cmp.Or(err, notesErr); err == nil && len(notes) > 0 {
+			err = wrap(e.store.PutNotes(ctx, after.District, notes))
+			e.rounds.Delete(after.District)
+		}
+		if errors.Is(err, ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
+			return err
+		}
+	}
+	return nil
+}
+
+// gainedUnder returns the units in which an officer has gained a role, or which they now oversee, by the heads
+// who must hear of it: the nearest other one that the unit had, or else all others.
+func gainedUnder(was, is *organisation.View, officer string) map[string][]string {
+	units := map[string][]string{}
+	for _, u := range is.Units() {
+		hasNewRole := slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool {
+			return o.ID == officer && slices.ContainsFunc(o.Roles, func(role string) bool { return !was.HasRole(officer, u.ID, role) })
+		})
+		if !hasNewRole && (was.Unit(u.ID) == nil || was.Oversees(officer, u.ID) || !is.Oversees(officer, u.ID)) {
+			continue
+		}
+		heads := slices.DeleteFunc(was.People(), func(id string) bool { return id == officer || !was.HeadsAnyUnit(id) })
+		for above := cmp.Or(was.Unit(u.ID), was.Unit(u.Parent)); above != nil; above = was.Unit(above.Parent) {
+			if slices.Contains(heads, above.Head) {
+				heads = []string{above.Head}
+				break
+			}
+		}
+		for _, head := range heads {
+			units[head] = append(units[head], u.ID)
+		}
+	}
+	return units
+}
+
 // sendAlerts sends the alerts of the ward, whatever the hour.
 func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 	if notes, err := r.store.Notes(ctx, alertKind, r.ward); len(notes) == 0 {
@@ -127,9 +192,17 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 	if a.By == register.CommandLine {
 		by = bilingual("người vận hành", "the operator").In(settings.Language)
 	}
-	n := view.AccountNotice{
-		Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone(),
-	}.Notice(settings.Language)
+	about := view.AccountNotice{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
+	if l := a.Leave; l != nil {
+		about.Substitute, about.From, about.To = names.Officer(l.Substitute), l.From, l.To
+	}
+	for _, id := range a.Units {
+		if u := r.district.Unit(id); u != nil {
+			id = u.Title.In(settings.Language)
+		}
+		about.Units = append(about.Units, id)
+	}
+	n := about.Notice(settings.Language)
 	n.ID, n.To = r.ward+"_account_"+note.Name, a.To
 	if now.Sub(a.At) <= maxNewsAge && r.config.Notices.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
 		return nil

@@ -51,3 +51,25 @@ func TestAMergerKeepsNoOldAddress(t *testing.T) {
 		t.Errorf("%d alerts are left: %v", len(left), err)
 	}
 }
+
+func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
+	c := newToldCity(t, files["permit"], nil)
+	file := strings.NewReplacer("binh@ward.example, roles: [desk", "binh@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(wardWithMail)
+	c.load(file)
+	change := func(old, next, want string) []view.Notice {
+		t.Helper()
+		file = strings.Replace(file, old, next, 1)
+		_, err := c.as("ward", "binh").LoadDistrict(t.Context(), engine.File{Text: []byte(file)}, engine.LoadOptions{})
+		must(t, err)
+		return c.expect(time.Second, want)
+	}
+	told := change("procedures:", `leave: [{officer: chi, from: "2026-01-05", to: "2026-12-30", substitute: binh}]`+"\nprocedures:", "chi:account")
+	wantWords(t, told[0], "Lê Bình được làm việc và ký thay bạn", "30/12/2026")
+	change("2026-12-30", "2026-12-29", "")
+	change("2026-12-29", "2026-12-31", "chi:account")
+	change("an@ward.example, roles: [desk", "an@ward.example, roles: [desk, auditor", "") // for somebody else
+	told = change("roles: [boss]}", "roles: [boss]}, binh: [boss]", "chi:account")
+	wantWords(t, told[0], "tự giao thêm quyền", "Văn phòng", "Lê Bình")
+	change("head: an", "head: binh", "an:account")
+	change("desk, administrator", "desk, administrator, auditor", "chi:account") // in the unit that he now heads
+}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -13,11 +14,22 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxNewsAge is the age at which an applicant's news is given up.
-const maxNewsAge = 30 * 24 * time.Hour
+const (
+	// maxNewsAge is the age at which an applicant's news is given up.
+	maxNewsAge = 30 * 24 * time.Hour
+	// sentKind is the kind of the note of the last notice to an applicant, under the id of their case.
+	sentKind = "sent"
+)
+
+// sentNews is the entry of which an applicant was told, and when the mail server or the gateway took that.
+type sentNews struct {
+	Seq int64
+	At  time.Time
+}
 
 // tellApplicants sends at most one notice for each case that has news.
 func (r *round) tellApplicants(ctx context.Context) (err error) {
@@ -66,6 +78,7 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	if r.config.Notices.IsInternal {
 		site = ""
 	}
+	var sent []store.Note
 	for _, n := range slices.Backward(all) {
 		if to == (view.Recipient{}) || r.config.Notices.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
 			continue
@@ -74,10 +87,42 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		if notice.ID, notice.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notice) {
 			return nil
 		}
+		sent = append(sent, jsonNote(sentKind, n.Case, sentNews{n.Seq, now}))
 		break
 	}
 	r.resends.Delete(r.ward + " " + all[0].Case)
-	return r.dropNews(ctx, all)
+	return r.dropNews(ctx, all, sent...)
+}
+
+// applicantNotice says whether the applicant was sent the latest news that is true of their case. It returns nil if
+// there is none, or if none was sent and this engine sends none.
+func (e *Engine) applicantNotice(ctx context.Context, d *describe.Case) (*view.ApplicantNotice, error) {
+	if d.File.Parent.Case != "" || !e.config.Notices.isOn() && !hasAddress(d.File) {
+		return nil, nil
+	}
+	progress := sync.OnceValue(func() *view.Progress { return new(d.Progress()) })
+	for _, entry := range slices.Backward(d.Entries) {
+		for _, topic := range topicsOf(&entry, nil) {
+			if n := (news{Seq: entry.Seq, Topic: topic}); slices.Contains(view.OfficerTopics, topic) || !n.isTrueOf(d, progress()) {
+				continue
+			}
+			var sent sentNews
+			err := e.readNote(ctx, sentKind, d.File.District, d.File.ID, &sent)
+			switch {
+			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
+				return &view.ApplicantNotice{Topic: topic, Sent: &sent.At}, err
+			case sent.Seq <= entry.Seq && e.config.Notices.isOn(): // a later one would hide whether this was sent
+				return &view.ApplicantNotice{Topic: topic}, err
+			}
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// hasAddress reports whether a case has a value at which its applicant may be reached.
+func hasAddress(c *casefile.Case) bool {
+	return c.Parent.Case == "" && slices.ContainsFunc(c.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
 }
 
 // isTrueOf reports whether news for an applicant holds for their case as it is now.

@@ -366,3 +366,49 @@ func TestAWeekGivesAnOfficerAtMostFiveNoticesADay(t *testing.T) {
 		t.Errorf("by day: %v; by topic: %v", perDay, perTopic)
 	}
 }
+
+// The engine that sends has a clock that is a little behind that of the engine which took the move.
+func TestASlowClockLosesNoNews(t *testing.T) {
+	ctx, s, now, mail := t.Context(), memory.New(memory.Config{}), monday, new(outbox)
+	ahead := &toldCity{city: cityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, files["permit"])}
+	ahead.load(wardWithMail)
+	behind := openCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1, Notices: engine.Notices{Mail: mail}})
+	settle := func() {
+		now = now.Add(time.Minute)
+		must(t, behind.Settle(ctx))
+	}
+	settle()
+	id := ahead.file("")
+	ahead.act(id, "pass", "an")
+	settle()
+	mail.take()
+	ahead.act(id, "back", "chi")
+	must(t, behind.Settle(ctx))
+	settle()
+	if told := mail.take(); len(told) == 0 || told[0].Topics[0] != view.TopicReturned {
+		t.Errorf("told %+v", told)
+	}
+}
+
+func TestAClerkSeesWhetherTheApplicantWasTold(t *testing.T) {
+	c := newToldCity(t, files["permit"], nil)
+	want := func(id, text string) {
+		t.Helper()
+		if v := c.caseOf("ward", id); (v.ApplicantNotice == nil) != (text == "") || !strings.Contains(v.Text(i18n.EN), text) {
+			t.Errorf("want %q in %s", text, v.Text(i18n.EN))
+		}
+	}
+	id, unreachable := c.file(citizen), c.file("")
+	want(id, "")
+	c.act(id, "request", "an")
+	c.act(unreachable, "request", "an")
+	c.isDown = true
+	c.expect(11*time.Minute, "")
+	want(id, "has not been sent a notice of the request for papers")
+	c.isDown = false
+	c.expect(time.Minute, "applicant:supplement")
+	want(id, "was sent a notice of the request for papers at ")
+	want(unreachable, "has not been sent")
+	c.act(id, "withdraw", "an")
+	want(id, "")
+}

@@ -74,3 +74,34 @@ func TestAnApplicantSendsPapersWithTheCodeOnTheSlip(t *testing.T) {
 		}
 	}
 }
+
+// The procedure decides what an upload does. It never makes a move that is not the applicant's.
+func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
+	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
+	for moves, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
+		permit := strings.NewReplacer(strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1), moves).Replace(withSupplement.Replace(files["permit"]))
+		c, ctx := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Papers: &memory.Papers{}}, permit)}, t.Context()
+		o := opening("")
+		o.Documents["form"] = engine.OnPaper
+		a, err := c.OpenCase(ctx, o)
+		must(t, err)
+		c.act(a.Case, "request", "an")
+		slip, err := c.Slip(ctx, engine.SlipQuery{Kind: "supplement_request", Case: a.Case})
+		must(t, err)
+		progress, err := c.Supply(ctx, a.Number, slip.Code, uploads("%PDF-1.7 blurred", "plan", "item-1"), i18n.EN)
+		if !isChecked {
+			if !errors.Is(err, engine.ErrInvalid) {
+				t.Errorf("the desk's move: %v", err)
+			}
+			continue
+		}
+		must(t, err)
+		must(t, c.Settle(ctx))
+		_, err = c.Do(ctx, a.Case, engine.Command{Event: "hand_back", Actor: "an", Lacks: []string{"plan"}, Values: map[string]string{engine.Reason: "mờ"}})
+		must(t, err)
+		again, err := c.Receipt(ctx, a.Number, slip.Code, i18n.EN)
+		if err != nil || progress.State != "lacking" || len(again.Uploads) != 1 {
+			t.Errorf("in %s, then asked for %v: %v", progress.State, again.Uploads, err)
+		}
+	}
+}

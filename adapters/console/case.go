@@ -25,6 +25,7 @@ type casePage struct {
 	Name, Number             string
 	Applicant, Phone         string // Phone is that of a watched dossier, which has no Values
 	Key, Received            string
+	Told                     string // whether the applicant was sent the latest news
 	Holder, Officer, Duty    string
 	WaitsFor                 string // applicant, office, date or suspended; "" if the holder has to act
 	Due, Left, Wait          string
@@ -130,6 +131,9 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.WaitsFor = string(waitsFor)
 	case waitsFor != "":
 		p.WaitsFor = "office"
+	}
+	if n := c.ApplicantNotice; n != nil {
+		p.Told = n.Text(c.Zone).In(req.lang)
 	}
 	p.Signs = signsOf(c)
 	if c.Watched != nil {

@@ -60,7 +60,8 @@
 //   - Whoever has an unused invitation can redeem it. Someone who opens it in the officer's
 //     own browser, up to 15 minutes before the officer does, sees the same second factor.
 //   - An administrator can give anyone a post, themselves included. The register records
-//     who did, and everyone in the district can read it.
+//     who did, and everyone in the district can read it. If the engine sends notices, a head hears
+//     of a role that they take, and an officer of a substitute. Nobody hears of a role for an accomplice.
 //   - A new delegate keeps the password and tokens that they had, which their ward's
 //     administrator may have obtained by invitation. Invite them again, which ends both.
 //   - The administrator of a ward that has delegates can revoke their tokens and cancel a

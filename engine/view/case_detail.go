@@ -40,6 +40,9 @@ type CaseDetail struct {
 	// Progress is what the holder of the receipt would see. It is given only to the applicant, for whom
 	// most other fields are empty.
 	Progress *Progress `json:"progress,omitempty"`
+	// ApplicantNotice says whether the applicant was told of a request for papers, a new date or the result. It is
+	// omitted if there is no such news, or if nothing was sent and the server sends no notices.
+	ApplicantNotice *ApplicantNotice `json:"applicant_notice,omitempty"`
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.
 	Pending *PendingCorrection `json:"pending_correction"`
@@ -190,6 +193,9 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 		p.Say("Ngày tiếp nhận:", "Received:"), FormatTime(*v.Received, v.Zone) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
 	})
 	p.Table("", 2, slices.Concat(rows, v.clockRows(&p), v.paperRows(&p), v.familyRows(&p))...)
+	if n := v.ApplicantNotice; n != nil {
+		p.Line("%s.", n.Text(v.Zone).In(lang))
+	}
 	v.writeFields(&p)
 	v.writePending(&p)
 	v.writeNext(&p)

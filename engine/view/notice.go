@@ -2,7 +2,9 @@ package view
 
 import (
 	"slices"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -36,7 +38,7 @@ const (
 	TopicDue      Topic = "due"      // a limit that is about to pass
 	TopicDigest   Topic = "digest"   // all their work, each morning
 	TopicLate     Topic = "late"     // what stays late under a head, each morning
-	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them; it cannot be turned off
+	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them or use their powers; it cannot be turned off
 
 	TopicSupplement Topic = "supplement" // a request for papers
 	TopicNewDate    Topic = "new_date"   // another date for the result
@@ -55,6 +57,25 @@ func (t Topic) Title() i18n.Text {
 		TopicDigest:   {VI: "Mỗi sáng, các hồ sơ tôi phải xử lý", EN: "Each morning, the cases that I have to work on"},
 		TopicLate:     {VI: "Mỗi sáng, các hồ sơ còn trễ ở đơn vị tôi phụ trách", EN: "Each morning, the cases that stay late in the units that I lead"},
 	}[t]
+}
+
+// ApplicantNotice says whether an applicant was told the latest news of their case.
+type ApplicantNotice struct {
+	Topic Topic      `json:"topic"` // the news: supplement, new_date or result
+	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notice; null if none has
+}
+
+// Text says that in a sentence, without a final stop.
+func (n *ApplicantNotice) Text(zone calendar.Zone) i18n.Text {
+	news := map[Topic]i18n.Text{
+		TopicSupplement: {VI: "yêu cầu bổ sung", EN: "the request for papers"},
+		TopicNewDate:    {VI: "ngày hẹn mới", EN: "the new date"},
+		TopicResult:     {VI: "kết quả", EN: "the result"},
+	}[n.Topic]
+	if n.Sent == nil {
+		return i18n.Textf("Chưa gửi cho người nộp thông báo về %v", "The applicant has not been sent a notice of %v", news)
+	}
+	return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notice of %v at %s", news, FormatTime(*n.Sent, zone))
 }
 
 // NoticeSettings are what an officer has chosen to be told, and where.
