@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -29,18 +30,23 @@ import (
 // This proves that the store agrees with itself. Only [AuditSealed] can tell that it was not
 // rewritten.
 func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (view.Audit, error) {
-	return AuditSealed(ctx, s, papers, nil)
+	return AuditSealed(ctx, s, papers, nil, nil)
 }
 
 // AuditSealed is [AuditStore] that also holds the store against the seals that a witness took from
 // it: each log and register must begin with what each seal covers, and no later command or record
 // may be dated more than five minutes before the seal was received. If seals cannot be read, the
 // error is ErrInvalid.
-func AuditSealed(ctx context.Context, s store.Store, papers store.Papers, seals seal.Archive) (view.Audit, error) {
+//
+// calendars is as Config.Calendars, and may be nil. A ward's own closed days are counted against the calendar that
+// was adopted for all wards, or else against this one, or else against the ward's first.
+func AuditSealed(
+	ctx context.Context, s store.Store, papers store.Papers, seals seal.Archive, calendars func(name string) (*calendar.Calendar, error),
+) (view.Audit, error) {
 	if seals != nil {
 		seals = callersArchive{seals}
 	}
-	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers}, seals)
+	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers, calendars: calendars}, seals)
 	return v, wrap(err)
 }
 
@@ -121,6 +127,8 @@ type auditSource struct {
 	ctx    context.Context
 	store  store.Store
 	papers store.Papers
+	// calendars may be nil.
+	calendars func(name string) (*calendar.Calendar, error)
 	// live are the districts to audit while others write, as they were at the start. It is
 	// nil for the audit of a whole store.
 	live []store.District
@@ -133,7 +141,7 @@ type auditSource struct {
 func (e *Engine) newAuditSource(ctx context.Context, logs []string) (*auditSource, error) {
 	all, err := e.store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &auditSource{ctx: ctx, store: e.store, papers: e.config.Papers, live: live}, wrap(err)
+	return &auditSource{ctx: ctx, store: e.store, papers: e.config.Papers, calendars: e.config.Calendars, live: live}, wrap(err)
 }
 
 func (s *auditSource) Districts() ([]store.District, error) {
@@ -252,6 +260,13 @@ func (s *auditSource) Secret(district string) ([]byte, error) { return s.store.S
 
 // Definitions returns all definitions, or only the latest wording of each if the engine's
 // compiled procedures are used.
+func (s *auditSource) SharedCalendar(name string) (cal *calendar.Calendar) {
+	if s.calendars != nil {
+		cal, _ = s.calendars(name) // a ward may have brought its own
+	}
+	return cal
+}
+
 func (s *auditSource) Definitions() ([]store.Definition, error) {
 	all, err := s.store.ListDefinitions(s.ctx, 0)
 	if s.machines == nil || err != nil {

@@ -114,6 +114,7 @@ type adminPage struct {
 	MissingYear int // whose days off are needed and not known, or 0
 	Sections    []adminSection
 	Staff, Runs int
+	HasVacancy  bool
 	History     history
 	Elsewhere   []link // the other districts that the user administers
 }
@@ -144,6 +145,7 @@ func (a *administration) showAdmin() (err error) {
 	} else if q.Has("recorded") {
 		p.Notice = &banner{Text: a.say("Đã ghi thay đổi.", "The change is recorded.")}
 	}
+	p.HasVacancy = slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 })
 	// Next year's days off are announced in the autumn.
 	if year := (a.today + 90).Year(); a.cal.Provisional(calendar.DateOf(year, time.January, 1)) {
 		p.MissingYear = year
@@ -274,7 +276,7 @@ func (a *administration) unitSection() adminSection {
 		row := adminRow{Title: c.Title, Detail: a.say("%d cán bộ", "%d officer(s)", len(u.Officers)), Actions: []link{
 			a.link("Sửa", "Edit", "/admin/unit", "unit", u.ID), a.link("Sáp nhập vào đơn vị khác", "Merge into another unit", "/admin/merger", "unit", u.ID),
 		}}
-		if u.Head != "" {
+		if row.Warning = a.district.Vacancy(u.ID, a.lang); u.Head != "" {
 			row.Detail += a.say("; đứng đầu: %s", "; head: %s", a.district.OfficerName(u.Head))
 		}
 		s.Rows = append(s.Rows, row)

@@ -107,6 +107,7 @@ func TestEachChangeShowsItsCasesFirst(t *testing.T) {
 	act.change("/admin/departure?officer=binh", url.Values{}, number, "Lê Thị Bình → Một cửa, chờ phân công")
 	act.expectFile("no binh", "no closures")
 	act.change("/admin/departure?officer=chi", url.Values{"head.lanh-dao": {"an"}}, "Ở đơn vị «Lãnh đạo» không ai có vai trò «Người ký»")
+	act.expect(act.get("khoa", "/admin"), http.StatusOK, "Có đơn vị đang khuyết vai trò", "Chưa ai có vai trò: Người ký")
 	act.change("/admin/officer?officer=oanh&unit=van-phong", url.Values{"name": {"Vũ Oanh"}}, "Họ tên: Vũ Oanh")
 	act.change("/admin/unit", url.Values{"title": {"Trung tâm"}, "head": {"an"}}, "Không ảnh hưởng hồ sơ nào")
 	act.change("/admin/merger?unit=mot-cua", url.Values{"successor": {"trungtam"}}, number, "Một cửa → Trung tâm")

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
@@ -60,7 +61,7 @@ disagrees.`),
 				return err
 			}
 			defer st.Close()
-			v, err := engine.AuditSealed(c.Context(), st, papers, seals)
+			v, err := engine.AuditSealed(c.Context(), st, papers, seals, procedures.Calendar)
 			if err != nil {
 				return err
 			}

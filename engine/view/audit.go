@@ -20,6 +20,9 @@ type Audit struct {
 	Seals *SealCover `json:"seals"`
 	// Findings are what the rules allow, but somebody should explain. They leave OK true.
 	Findings []AuditFinding `json:"findings"`
+	// Notes need no explanation. Each counts the days that a ward has closed beyond the shared calendar. It is
+	// omitted if there are none.
+	Notes []AuditFinding `json:"notes,omitempty"`
 	// Cases is the number of cases that were verified.
 	Cases int64 `json:"cases"`
 	// Entries is the number of journal entries that were verified.
@@ -109,6 +112,7 @@ type AuditFinding struct {
 	Record int64 `json:"record,omitempty"`
 	// Count counts the cases that a closure took off the overdue list, the sealed entries that a
 	// restore lost, the cases that were migrated, or the entries that came from the command line or out of order.
+	// In a note it counts days.
 	Count int64 `json:"count"`
 	// Cases are the numbers of the cases concerned, except confidential ones: all for a closure, all that
 	// a migration gave more time, and otherwise at most five.
@@ -238,12 +242,13 @@ func (v Audit) Text(lang i18n.Lang) string {
 		p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
 			m.Number, m.Seq, m.Message.In(lang))
 	}
-	if len(v.Findings) > 0 {
-		p.Line("%s", p.Say("Cần giải trình:", "To be explained:"))
+	list := func(heading string, all []AuditFinding) {
+		for i, f := range all {
+			p.Line("%s  %s: %s", textIf(i == 0, heading+"\n"), f.District, f.Message.In(lang))
+		}
 	}
-	for _, f := range v.Findings {
-		p.Line("  %s: %s", f.District, f.Message.In(lang))
-	}
+	list(p.Say("Cần giải trình:", "To be explained:"), v.Findings)
+	list(p.Say("Để biết:", "For information:"), v.Notes)
 	return p.String()
 }
 

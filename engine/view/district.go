@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -50,6 +51,22 @@ type District struct {
 // OfficerName returns the name of an officer, or their id if it is unknown.
 func (d *District) OfficerName(id string) string { return titleOf(d.Names, id) }
 
+// Unit returns the unit with an id, or nil.
+func (d *District) Unit(id string) *Unit {
+	if i := slices.IndexFunc(d.Units, func(u Unit) bool { return u.ID == id }); i >= 0 {
+		return &d.Units[i]
+	}
+	return nil
+}
+
+// Vacancy names the roles that nobody has in a unit. It returns "" if there are none.
+func (d *District) Vacancy(unit string, lang i18n.Lang) string {
+	if u := d.Unit(unit); u != nil && len(u.Vacant) > 0 {
+		return i18n.Textf("Chưa ai có vai trò: %s", "Nobody has the role: %s", joinTitles(d.Roles, u.Vacant)).In(lang)
+	}
+	return ""
+}
+
 // LeaveOn returns an officer's leave that includes a date, or nil.
 func (d *District) LeaveOn(officer string, day calendar.Date) *Leave {
 	for i := range d.Leave {
@@ -88,6 +105,8 @@ type Unit struct {
 	Division string              `json:"division"` // the group of units in which findings count it
 	Head     *string             `json:"head"`     // the id of the officer who may assign its cases, or null
 	Officers map[string][]string `json:"officers"` // the roles of each of its officers, by officer id
+	// Vacant are the roles that the procedures in force need in it, and that nobody has. It is omitted if there are none.
+	Vacant []string `json:"vacant,omitempty"`
 }
 
 // DistrictProcedure is a procedure as a district runs it: the units bound to each role, and
@@ -146,6 +165,9 @@ func (d *District) write(p *Printer) {
 		rows = append(rows, []string{u.ID, u.Title + textIf(u.Head != nil, p.Say(" — trưởng: ", " — head: ")+titleOf(d.Names, deref(u.Head)))})
 		for id, roles := range sortedByKey(u.Officers) {
 			rows = append(rows, []string{"  " + id, textIf(d.Names[id] != "", d.Names[id]+": ") + joinTitles(d.Roles, roles)})
+		}
+		if vacancy := d.Vacancy(u.ID, p.Lang); vacancy != "" {
+			rows = append(rows, []string{"  !", vacancy})
 		}
 	}
 	p.Table("  ", 2, rows...)

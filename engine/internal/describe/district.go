@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -115,6 +116,11 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 		}
 		for _, role := range m.Roles {
 			run.Roles[role.Name] = nonNil(org.BoundUnits(m.Name, role.Name))
+			for _, vacant := range source.VacantUnits(m, role.Name, run.Roles[role.Name], org.Unit) {
+				if u := doc.Unit(vacant.ID); !slices.Contains(u.Vacant, role.Name) {
+					u.Vacant = append(u.Vacant, role.Name)
+				}
+			}
 		}
 		doc.Procedures = append(doc.Procedures, run)
 	}

@@ -62,6 +62,8 @@ type Source interface {
 	Definitions() ([]store.Definition, error)
 	// Compile compiles all[i].
 	Compile(all []store.Definition, i int) (*procedure.Machine, error)
+	// SharedCalendar returns the base calendar that the auditor's program has under a name, or nil.
+	SharedCalendar(name string) *calendar.Calendar
 	// Clock returns the store's time and whether its clock is virtual, as that of a copy is.
 	Clock() (now time.Time, virtual bool, err error)
 	// Copy describes the store if it is a copy. Otherwise it returns the zero value.
@@ -190,6 +192,7 @@ func (a *audit) run() error {
 			return err
 		}
 		a.reportRegister()
+		a.reportOwnClosures()
 		a.reportCases()
 	}
 	a.districtScope = districtScope{}

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -177,15 +178,73 @@ func (a *audit) reportClosures(r *register.Record, before, after *calendar.Calen
 	if len(dates) == 0 {
 		return
 	}
-	if len(dates) > maxCases {
-		dates = []string{dates[0], "…", dates[len(dates)-1]}
-	}
 	t := cmp.Or(a.lifted[r.At.UnixMicro()], &tally{})
 	slices.Sort(t.cases)
 	a.reportRecord(view.CheckClosure, r, t, i18n.Textf(
 		"ghi nghỉ hoặc bớt giờ làm cho ngày đã qua (%s); số hồ sơ vì thế ra khỏi danh sách quá hạn là %d%s",
 		"a closure was entered after its date (%s); cases that it took off the overdue list: %d%s",
-		strings.Join(dates, ", "), t.count, t.list(-1)))
+		listDates(dates), t.count, t.list(-1)))
+}
+
+// reportOwnClosures counts the days that a ward has closed, wholly or for some hours, although the shared calendar
+// has them open. It looks from the ward's first day to a year ahead. That is lawful, and so no finding.
+func (a *audit) reportOwnClosures() {
+	own, shared := a.state.LatestCalendar(), a.sharedCalendar()
+	if shared == nil || a.state.Timeline.Latest().ContinuedBy() != "" {
+		return
+	}
+	isOwn := map[calendar.Date]bool{}
+	for _, c := range own.Data().Closures {
+		isOwn[c.Date] = true
+	}
+	for _, c := range shared.Data().Closures {
+		delete(isOwn, c.Date)
+	}
+	var dates []string
+	opened, last := 0, own.DateOf(calendar.Later(a.now, a.state.At))+366
+	for d := max(own.DateOf(a.records[0].At), own.Data().From, shared.Data().From); d <= last && own.Covers(d) && shared.Covers(d); d++ {
+		switch isOpen, isUsual := openMinutes(own, d) > 0, openMinutes(shared, d) > 0; {
+		case isUsual && (!isOpen || isOwn[d]):
+			dates = append(dates, view.FormatDate(d))
+		case isOpen && !isUsual:
+			opened++
+		}
+	}
+	if len(dates) > 0 {
+		a.verdict.Notes = append(a.verdict.Notes, view.AuditFinding{
+			Check: view.CheckClosure, District: a.district.Name, Count: int64(len(dates)), Cases: []string{}, Message: i18n.Textf(
+				"số ngày địa phương tự nghỉ, cả ngày hoặc vài giờ, ngoài lịch «%v» là %d (%s); số ngày làm thêm ngoài lịch ấy là %d",
+				"days that it closed, wholly or in part, beyond the calendar «%v»: %d (%s); days that it opened beyond it: %d",
+				shared.Data().Title, len(dates), listDates(dates), opened)})
+	}
+}
+
+// sharedCalendar returns the calendar that was adopted for all wards; else the auditor's own copy of the one that
+// the district names, or first named; else the district's first. It returns nil if the district has none.
+func (a *audit) sharedCalendar() *calendar.Calendar {
+	if adoption := a.state.Timeline.Adoption(organisation.BaseCalendar); adoption != nil && adoption.IsCommon && adoption.Calendar != nil {
+		if cal, err := calendar.New(*adoption.Calendar); err == nil {
+			return cal
+		}
+	}
+	i := slices.IndexFunc(a.records, func(r register.Record) bool { return r.Kind == register.CalendarKind })
+	if i < 0 {
+		return nil
+	}
+	base := func(cal *calendar.Calendar) *calendar.Calendar {
+		name, _, _ := strings.Cut(cal.Name(), "+")
+		return a.SharedCalendar(name)
+	}
+	first := a.state.Calendar(a.records[i].Key)
+	return cmp.Or(base(a.state.LatestCalendar()), base(first), first)
+}
+
+// listDates lists dates, or only the first and the last of many.
+func listDates(dates []string) string {
+	if len(dates) > maxCases {
+		dates = []string{dates[0], "…", dates[len(dates)-1]}
+	}
+	return strings.Join(dates, ", ")
 }
 
 func openMinutes(cal *calendar.Calendar, d calendar.Date) (n int) {

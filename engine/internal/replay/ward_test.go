@@ -244,7 +244,7 @@ func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district
 // audit audits a store against seals, which may be nil.
 func audit(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
 	t.Helper()
-	v, err := engine.AuditSealed(t.Context(), s, nil, seals)
+	v, err := engine.AuditSealed(t.Context(), s, nil, seals, nil)
 	must(t, err)
 	return v
 }

@@ -27,7 +27,7 @@ func CheckAdoption(org *organisation.View, m *procedure.Machine, d *procedure.De
 		switch {
 		case units == nil:
 			o.Unbound = append(o.Unbound, role.Name)
-		case len(c.vacantUnits(m, role.Name, units)) > 0:
+		case len(VacantUnits(m, role.Name, units, c.unit)) > 0:
 			o.Vacant = append(o.Vacant, role.Name)
 		}
 		c.checkLocal(role.Name, m, role.Name, units)

@@ -16,7 +16,7 @@ import (
 func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Machine) {
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
-		vacant := c.vacantUnits(m, role.Name, units)
+		vacant := VacantUnits(m, role.Name, units, c.unit)
 		if len(vacant) == 0 || c.hasFault(at, at) {
 			continue
 		}
@@ -28,11 +28,11 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 	c.checkSeparation(p, m)
 }
 
-// vacantUnits returns those of a role's units in which nobody has it. It returns none if the role
-// has no work, or another unit can make its moves.
-func (c *districtCheck) vacantUnits(m *procedure.Machine, role string, units []string) (vacant []*organisation.Unit) {
+// VacantUnits returns those of a role's units in which nobody has it. It returns none if the role
+// has no work, or another unit can make its moves. find returns a unit by its id, or nil.
+func VacantUnits(m *procedure.Machine, role string, units []string, find func(string) *organisation.Unit) (vacant []*organisation.Unit) {
 	for _, id := range units {
-		if u := c.unit(id); u != nil && len(u.OfficersInRole(role)) == 0 {
+		if u := find(id); u != nil && len(u.OfficersInRole(role)) == 0 {
 			vacant = append(vacant, u)
 		}
 	}

@@ -130,7 +130,7 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 		}
 		floor := float64(row.Entries) / time.Since(from).Seconds()
 		from = time.Now()
-		v, err := engine.AuditSealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from})
+		v, err := engine.AuditSealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from}, nil)
 		rate := float64(v.Entries) / time.Since(from).Seconds()
 		if err == nil && !v.OK {
 			err = v.FirstDiscrepancy
@@ -142,7 +142,7 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 	}
 	row.PerSecond, row.Floor, row.Ratio = median(rates), median(floors), median(ratios)
 	watched, before := &heapWatcher{Store: s}, liveHeap() // in an audit of its own, because collecting takes time
-	_, err = engine.AuditSealed(ctx, watched, nil, oneSeal{Seal: sealed, Received: time.Now()})
+	_, err = engine.AuditSealed(ctx, watched, nil, oneSeal{Seal: sealed, Received: time.Now()}, nil)
 	row.Heap = watched.most - before
 	return row, err
 }
