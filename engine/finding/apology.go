@@ -65,8 +65,7 @@ func (secondApology) find(s *search) {
 // eachPromise calls look for each promised date, with the last apology before it, and
 // reports at most one finding for an entry.
 func (s *search) eachPromise(look func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool)) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		for j := range e.TimerChanges {
 			u := &e.TimerChanges[j]
 			if u.Kind != casefile.TimerPromise {
@@ -101,8 +100,7 @@ func hasApologised(last *history.Entry, t *casefile.Timer) bool {
 type missingApology struct{}
 
 func (missingApology) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
 			continue
 		}

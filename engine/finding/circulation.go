@@ -60,13 +60,12 @@ func (d hotPotato) runLength(s *search, h chain) int {
 type rework struct{ times int }
 
 func (d rework) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		if !e.Route.IsReturn() {
 			continue
 		}
 		f := Finding{Parties: []Party{holder(Returned, e), {Part: Received, Unit: e.Holder.Unit}}}
-		for j := range s.Entries[:i+1] {
+		for j := range s.Entries[:e.Seq] {
 			if r := &s.Entries[j]; r.Route.IsReturn() && r.To == e.To {
 				if f.Count++; f.Count == 1 {
 					f.From = r.EffectiveAt()
@@ -85,8 +84,7 @@ func (d rework) find(s *search) {
 type loopRefused struct{}
 
 func (loopRefused) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		if e.Kind != casefile.RefusedByPolicy {
 			continue
 		}
@@ -161,8 +159,7 @@ func countDeflections(h chain, first, last int) (n int, byLast bool) {
 type repeatedConsultation struct{}
 
 func (repeatedConsultation) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		for j := range e.ChildRequests {
 			o := &e.ChildRequests[j]
 			f := Finding{Count: 1, Parties: []Party{holder(Held, e), {Part: Received, Unit: o.Unit}}}
@@ -179,7 +176,7 @@ func (repeatedConsultation) find(s *search) {
 				f.Cites = append(f.Cites, c.EndedSeq)
 			}
 			worked := func(x history.Entry) bool { return x.HasFacts || x.Route.IsReturn() }
-			if f.Count > max(1, atMost(e)) && !slices.ContainsFunc(s.Entries[last:i], worked) {
+			if f.Count > max(1, atMost(e)) && !slices.ContainsFunc(s.Entries[last:e.Seq-1], worked) {
 				s.report(e, f)
 			}
 		}

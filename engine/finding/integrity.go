@@ -19,6 +19,9 @@ import (
 type dueMoved struct{ times int }
 
 func (d dueMoved) find(s *search) {
+	if !s.mayReport(postponesAny) {
+		return
+	}
 	moved := map[string][]int64{} // by clock, the entries that postponed its current run
 	for i := range s.Entries {
 		e, reported := &s.Entries[i], false
@@ -58,6 +61,10 @@ func postpones(e *history.Entry, u *casefile.TimerChange) bool {
 	return u.Later || u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
 }
 
+func postponesAny(e *history.Entry) bool {
+	return slices.ContainsFunc(e.TimerChanges, func(u casefile.TimerChange) bool { return postpones(e, &u) })
+}
+
 // lacksGround reports whether a move could have carried a ground but did not.
 func lacksGround(e *history.Entry) bool {
 	return e.Move != nil && len(e.Move.Needs) > 0 && e.Reason.IsZero() && len(e.Documents)+len(e.Data) == 0
@@ -70,8 +77,7 @@ func lacksGround(e *history.Entry) bool {
 type liftedOverdue struct{}
 
 func (liftedOverdue) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
 			continue
 		}
@@ -90,6 +96,9 @@ func (liftedOverdue) find(s *search) {
 type emptyStep struct{ under calendar.Limit }
 
 func (d emptyStep) find(s *search) {
+	if !s.mayReport((*history.Entry).IsOverdue) {
+		return
+	}
 	var empty *history.Entry // the last empty step, until its unit is late
 	brought := false         // the current visit has added papers or facts
 	for i := range s.Entries {
@@ -258,8 +267,8 @@ func (d reopened) find(s *search) {
 	if b := s.predecessor(d.within); b != nil && b.Outcome == procedure.Done {
 		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastHolder(b)})
 	}
-	for i := range s.Entries {
-		if e := &s.Entries[i]; e.Kind == casefile.Reopened {
+	for e := range s.reportable() {
+		if e.Kind == casefile.Reopened {
 			s.report(e, Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}})
 		}
 	}

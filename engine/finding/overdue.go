@@ -21,8 +21,7 @@ import (
 type overdue struct{ step bool }
 
 func (d overdue) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isVacant(&e.Before.Holder, e.Deadline.Due) {
 			continue
 		}
@@ -120,8 +119,8 @@ func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time
 type latePass struct{ share, least int }
 
 func (d latePass) find(s *search) {
-	for i := range s.Entries {
-		if e := &s.Entries[i]; isWorkOwed(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
+	for e := range s.reportable() {
+		if isWorkOwed(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
 			(e.Holder.Unit != e.Before.Holder.Unit || e.Holder.Role != e.Before.Holder.Role) {
 			d.checkHandover(s, e)
 		}

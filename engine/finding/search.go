@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -22,7 +23,7 @@ type search struct {
 
 	found []Finding
 	first int // the index in found where the current indicator's findings begin
-	// skip is the number of entries that a detector need not report. Most ignore it.
+	// skip is the number of entries that a detector need not report. It may ignore that.
 	skip int64
 }
 
@@ -33,6 +34,25 @@ func (s *search) findsAtLast(d caseDetector) bool {
 	has := slices.ContainsFunc(s.found[s.first:], func(f Finding) bool { return f.Seq > s.skip })
 	s.found, s.skip = s.found[:s.first], 0
 	return has
+}
+
+// reportable yields the entries that are not skipped, in order.
+func (s *search) reportable() iter.Seq[*history.Entry] {
+	return func(yield func(*history.Entry) bool) {
+		for i := int(s.skip); i < len(s.Entries) && yield(&s.Entries[i]); i++ {
+		}
+	}
+}
+
+// mayReport reports whether an entry that is not skipped is of a sort. It spares the walk to a detector that
+// needs all earlier entries, but reports only those of that sort.
+func (s *search) mayReport(isOfSort func(*history.Entry) bool) bool {
+	for e := range s.reportable() {
+		if isOfSort(e) {
+			return true
+		}
+	}
+	return false
 }
 
 // firstHandover returns the index of the first hold after the opening one that is not skipped.

@@ -58,8 +58,7 @@ func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 type supplementAtDeadline struct{ left int }
 
 func (d supplementAtDeadline) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
+	for e := range s.reportable() {
 		if !e.RequestsSupplement() || e.Outcome != "" {
 			continue
 		}
@@ -87,6 +86,9 @@ func (d supplementAtDeadline) find(s *search) {
 type piecemealSupplement struct{}
 
 func (piecemealSupplement) find(s *search) {
+	if !s.mayReport((*history.Entry).RequestsSupplement) {
+		return
+	}
 	var first *history.Entry // the first request
 	var known []string       // papers requested since then, or brought by an answer
 	for i := range s.Entries {
@@ -128,6 +130,9 @@ func (piecemealSupplement) find(s *search) {
 type repeatedSupplement struct{ allowed int }
 
 func (d repeatedSupplement) find(s *search) {
+	if !s.mayReport((*history.Entry).RequestsSupplement) {
+		return
+	}
 	var asked Finding
 	for i := range s.Entries {
 		e := &s.Entries[i]
