@@ -90,8 +90,7 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 	go func() { stopped <- e.Run(running) }()
 
 	cases, entries := make([]benchCase, callers), make([]int, callers)
-	began := time.Now()
-	l, err := runLoad(ctx, callers, 0, o.Time, func(caller int) error {
+	l, err := runLoad(ctx, callers, o.Time/4, o.Time, func(caller int) error {
 		k, n := &cases[caller], entries[caller]
 		switch entries[caller]++; n % entriesPerPastCase {
 		case 0:
@@ -102,12 +101,13 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 		}
 		return k.move(ctx, direct(e))
 	})
-	for ended := time.Now(); err == nil && subscribes && handled() < l.total; sleep(ctx, time.Millisecond) {
+	ended := time.Now()
+	for ; err == nil && subscribes && handled() < l.total; sleep(ctx, time.Millisecond) {
 		if err = ctx.Err(); time.Since(ended) > time.Minute+100*o.Time {
 			err = fmt.Errorf("only %d of %d events were delivered", handled(), l.total)
 		}
 	}
-	rate = float64(l.total) / time.Since(began).Seconds()
+	rate = float64(l.measured) / (l.duration + time.Since(ended)).Seconds()
 	stop()
 	err = errors.Join(err, <-stopped)
 	return rate, delays, err
