@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"io"
 	"regexp"
+	"strings"
 )
 
 // CSV writes a table that is safe to open in a spreadsheet: no cell can be a formula. Every table
@@ -20,12 +21,17 @@ var (
 	plainNumber  = regexp.MustCompile(`^-[0-9]+(\.[0-9]+)?$`)
 )
 
+// isFormulaSign reports whether formulaStart can end in a character. Most cells have none, and that is quick to see.
+func isFormulaSign(c rune) bool {
+	return c == '-' || c == '=' || c == '+' || c == '@' || c == '＝' || c == '＋' || c == '－' || c == '＠'
+}
+
 // Write writes a row, with an apostrophe before whatever could begin a formula. An error is also
 // returned by Flush.
 func (t *CSV) Write(cells ...string) error {
 	row := make([]string, len(cells))
 	for i, cell := range cells {
-		if row[i] = cell; !plainNumber.MatchString(cell) {
+		if row[i] = cell; strings.ContainsFunc(cell, isFormulaSign) && !plainNumber.MatchString(cell) {
 			row[i] = formulaStart.ReplaceAllString(cell, "$1'$2")
 		}
 	}
