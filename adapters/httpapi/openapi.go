@@ -66,7 +66,7 @@ func (s *server) humaConfig() huma.Config {
 			},
 		},
 		Formats: map[string]huma.Format{
-			"application/json": huma.DefaultJSONFormat, "json": huma.DefaultJSONFormat, "text/plain": plainTextFormat,
+			"application/json": jsonFormat, "json": jsonFormat, "text/plain": plainTextFormat,
 		},
 		DefaultFormat:                "application/json",
 		RejectUnknownQueryParameters: true,

@@ -1,0 +1,44 @@
+package httpapi
+
+import (
+	"bytes"
+	"io"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// jsonFormat is huma's, except that it does not hold all the text of a coverage at once. That of a
+// country has 30 MB.
+var jsonFormat = huma.Format{Unmarshal: huma.DefaultJSONFormat.Unmarshal, Marshal: func(w io.Writer, v any) error {
+	if doc, ok := v.(view.Coverage); ok && len(doc.Procedures) > 0 {
+		return writeCoverage(w, doc)
+	}
+	return huma.DefaultJSONFormat.Marshal(w, v)
+}}
+
+// writeCoverage writes the JSON of a coverage procedure by procedure.
+func writeCoverage(w io.Writer, doc view.Coverage) error {
+	const key = `"procedures":[` // no string can contain it, because of its quotes
+	procedures := doc.Procedures
+	doc.Procedures = []view.ProcedureCoverage{}
+	var rest, part bytes.Buffer
+	if err := huma.DefaultJSONFormat.Marshal(&rest, doc); err != nil {
+		return err
+	}
+	before := rest.Next(bytes.Index(rest.Bytes(), []byte(key)) + len(key))
+	for i := range procedures {
+		part.Reset()
+		part.Write(before)
+		if err := huma.DefaultJSONFormat.Marshal(&part, &procedures[i]); err != nil {
+			return err
+		}
+		if _, err := w.Write(bytes.TrimSpace(part.Bytes())); err != nil {
+			return err
+		}
+		before = []byte(",")
+	}
+	_, err := rest.WriteTo(w)
+	return err
+}
