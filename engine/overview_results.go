@@ -3,7 +3,10 @@ package engine
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -13,8 +16,10 @@ import (
 
 // Counting a ward by month reads thousands of stored counts, too many for every ward of a city at
 // every call. So the results are cached. A call counts maxRecountedWards of them again, among those
-// that have new results or are older than resultsTTL.
+// that have new results or are older than resultsTTL. The first call of a month counts all, in
+// maxCounts reads at a time.
 const (
+	maxCounts         = 4
 	maxRecountedWards = 4
 	resultsTTL        = time.Hour
 )
@@ -95,21 +100,25 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 		}
 	}
 	slices.SortStableFunc(outdated, func(a, b string) int { return cached[a].readAt.Compare(cached[b].readAt) })
-	wards := append(uncached, firstN(outdated, maxRecountedWards)...)
-	for some := range slices.Chunk(wards, maxRecountedWards) { // a read of many wards must not time out
-		counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
-		if err != nil {
-			return nil, err
-		}
-		for _, ward := range some {
-			r := &wardResults{readAt: o.now}
-			r.results, r.sum = describe.Results(counts[ward])
-			if all[ward] = r.results; o.present == nil {
-				o.results.Store(ward, r)
+	counting, ctx := errgroup.WithContext(ctx)
+	var mu sync.Mutex
+	counting.SetLimit(maxCounts)
+	for some := range slices.Chunk(append(uncached, firstN(outdated, maxRecountedWards)...), maxRecountedWards) { // a read of many wards must not time out
+		counting.Go(func() error {
+			counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
+			mu.Lock()
+			defer mu.Unlock()
+			for i := 0; err == nil && i < len(some); i++ {
+				r := &wardResults{readAt: o.now}
+				r.results, r.sum = describe.Results(counts[some[i]])
+				if all[some[i]] = r.results; o.present == nil {
+					o.results.Store(some[i], r)
+				}
 			}
-		}
+			return err
+		})
 	}
-	return all, nil
+	return all, counting.Wait()
 }
 
 // cachedResults returns the cached results of a ward with those that have come since, or nil if
