@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -124,7 +125,7 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 		return nil
 	}
 	if r.withdrawn, err = r.withdrawals(ctx); err != nil {
-		return err
+		return wrap(err)
 	}
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
 		versions, err := r.node.Machines.Versions(ctx, r.Procedure)
@@ -132,8 +133,8 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 			return wrap(err)
 		}
 		if r.Version = slices.Max(append(r.withdrawn.without(r.Procedure, versions), 0)); !r.isCommon {
-			orgs := &organisations{engine: r.Engine, ctx: ctx}
-			if r.Version, _ = orgs.usualVersion(r.Procedure, nil, r.withdrawn); orgs.err != nil {
+			orgs := &organisations{engine: r.Engine, ctx: ctx, withdrawn: r.withdrawn}
+			if r.Version, _ = orgs.usualVersion(r.Procedure, nil); orgs.err != nil {
 				return wrap(orgs.err)
 			}
 		}
@@ -184,7 +185,7 @@ func (r *rollout) findWards(ctx context.Context) error {
 	r.isForAll = r.isCommon && !isNamed
 	var err error
 	if !isNamed {
-		if names, err = r.Engine.wards(ctx); err != nil {
+		if names, err = r.wardsToRead(ctx); err != nil {
 			return err
 		}
 	}
@@ -207,6 +208,40 @@ func (r *rollout) findWards(ctx context.Context) error {
 		return r.errNoWard()
 	}
 	return r.checkRights(ctx)
+}
+
+// wardsToRead returns the wards among which those of a call that names none are found. Of the wards in which
+// the caller has no post, it matters only whether any is meant, because the call is then refused. So one stands
+// for all that run and await the same.
+func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
+	all, err := r.allWards(ctx)
+	if err != nil || r.isCommon {
+		return districtsOf(all), err
+	}
+	scope, err := r.scope(ctx)
+	if err != nil {
+		return nil, err
+	}
+	plans, err := r.loadPlans(ctx, "")
+	awaits := map[string]string{} // by district
+	for _, p := range plans {
+		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
+			awaits[p.note.District] += fmt.Sprintln(a.To, r.replaces(a))
+		}
+	}
+	withPost, seen := namesOf(scope), map[string]bool{}
+	for _, w := range all {
+		kind := fmt.Sprintln(w.Run(r.Procedure).Version, baseName(calendar.Data{Name: w.Calendar}), w.OnlyOversees, awaits[w.District])
+		for _, log := range w.Continues {
+			kind += awaits[log]
+		}
+		_, hasPost := slices.BinarySearch(withPost, w.District)
+		if hasPost || !seen[kind] {
+			names = append(names, w.District)
+		}
+		seen[kind] = seen[kind] || !hasPost
+	}
+	return names, wrap(err)
 }
 
 func (r *rollout) checkRights(ctx context.Context) error {

@@ -55,11 +55,15 @@ func (a *adoption) undoesCommon(s *register.State) bool {
 
 // isOvertaken reports whether a scheduled adoption would undo what the ward has got since.
 func (a *adoption) isOvertaken(s *register.State) bool {
-	if edition := s.LatestCalendar().Data().Edition; a.Calendar != nil {
-		return a.undoesCommon(s) || edition != a.FromEdition && edition > a.Calendar.Edition
+	return a.undoesCommon(s) || a.isBehind(s.LatestCalendar().Data().Edition, s.Timeline.Latest().Version(a.Procedure))
+}
+
+// isBehind reports whether a ward with that edition of the calendar and that version has gone past the adoption.
+func (a *adoption) isBehind(edition string, running int) bool {
+	if a.Calendar != nil {
+		return edition != a.FromEdition && edition > a.Calendar.Edition
 	}
-	running := s.Timeline.Latest().Version(a.Procedure)
-	return a.undoesCommon(s) || running != a.From && (running == 0 || a.To != 0 && running > a.To)
+	return running != a.From && (running == 0 || a.To != 0 && running > a.To)
 }
 
 // facts returns the changes that the adoption makes to a register.

@@ -98,13 +98,13 @@ func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
 	if r.isCommon {
 		return nil
 	}
-	orgs := &organisations{engine: r.Engine, ctx: ctx}
+	orgs := &organisations{engine: r.Engine, ctx: ctx, withdrawn: r.withdrawn}
 	denied := &Error{Kind: ErrDenied, Hint: bilingual("đề nghị cấp đó thay đổi", "ask them to change it")}
 	switch isCommon := func(p plan) bool { return p.Adoption.IsCommon }; {
 	case slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state):
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
 			"in %v this would undo a decision of those who administer all districts", r.districtTitle(ctx, w.district))
-	case w.To != 0 && !orgs.mayTakeAlone(r.Procedure, w.From, w.To, r.withdrawn):
+	case w.To != 0 && !orgs.mayTakeAlone(r.Procedure, w.From, w.To):
 		denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
 			"a district can only catch up with the version that most run; version %d of «%v» must be adopted by those who administer all districts", w.To, w.machine.Title)
 	default:

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/seal"
@@ -234,8 +233,8 @@ func (s *auditSource) Names(district string) (notes []store.Note, isCurrent bool
 	return slices.DeleteFunc(notes, func(n store.Note) bool { return n.Name == "" }), true, nil // without the district's title
 }
 
-func (s *auditSource) List(district, digest string) ([]byte, error) {
-	value, err := s.store.Note(s.ctx, register.ListKind, district, digest)
+func (s *auditSource) Note(kind, district, name string) ([]byte, error) {
+	value, err := s.store.Note(s.ctx, kind, district, name)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}

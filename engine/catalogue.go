@@ -1,15 +1,14 @@
 package engine
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -30,11 +29,14 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 }
 
 func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
-	wards := make([]*describe.District, 1)
+	wards := make([]titledWard, 1)
 	if c.client.isConfined {
-		wards[0], err = c.district(ctx, c.client.district)
+		var d *describe.District
+		if d, err = c.district(ctx, c.client.district); err == nil {
+			wards[0] = titledWard{d.Register.Outline(), d.Title()}
+		}
 	} else {
-		wards, err = c.answeringWards(ctx)
+		wards, err = c.titledWards(ctx)
 	}
 	if err != nil {
 		return doc, err
@@ -48,59 +50,53 @@ func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
 		v.Title, v.Code, v.Districts = p.Title.In(c.client.lang), p.Code, []string{}
-		for _, d := range wards {
-			if d.Organisation().Version(p.Name) != p.Version {
+		for j, w := range wards {
+			run := w.Run(p.Name)
+			if run.Version != p.Version {
 				continue
 			}
-			m, err := c.ifTightened(ctx, d, p)
-			if err != nil {
-				return doc, err
+			a := view.Adoption{DistrictTitle: w.title, Since: w.adopted(run)}
+			if run.Tightened != nil { // compiling a province's catalogue would take seconds
+				m, err := c.node.Machines.Get(ctx, p.Identity)
+				if err != nil {
+					return doc, wrap(err)
+				}
+				a.Tightened = describe.Tightened(m, run.Tightened, c.client.lang)
 			}
-			v.Districts = append(v.Districts, d.Register.District)
-			v.Adoptions = append(v.Adoptions, view.Adoption{DistrictTitle: d.Title(), Since: adopted(d, p.Name), Tightened: d.Tightened(m)})
+			v.Districts, v.Adoptions = append(v.Districts, w.District), append(slices.Grow(v.Adoptions, len(wards)-j), a)
 		}
 	}
 	return doc, nil
 }
 
-// noLimits is a procedure of which no district has shortened anything.
-var noLimits = &procedure.Machine{}
-
-// ifTightened returns the machine of a version if a district has shortened one of its limits, and
-// otherwise noLimits. Compiling a province's catalogue would take seconds.
-func (e *Engine) ifTightened(ctx context.Context, d *describe.District, v *node.Listed) (*procedure.Machine, error) {
-	if d.Organisation().TightenedNames(v.Name) == nil {
-		return noLimits, nil
-	}
-	m, err := e.node.Machines.Get(ctx, v.Identity)
-	return cmp.Or(m, noLimits), wrap(err)
+// titledWard is the outline of a ward, with its title in the caller's language.
+type titledWard struct {
+	*register.Outline
+	title string
 }
 
-// adopted returns since when a district has run its version of a procedure, or the zero time if
+// adopted returns since when the ward has run its version of a procedure, or the zero time if
 // it has from the beginning.
-func adopted(d *describe.District, procedure string) time.Time {
-	if since := d.Register.Timeline.InForceSince(procedure); !since.Truncate(time.Second).Equal(virtualEpoch) {
+func (w titledWard) adopted(run register.Run) time.Time {
+	if since := w.Since(run); !since.Truncate(time.Second).Equal(virtualEpoch) {
 		return since
 	}
 	return time.Time{}
 }
 
-// answeringWards returns all wards that answer, sorted by id.
-func (c *call) answeringWards(ctx context.Context) (wards []*describe.District, err error) {
+// titledWards returns all wards that answer, sorted by id.
+func (c *call) titledWards(ctx context.Context) ([]titledWard, error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {
 		return nil, err
 	}
-	names, err := c.wardsAmong(ctx, c.existingDistricts(ctx, namesOf(logs)))
+	all, err := c.wardOutlines(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range names {
-		if d, err := c.district(ctx, name); err == nil {
-			wards = append(wards, d)
-		} else if !errors.Is(err, ErrNotFound) {
-			return nil, err
-		}
+	wards, title := make([]titledWard, len(all)), c.client.engine.titlesOfWards(ctx, len(all))
+	for i, o := range all {
+		wards[i] = titledWard{o, title(o.District).In(c.client.lang)}
 	}
 	return wards, nil
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -38,14 +40,14 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
 	for _, w := range wards {
-		doc.Districts, doc.Titles[w.name] = append(doc.Districts, w.name), w.Title()
+		doc.Districts, doc.Titles[w.District] = append(doc.Districts, w.District), w.title
 	}
 	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
 		return view.Coverage{}, err
 	}
 	withdrawals, err := c.engine.withdrawals(ctx)
-	if err != nil {
-		return view.Coverage{}, err
+	if _, err := node.Missing(err); err != nil { // the registers show most of them
+		return view.Coverage{}, wrap(err)
 	}
 	for len(published) > 0 {
 		n := 1
@@ -67,38 +69,45 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 
 // coveredWard is a ward with the counts of its cases, by procedure.
 type coveredWard struct {
-	*describe.District
-	name        string
+	titledWard
 	counts      map[string]view.CaseCounts
 	open        map[string]int // empty if the caller may not see them
 	showFigures bool
 }
 
 func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error) {
-	all, err := c.answeringWards(ctx)
+	scope, err := c.scope(ctx) // first, because it forgets missing wards in which the caller has no post
 	if err != nil {
 		return nil, err
 	}
-	var names []string
-	for _, d := range all {
-		if !d.Organisation().OnlyOversees() {
-			names = append(names, d.Register.District)
-			wards = append(wards, coveredWard{District: d, name: d.Register.District, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+	all, err := c.titledWards(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var logs [][]string
+	for _, w := range all {
+		if !w.OnlyOversees {
+			logs = append(logs, append([]string{w.District}, w.Continues...))
+			wards = append(wards, coveredWard{titledWard: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
 		}
 	}
-	counts, err := c.countCases(ctx, names, store.Grouping{Procedure: true}, nil)
+	counts, err := c.countLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
 	if err != nil {
 		return nil, err
 	}
+	withPost := namesOf(scope)
 	for i := range wards {
 		w := &wards[i]
-		report, reportErr := c.reach(ctx, OpReport, w.name)
-		adopt, err := c.reach(ctx, OpProcedureAdopt, w.name)
-		if err = cmp.Or(reportErr, err); err != nil {
-			return nil, err
+		var report, adopt Reach
+		if _, hasPost := slices.BinarySearch(withPost, w.District); hasPost {
+			var reportErr error
+			report, reportErr = c.reach(ctx, OpReport, w.District)
+			if adopt, err = c.reach(ctx, OpProcedureAdopt, w.District); reportErr != nil || err != nil {
+				return nil, cmp.Or(reportErr, err)
+			}
 		}
 		w.showFigures = report > ReachNothing
-		for _, n := range counts[w.name] {
+		for _, n := range counts[i] {
 			w.counts[n.Procedure] = w.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
 			if n.Outcome == "" && max(report, adopt) > ReachNothing {
 				w.open[n.Procedure] += int(n.Cases)
@@ -113,34 +122,40 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.client.lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
+	untightened := describe.Allowances(&procedure.Machine{}, nil, c.client.lang) // shared by most wards
 	uses, open, withdrawn, bestShare := map[int]int{}, map[int]int{}, map[int]bool{}, -1.0
 	for i := range wards {
 		w := &wards[i]
-		running := w.Organisation().Version(name)
+		run := w.Run(name)
+		running := run.Version
 		if err := c.addOpenCases(ctx, open, w, versions); err != nil {
 			return doc, err
 		}
-		if w.Register.Timeline.Adoption(name) != nil || running != 0 && running < latest.Version {
-			for _, v := range w.Register.Timeline.Withdrawn(name) {
+		if run.IsAdopted || running != 0 && running < latest.Version {
+			for _, v := range run.Withdrawn {
 				withdrawn[v] = true
 			}
 		}
 		at := slices.IndexFunc(versions, func(v node.Listed) bool { return v.Version == running })
 		if at < 0 {
-			doc.Lacking = append(doc.Lacking, w.name)
+			doc.Lacking = append(doc.Lacking, w.District)
 			continue
 		}
-		x, err := c.districtCoverage(ctx, w, &versions[at])
-		if err != nil {
-			return doc, err
+		x := w.coverage(run, &versions[at])
+		if x.Allowances = untightened; run.Tightened != nil { // compiling a province's catalogue would take seconds
+			m, err := c.node.Machines.Get(ctx, x.Identity)
+			if err != nil {
+				return doc, wrap(err)
+			}
+			x.Allowances = describe.Allowances(m, run.Tightened, c.client.lang)
 		}
 		if x.Settled >= minSettled && *x.OnTime > bestShare {
-			doc.Best, bestShare = &w.name, *x.OnTime
+			doc.Best, bestShare = new(w.District), *x.OnTime
 		}
 		if !w.showFigures {
 			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
 		}
-		doc.Districts, uses[running] = append(doc.Districts, x), uses[running]+1
+		doc.Districts, uses[running] = append(slices.Grow(doc.Districts, len(wards)-i), x), uses[running]+1
 	}
 	for _, v := range versions {
 		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.has(name, v.Version))
@@ -149,24 +164,22 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 	return doc, nil
 }
 
-func (c *call) districtCoverage(ctx context.Context, w *coveredWard, v *node.Listed) (view.DistrictCoverage, error) {
-	x := view.DistrictCoverage{District: w.name, Version: v.Version, Identity: v.Identity, CaseCounts: w.counts[v.Name]}
-	if since := adopted(w.District, v.Name); !since.IsZero() {
+func (w *coveredWard) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
+	x := view.DistrictCoverage{District: w.District, Version: v.Version, Identity: v.Identity, CaseCounts: w.counts[v.Name]}
+	if since := w.adopted(run); !since.IsZero() {
 		x.Since = &since
 	}
 	if x.Settled > 0 {
 		x.OnTime = new(float64(x.Settled-x.SettledLate) / float64(x.Settled))
 	}
-	m, err := c.ifTightened(ctx, w.District, v)
-	x.Allowances = w.Allowances(m)
-	return x, err
+	return x
 }
 
 // addOpenCases adds a ward's open cases of a procedure to open, by version. Summaries have no version,
 // so it reads the cases, but only those that are older than the version in force.
 func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWard, versions []node.Listed) error {
 	name := versions[0].Name
-	total, running := w.open[name], w.Organisation().Version(name)
+	total, run := w.open[name], w.Run(name)
 	switch {
 	case total == 0 || !w.showFigures && slices.ContainsFunc(versions, func(v node.Listed) bool { return v.Confidential }):
 		return nil
@@ -175,14 +188,14 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 		return nil
 	}
 	older := Query{Procedure: name}
-	if running != 0 && len(w.Continued) == 0 {
-		older.Opened.Until = w.Register.Timeline.InForceSince(name).Add(calendar.Tick)
+	if run.Version != 0 && len(w.Continues) == 0 {
+		older.Opened.Until = w.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.client.engine.openByVersion(ctx, w.name, c.client.at, older)
+	found, err := c.client.engine.openByVersion(ctx, w.District, c.client.at, older)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
-	open[running] += max(total, 0)
+	open[run.Version] += max(total, 0)
 	return err
 }
 
@@ -201,14 +214,26 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		procedure, calendar string
 		to, withdraws       int
 	}
-	places := map[key]int{}
+	places, covering := map[key]int{}, map[string]int{} // in list; in wards, by log
+	for i, w := range wards {
+		covering[w.District] = i
+		for _, log := range w.Continues {
+			covering[log] = i
+		}
+	}
 	for _, p := range plans {
-		a, ward := p.Adoption, cmp.Or(c.continuedBy(ctx, p.note.District), p.note.District)
-		at, isCovered := slices.BinarySearchFunc(wards, ward, func(w coveredWard, name string) int { return cmp.Compare(w.name, name) })
-		if a == nil || !isCovered || a.isOvertaken(wards[at].Register) {
+		at, isCovered := covering[p.note.District]
+		a := p.Adoption
+		if a == nil || !isCovered {
 			continue
 		}
-		s := c.describeScheduled(a, wards[at].Calendar().DateOf(p.At), published)
+		ward := wards[at].District
+		if isOvertaken, err := c.isOvertaken(ctx, a, wards[at].Outline); err != nil {
+			return nil, err
+		} else if isOvertaken {
+			continue
+		}
+		s := c.describeScheduled(a, p.date(), published)
 		s.IsOverdue = c.now.Sub(p.At) > time.Minute
 		k := key{s.On, s.Procedure, s.Calendar, s.Version, s.Withdraws}
 		if _, isListed := places[k]; !isListed {
@@ -221,15 +246,28 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		if listed.Districts = append(listed.Districts, ward); !s.IsOverdue {
 			continue
 		}
-		why, err := c.client.engine.holdUp(ctx, wards[at].Register, a)
+		state, err := c.register(ctx, ward)
+		if err != nil {
+			return nil, err
+		}
+		why, err := c.client.engine.holdUp(ctx, state, a)
 		if err != nil {
 			return nil, err
 		}
 		if !why.IsZero() {
-			listed.Problems = append(listed.Problems, wards[at].Title()+": "+why.In(c.client.lang))
+			listed.Problems = append(listed.Problems, wards[at].title+": "+why.In(c.client.lang))
 		}
 	}
 	return list, nil
+}
+
+// isOvertaken is [adoption.isOvertaken]. It reads no register for what was decided for all wards.
+func (c *call) isOvertaken(ctx context.Context, a *adoption, ward *register.Outline) (bool, error) {
+	if a.IsCommon {
+		return a.isBehind(ward.Edition, ward.Run(a.Procedure).Version), nil
+	}
+	state, err := c.register(ctx, ward.District)
+	return err == nil && a.isOvertaken(state), err
 }
 
 func (c *call) describeScheduled(a *adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
@@ -251,13 +289,13 @@ func (c *call) describeScheduled(a *adoption, on calendar.Date, published []node
 func (c *call) calendarsOf(wards []coveredWard) []view.CalendarCoverage {
 	list := []view.CalendarCoverage{}
 	for _, w := range wards {
-		data := w.Calendar().Data()
+		data := calendar.Data{Name: w.Calendar, Edition: w.Edition, Title: w.CalendarTitle}
 		edition := calendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
 			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.client.lang)})
 		}
-		list[at].Districts = append(list[at].Districts, w.name)
+		list[at].Districts = append(list[at].Districts, w.District)
 	}
 	slices.SortStableFunc(list, func(a, b view.CalendarCoverage) int { return cmp.Compare(len(b.Districts), len(a.Districts)) })
 	return list

@@ -21,11 +21,11 @@ import (
 // delegate is an officer of one ward with a role in another.
 type delegate struct{ officer, role string }
 
-// delegatedUnits returns, by role, the units of the given districts to which org delegates.
-func delegatedUnits(org *organisation.View, districts []string) map[string][]string {
+// delegatedUnits returns, by role, those of a ward's overseers that are units of the given districts.
+func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
 	units := map[string][]string{}
-	for _, role := range []string{organisation.Auditor, organisation.Administrator} {
-		for _, bound := range org.BoundUnits("", role) {
+	for role, all := range overseers {
+		for _, bound := range all {
 			if district, unit, _ := strings.Cut(bound, ":"); slices.Contains(districts, district) {
 				units[role] = append(units[role], unit)
 			}
@@ -49,10 +49,10 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 }
 
 // delegatedPost returns the post that an officer of the ward home, whose organisation is org, has
-// in another ward.
-func delegatedPost(officer, home string, org, other *organisation.View) post {
+// in another ward with those [register.Overseers].
+func delegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) post {
 	p := post{id: officer}
-	all := delegates(delegatedUnits(other, append(org.Continues(), home)), org, nil)
+	all := delegates(delegatedUnits(overseers, append(org.Continues(), home)), org, nil)
 	_, p.isAuditor = all[delegate{officer, organisation.Auditor}]
 	_, p.isAdministrator = all[delegate{officer, organisation.Administrator}]
 	return p
@@ -101,19 +101,11 @@ func (e *Engine) delegatingDistricts(ctx context.Context, district, officer stri
 // delegating returns the other wards that delegate to the districts of one ward, and whose
 // delegated units match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
-	all, err := o.engine.wards(o.ctx)
-	if err != nil {
-		return nil, err
-	}
-	all = slices.DeleteFunc(all, func(name string) bool {
-		org := o.find(name)
-		if org == nil || slices.Contains(districts, name) {
-			return true
-		}
-		units := delegatedUnits(org, districts)
-		return len(units) == 0 || !match(units)
-	})
-	return all, wrap(o.err)
+	all, err := o.engine.allWards(o.ctx)
+	return districtsOf(slices.DeleteFunc(all, func(ward *register.Outline) bool {
+		units := delegatedUnits(ward.Overseers, districts)
+		return slices.Contains(districts, ward.District) || len(units) == 0 || !match(units)
+	})), cmp.Or(err, wrap(o.err))
 }
 
 // checkDelegation returns ErrDenied if a valid file changes the delegates of a district that its

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -305,17 +304,15 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 }
 
 // Officers returns the roster of a district, or of all wards that answer for "". An unknown district
-// has none.
+// has none. For "" it reads every register; see [Engine.Wards] and [Engine.WardsByLogin].
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
-		logs, err := e.node.Logs(ctx)
-		if _, err := node.Missing(err); err != nil {
-			return nil, wrap(err)
-		}
-		if districts, err = e.wardsAmong(ctx, namesOf(logs)); err != nil {
+		wards, err := e.answeringWards(ctx)
+		if err != nil {
 			return nil, err
 		}
+		districts = districtsOf(wards)
 	}
 	all = Officers{}
 	for _, name := range districts {

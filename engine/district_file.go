@@ -129,7 +129,7 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 		if err != nil {
 			return err
 		}
-		keeps = keeps && slices.Contains(o.allContinued(file), home) || delegatedPost(officer, ward, org, after).isAdministrator
+		keeps = keeps && slices.Contains(o.allContinued(file), home) || delegatedPost(officer, ward, org, register.Overseers(after)).isAdministrator
 	}
 	if keeps {
 		return nil

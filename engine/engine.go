@@ -49,11 +49,11 @@ type caches struct {
 	labels    sync.Map // *describe.Labels by *procedure.Machine
 	results   sync.Map // *wardResults by ward
 	districts sync.Map // *cachedDistrict by districtKey
-	outlines  sync.Map // outline by district
 	uploads   sync.Map // *uploads by sender
 	lists     listCache
 
 	wardTitles atomic.Pointer[cachedTitles]
+	lastTitles sync.Map      // i18n.Text by ward; it outlasts wardTitles
 	sealing    chan struct{} // semaphore of one slot
 }
 

@@ -62,7 +62,6 @@ func (c *caches) clear() {
 	c.wardTitles.Store(nil)
 	c.labels.Clear()
 	c.results.Clear()
-	c.outlines.Clear()
 	c.districts.Clear()
 }
 

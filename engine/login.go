@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -34,14 +35,18 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if delete(owners, ""); len(owners) == 0 {
 		return wrap(o.err)
 	}
-	wards, err := o.engine.wards(o.ctx)
+	wards, err := o.engine.allWards(o.ctx)
 	if err != nil {
 		return err
 	}
 	home, officer := o.author(file, by)
+	fresh := sortedKeys(owners)
 	for _, ward := range wards {
-		for _, login := range o.logins(ward) {
-			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, ward) && o.err == nil {
+		if !slices.ContainsFunc(fresh, func(login string) bool { return ward.MayHaveLogin(login, false) }) {
+			continue
+		}
+		for _, login := range o.logins(ward.District) {
+			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, ward.District) && o.err == nil {
 				return errLoginTaken(i18n.Textf("tên đăng nhập «%s» của «%s» đã có người dùng ở địa phương khác",
 					"the login «%s» of «%s» is in use in another district", login, id))
 			}

@@ -1,12 +1,14 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,20 +33,42 @@ func (c *call) scope(ctx context.Context) (_ []store.District, err error) {
 		c.scoped, err = c.node.Logs(ctx, own...)
 		return c.scoped, wrap(err)
 	}
-	if c.scoped, err = c.answeringLogs(ctx); err != nil || c.client.isOperator {
-		return c.scoped, err
+	all, err := c.answeringLogs(ctx)
+	if err == nil && !c.client.isOperator {
+		all, err = c.logsWithPost(ctx, all)
 	}
-	// A ward is not missed by someone who had no post in it when its register was last read.
-	home, org, err := c.client.engine.wardOf(ctx, c.client.who.District)
+	if err != nil {
+		return nil, err
+	}
+	c.scoped = all
+	return all, nil
+}
+
+// logsWithPost keeps the logs of the caller's ward, and of those that delegate to them. It also forgets
+// the missing wards in which they had no post when those were last read.
+func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
+	e := c.client.engine
+	home, org, err := e.wardOf(ctx, c.client.who.District)
+	if err != nil {
+		return nil, err
+	}
+	hasPost := func(o *register.Outline) bool {
+		p := delegatedPost(c.client.who.Officer, home, org, o.Overseers)
+		return o.District == home || p.isAuditor || p.isAdministrator
+	}
 	maps.DeleteFunc(c.missing, func(name string, isMissing bool) bool {
-		last := c.client.engine.node.Districts.Cached(name)
-		if !isMissing || last == nil || err != nil || name == home {
+		if !isMissing {
 			return false
 		}
-		p := delegatedPost(c.client.who.Officer, home, org, last.Timeline.Latest())
-		return !p.isAuditor && !p.isAdministrator
+		last := e.node.Districts.LastOutline(name)
+		return last != nil && !hasPost(last)
 	})
-	return c.scoped, err
+	all, err := e.outlines(ctx, logs)
+	wards, wardOf := map[string]bool{}, map[string]string{}
+	for _, o := range all {
+		wards[o.District], wardOf[o.District] = hasPost(o), cmp.Or(o.ContinuedBy, o.District)
+	}
+	return slices.DeleteFunc(logs, func(d store.District) bool { return !wards[wardOf[d.Name]] }), err
 }
 
 // answeringLogs returns the logs of all wards that answer, sorted, and notes the others as missing.
@@ -55,14 +79,15 @@ func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 		return all, wrap(err)
 	}
 	c.noteMissing(missing...)
+	outlines, err := c.client.engine.outlines(ctx, all)
+	if err != nil {
+		return nil, err
+	}
 	var incomplete []string // the logs of wards that lack another log
-	for _, d := range all {
-		logs, err := c.client.engine.logs(ctx, d.Name)
-		if err != nil {
-			return nil, err
-		}
-		if successor := c.client.engine.continuedBy(ctx, d.Name); successor != "" {
-			logs = append(logs, successor)
+	for _, o := range outlines {
+		logs := append([]string{o.District}, o.Continues...)
+		if o.ContinuedBy != "" {
+			logs = append(logs, o.ContinuedBy)
 		}
 		if slices.ContainsFunc(logs, func(log string) bool { _, found := slices.BinarySearch(missing, log); return found }) {
 			incomplete = append(incomplete, logs...)
@@ -111,8 +136,10 @@ func (c *call) missingWards() (doc view.Missing) {
 		c.noteMissing(c.projector.Missing()...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.missing)) {
-		state := e.node.Districts.Cached(name)
-		if c.missing[name] && (state == nil || state.Timeline.Latest().ContinuedBy() == "") {
+		if !c.missing[name] {
+			continue
+		}
+		if last := e.node.Districts.LastOutline(name); last == nil || last.ContinuedBy == "" {
 			doc = append(doc, view.MissingDistrict{District: name, Title: e.lastTitle(name).In(c.client.lang)})
 		}
 	}
@@ -123,6 +150,9 @@ func (c *call) missingWards() (doc view.Missing) {
 func (e *Engine) lastTitle(district string) i18n.Text {
 	if cached, ok := e.names.Load(district); ok {
 		return cached.(*cachedNames).District
+	}
+	if title, ok := e.lastTitles.Load(district); ok {
+		return title.(i18n.Text)
 	}
 	return i18n.Verbatim(district)
 }

@@ -251,9 +251,24 @@ func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
 			return nil, wrap(note.Unreadable(err))
 		}
 		titles[note.District] = title
+		e.lastTitles.Store(note.District, title)
 	}
 	e.wardTitles.Store(&cachedTitles{titles, now})
 	return titles, nil
+}
+
+// titlesOfWards returns districtTitle for a caller that needs those of many wards.
+func (e *Engine) titlesOfWards(ctx context.Context, count int) func(district string) i18n.Text {
+	var titles map[string]i18n.Text
+	if count > node.FewDistricts {
+		titles, _ = e.Wards(ctx) // if it fails, each is read
+	}
+	return func(district string) i18n.Text {
+		if title, ok := titles[district]; ok {
+			return title
+		}
+		return e.districtTitle(ctx, district)
+	}
 }
 
 func (e *Engine) putNames(ctx context.Context, district string, notes []store.Note) error {

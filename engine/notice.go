@@ -176,6 +176,7 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 // noticeSchedule is when this engine does what for notices. Losing it only makes that earlier.
 type noticeSchedule struct {
 	rounds  sync.Map // *time.Time of the next round, by district; without one it is due
+	quietAt sync.Map // the time.Time at which a round was last left out, by district
 	resends sync.Map // resend by district and recipient
 
 	failedNotices atomic.Int64
@@ -226,12 +227,20 @@ func (e *Engine) startRounds(ctx context.Context, start func(round func() error)
 		return wrap(err)
 	}
 	names, err := e.node.Directory.Names(ctx)
-	for _, district := range names {
-		if next, ok := e.rounds.Load(district); ok && next.(*time.Time).After(now) {
+	running := new(now.Add(roundInterval))
+	due := slices.DeleteFunc(names, func(district string) bool {
+		next, ok := e.rounds.Load(district)
+		return ok && next.(*time.Time).After(now)
+	})
+	for _, district := range due {
+		e.rounds.Store(district, running)
+	}
+	quiet := e.quietAmong(ctx, due)
+	for _, district := range due {
+		if quiet[district] {
+			e.quietAt.Store(district, now)
 			continue
 		}
-		running := new(now.Add(roundInterval))
-		e.rounds.Store(district, running)
 		start(func() error {
 			r := &round{Engine: e, ward: district, next: *running}
 			err := r.hold(ctx)
@@ -243,6 +252,44 @@ func (e *Engine) startRounds(ctx context.Context, start func(round func() error)
 		})
 	}
 	return wrap(err)
+}
+
+// quietAmong returns those of many districts that can have nothing to tell, so that their registers need not be
+// read: they are no ward, or have no entry, list or alert. In doubt a district is not quiet.
+func (e *Engine) quietAmong(ctx context.Context, districts []string) map[string]bool {
+	if len(districts) <= node.FewDistricts {
+		return nil
+	}
+	logs, _ := e.node.Logs(ctx, districts...)
+	outlines, _ := e.node.Outlines(ctx, logs)
+	quiet, isEmpty := map[string]bool{}, map[string]bool{}
+	for _, d := range logs {
+		isEmpty[d.Name] = d.Log == 0
+	}
+	for _, o := range outlines {
+		if o.ContinuedBy != "" || o.HasLeft || isEmpty[o.District] && !o.HasLists && len(o.Continues) == 0 {
+			quiet[o.District] = true
+		}
+	}
+	if len(quiet) == 0 {
+		return nil
+	}
+	alerts, err := e.notesOf(ctx, alertKind, "")
+	if err != nil {
+		return nil
+	}
+	for _, note := range alerts {
+		delete(quiet, note.District)
+	}
+	return quiet
+}
+
+// wasQuiet reports whether the ward had nothing to tell at some time since it opened on a day. Its officers
+// then needed no morning notice.
+func (r *round) wasQuiet(today calendar.Date) bool {
+	at, ok := r.quietAt.Load(r.ward)
+	cal := r.district.Calendar()
+	return ok && !at.(time.Time).Before(cal.NextOpen(cal.Midnight(today)))
 }
 
 // round sends the notices of one ward.

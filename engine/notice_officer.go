@@ -87,6 +87,9 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 		return nil, err
 	}
 	today := cal.DateOf(now)
+	if t.Day != today && r.wasQuiet(today) {
+		t.Day, t.Sent = today, 0
+	}
 	isMorning := t.Day != today
 	items, err := r.itemsOf(ctx, r.As(Identity{District: r.ward, Officer: officer}).In(settings.Language), now, isMorning)
 	if err != nil {

@@ -24,6 +24,11 @@ type organisations struct {
 	engine *Engine
 	ctx    context.Context
 	err    error
+
+	// These are read once, when they are needed.
+	withdrawn withdrawals
+	published map[string][]int
+	wards     []*register.Outline
 }
 
 // find returns the current organisation of a district, or nil.
@@ -236,17 +241,13 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.engine.wards(o.ctx)
+	all, err := o.engine.allWards(o.ctx)
 	if err != nil {
 		return err
 	}
-	for _, name := range all {
-		cached, err := o.engine.node.Districts.Get(o.ctx, name)
-		if err != nil {
-			return wrap(err)
-		}
-		changes, err := o.redirectedBindings(cached.Timeline.Facts(), name, file.Continues)
-		if err == nil && len(changes) == 0 || name == file.District {
+	for _, ward := range all {
+		name := ward.District
+		if name == file.District || !slices.ContainsFunc(file.Continues, func(gone string) bool { return slices.Contains(ward.Bound, gone) }) {
 			continue
 		}
 		_, err = o.engine.appendToRegister(o.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {

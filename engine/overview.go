@@ -151,23 +151,29 @@ func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping
 	if err != nil {
 		return nil, err
 	}
+	counts, err := c.countLogs(ctx, logs, by, recounted)
+	byWard := map[string][]store.Count{}
+	for i, ward := range wards {
+		byWard[ward] = counts[i]
+	}
+	return byWard, err
+}
+
+// countLogs is countCases for the logs of each ward, in their order.
+func (c *call) countLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
 	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
 		return c.store.Count(ctx, logs, c.now, by)
 	})
-	byLog, byWard := map[string][]store.Count{}, map[string][]store.Count{}
-	for _, part := range parts {
+	byLog, all := map[string][]store.Count{}, make([][]store.Count, len(logs))
+	for _, part := range append(parts, recounted) {
 		maps.Copy(byLog, part)
 	}
-	for i, ward := range wards {
+	for i := range logs {
 		for _, log := range logs[i] {
-			counts, ok := recounted[log]
-			if !ok {
-				counts = byLog[log]
-			}
-			byWard[ward] = append(byWard[ward], counts...)
+			all[i] = append(all[i], byLog[log]...)
 		}
 	}
-	return byWard, wrap(err)
+	return all, wrap(err)
 }
 
 // addFigures counts the cases of each ward.

@@ -128,8 +128,13 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	for _, name := range missing {
 		all.add(name, false, e.lastTitle(name))
 	}
-	for _, name := range namesOf(logs) {
-		all.add(name, e.continuedBy(ctx, name) != "", e.districtTitle(ctx, name))
+	outlines, err := e.outlines(ctx, logs)
+	if err != nil {
+		return "", err
+	}
+	title := c.client.engine.titlesOfWards(ctx, len(outlines))
+	for _, o := range outlines {
+		all.add(o.District, o.ContinuedBy != "", title(o.District))
 	}
 	plans, err := e.notesOf(ctx, planKind, "")
 	if _, err := node.Missing(err); err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -399,7 +400,7 @@ func (e *Engine) postOf(ctx context.Context, who Identity, district string) (pos
 		return post{}, err
 	}
 	if ward != home {
-		return delegatedPost(who.Officer, home, org, wardOrg), nil
+		return delegatedPost(who.Officer, home, org, register.Overseers(wardOrg)), nil
 	}
 	p.org = org
 	for _, u := range org.Units() {

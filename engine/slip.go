@@ -227,7 +227,13 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 	if err != nil || len(found) > 0 || len(end) < len("2612010001") {
 		return found, err
 	}
-	alike, err := c.visibleMatches(ctx, c.casesByNumberEnd, end[:6]+"-"+end[6:], "")
+	isOfOffice := func(code string) bool {
+		return slices.Contains(numberLabels, office) || strings.Contains(office+end, i18n.Fold(code))
+	}
+	byEnd := func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
+		return c.casesByNumberEnd(ctx, ref, c.today().withCode(ctx, logs, isOfOffice))
+	}
+	alike, err := c.visibleMatches(ctx, byEnd, end[:6]+"-"+end[6:], "")
 	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
 		return alike, err
 	}

@@ -71,8 +71,6 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 	f := file.File
 	running, adoptions := o.inForce(f)
 	f.Inherited = maps.Clone(adoptions)
-	withdrawn, err := o.engine.withdrawals(o.ctx)
-	o.err = cmp.Or(o.err, err)
 	warn := func(name, vi, en string, args ...any) {
 		warnings = append(warnings, file.Warning(strings.TrimSuffix("procedures."+name, "."), i18n.Textf(vi, en, args...)))
 	}
@@ -81,12 +79,12 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 		_, isAdopted := adoptions[p.Name]
 		delete(adoptions, p.Name)
 		named := p.Version
-		if !isAdopted && named != running[p.Name] && withdrawn.has(p.Name, named) {
+		if !isAdopted && named != running[p.Name] && o.withdrawals().has(p.Name, named) {
 			warn(p.Name, "phiên bản %d của «%s» đã bị thu hồi nên không được dùng; bỏ «version: %d» khỏi tệp",
 				"version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file", named, p.Name, named)
 			named = 0
 		}
-		if !isAdopted && named != 0 && isAlone && !o.mayTakeAlone(p.Name, running[p.Name], named, withdrawn) {
+		if !isAdopted && named != 0 && isAlone && !o.mayTakeAlone(p.Name, running[p.Name], named) {
 			warn(p.Name, "phiên bản %d của «%s» không được dùng, vì chỉ cấp quản lý mọi địa phương mới chọn được phiên bản; bỏ «version: %d» khỏi tệp",
 				"version %d of «%s» is not used, because only those who administer all districts choose versions; remove «version: %d» from the file", named, p.Name, named)
 			named = 0
@@ -96,7 +94,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 		}
 		isNew, isGone := p.Version == 0, isAdopted && p.Version == 0
 		if isNew && !isAdopted {
-			p.Version, isGone = o.usualVersion(p.Name, local, withdrawn)
+			p.Version, isGone = o.usualVersion(p.Name, local)
 		}
 		switch {
 		case isGone:
@@ -129,9 +127,12 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 
 // publishedVersions returns the stored versions of a procedure in ascending order.
 func (o *organisations) publishedVersions(name string) []int {
-	versions, err := o.engine.node.Machines.Versions(o.ctx, name)
-	o.err = cmp.Or(o.err, err)
-	return versions
+	if o.published == nil {
+		var err error
+		o.published, err = o.engine.node.Machines.AllVersions(o.ctx)
+		o.err = cmp.Or(o.err, err)
+	}
+	return slices.Clone(o.published[name])
 }
 
 // unpublishedVersion returns the version of a procedure's file, beside a district's or shipped, if that is
@@ -161,38 +162,38 @@ func declaredVersion(name string, find func(string) ([]byte, error)) int {
 
 // mayTakeAlone reports whether those who administer a ward, but not all, may take it from one version of
 // a procedure to another. They may only catch up with the usual one, so that publishing changes no rule.
-func (o *organisations) mayTakeAlone(name string, from, to int, withdrawn withdrawals) bool {
-	usual, _ := o.usualVersion(name, nil, withdrawn)
-	return to == from || to > from && to == usual
+func (o *organisations) mayTakeAlone(name string, from, to int) bool {
+	if to <= from {
+		return to == from
+	}
+	usual, _ := o.usualVersion(name, nil)
+	return to == usual
 }
 
 // usualVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
 // isGone is set if all that exist were withdrawn.
-func (o *organisations) usualVersion(name string, local node.Lookup, withdrawn withdrawals) (version int, isGone bool) {
+func (o *organisations) usualVersion(name string, local node.Lookup) (version int, isGone bool) {
 	versions := o.publishedVersions(name)
 	if later := o.unpublishedVersion(name, local); later != 0 {
 		versions = append(versions, later)
 	}
 	exists := len(versions) > 0
-	if versions = withdrawn.without(name, versions); len(versions) < 2 {
+	if versions = o.withdrawals().without(name, versions); len(versions) < 2 {
 		return slices.Max(append(versions, 0)), exists && len(versions) == 0
 	}
-	wards, err := o.engine.wards(o.ctx)
-	o.err = cmp.Or(o.err, err)
-	var timelines []*organisation.Timeline
-	uses := map[int]int{}
-	for _, ward := range wards {
-		if state := o.engine.node.Districts.Cached(ward); state != nil {
-			timelines = append(timelines, state.Timeline)
-			uses[state.Timeline.Latest().Version(name)]++
-		}
+	if o.wards == nil {
+		var err error
+		o.wards, err = o.engine.allWards(o.ctx)
+		o.err = cmp.Or(o.err, err)
 	}
-	if uses[0] == len(timelines) {
-		for _, t := range timelines {
-			if ran := t.Versions(name); len(ran) > 1 { // it ends with 0
-				uses[ran[len(ran)-2]]++
-			}
-		}
+	uses, usedLast := map[int]int{}, map[int]int{}
+	for _, ward := range o.wards {
+		run := ward.Run(name)
+		uses[run.Version]++
+		usedLast[run.Last]++
+	}
+	if uses[0] == len(o.wards) {
+		uses = usedLast
 	}
 	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) }), false
 }

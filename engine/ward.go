@@ -27,14 +27,11 @@ func (e *Engine) register(ctx context.Context, district string) (*register.State
 // wards returns the sorted names of the districts that no other district continues. It fails if any
 // district does.
 func (e *Engine) wards(ctx context.Context) ([]string, error) {
-	all, err := e.logs(ctx, "")
-	if err != nil {
-		return nil, err
-	}
-	return e.wardsAmong(ctx, all)
+	all, err := e.allWards(ctx)
+	return districtsOf(all), err
 }
 
-// wardsAmong removes the districts that another continues.
+// wardsAmong removes the districts that another continues. It reads their registers.
 func (e *Engine) wardsAmong(ctx context.Context, districts []string) (_ []string, err error) {
 	return slices.DeleteFunc(districts, func(name string) bool {
 		state, readErr := e.node.Districts.Get(ctx, name)

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -10,18 +11,18 @@ import (
 )
 
 // withdrawalKind is the kind of the notes that bar a version to all wards, named NAME@VERSION. No
-// register can say that of a ward which never had the version. A note in any ward counts.
+// register can say that of a ward which never had the version. They concern the whole store.
 const withdrawalKind = "withdrawal"
 
-// withdrawals are the notes of withdrawalKind, by name.
-type withdrawals map[string][]store.Note
+// withdrawals are the names of the notes of withdrawalKind.
+type withdrawals map[string]bool
 
 func withdrawalName(procedure string, version int) string {
 	return procedure + "@" + strconv.Itoa(version)
 }
 
 func (w withdrawals) has(procedure string, version int) bool {
-	return len(w[withdrawalName(procedure, version)]) > 0
+	return w[withdrawalName(procedure, version)]
 }
 
 // without returns those versions of a procedure that are not withdrawn. It reuses the slice.
@@ -29,40 +30,37 @@ func (w withdrawals) without(procedure string, versions []int) []int {
 	return slices.DeleteFunc(versions, func(v int) bool { return w.has(procedure, v) })
 }
 
-// withdrawals returns the versions that were withdrawn from all wards, as far as those answer.
+// withdrawals returns the versions that were withdrawn from all wards. Its errors are those of [node.Ask].
 func (e *Engine) withdrawals(ctx context.Context) (withdrawals, error) {
-	notes, err := e.notesOf(ctx, withdrawalKind, "")
-	if _, err := node.Missing(err); err != nil {
-		return nil, wrap(err)
-	}
+	notes, err := node.Ask(ctx, e.node.Directory, wholeStore, func(ctx context.Context, _ []string) ([]store.Note, error) {
+		return e.store.Notes(ctx, withdrawalKind, wholeStore)
+	})
 	all := withdrawals{}
 	for _, n := range notes {
-		all[n.Name] = append(all[n.Name], n)
+		all[n.Name] = true
 	}
-	return all, nil
+	return all, err
+}
+
+// withdrawals reads them once. A file that changes no version never asks.
+func (o *organisations) withdrawals() withdrawals {
+	if o.withdrawn == nil {
+		var err error
+		o.withdrawn, err = o.engine.withdrawals(o.ctx)
+		o.err = cmp.Or(o.err, err)
+	}
+	return o.withdrawn
 }
 
 // recordWithdrawal bars a version that is withdrawn from all wards. Adopting it for all, or cancelling
 // its withdrawal, lifts that.
 func (r *rollout) recordWithdrawal(ctx context.Context) error {
-	if !r.isForAll || r.Version == 0 {
+	if !r.isForAll || r.Version == 0 || r.Withdraw == r.withdrawn.has(r.Procedure, r.Version) {
 		return nil
 	}
-	var notes []store.Note
-	if name := withdrawalName(r.Procedure, r.Version); r.Withdraw {
-		for _, w := range r.wards {
-			notes = append(notes, store.Note{District: w.district, Kind: withdrawalKind, Name: name, Value: []byte(w.by)})
-		}
-	} else {
-		for _, n := range r.withdrawn[name] {
-			n.Value = nil
-			notes = append(notes, n)
-		}
+	note := store.Note{Kind: withdrawalKind, Name: withdrawalName(r.Procedure, r.Version)}
+	if r.Withdraw {
+		note.Value = []byte{1}
 	}
-	for _, n := range notes {
-		if err := r.store.PutNotes(ctx, n.District, []store.Note{n}); err != nil {
-			return wrap(err)
-		}
-	}
-	return nil
+	return wrap(r.store.PutNotes(ctx, wholeStore, []store.Note{note}))
 }

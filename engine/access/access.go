@@ -105,22 +105,28 @@ func (a *Access) FindByLogin(ctx context.Context, district, login string) (engin
 }
 
 // findByLogin is FindByLogin. mayBeID says whether an id counts.
-func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (engine.Identity, error) {
-	who, err := a.findOfficer(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
+func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (who engine.Identity, err error) {
+	asLogin, asID := []string{district}, []string{district}
+	if district == "" {
+		if asLogin, asID, err = a.engine.WardsByLogin(ctx, login); err != nil {
+			return who, err
+		}
+	}
+	who, err = a.findOfficer(ctx, asLogin, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
 	if mayBeID && errors.Is(err, engine.ErrUnauthenticated) {
-		return a.findOfficer(ctx, district, func(id string, p organisation.Person) bool { return p.Login == "" && id == login })
+		return a.findOfficer(ctx, asID, func(id string, p organisation.Person) bool { return p.Login == "" && id == login })
 	}
 	return who, err
 }
 
-// findOfficer returns the only serving officer that matches, or ErrUnauthenticated.
-func (a *Access) findOfficer(ctx context.Context, district string, match func(id string, p organisation.Person) bool) (who engine.Identity, err error) {
-	all, err := a.engine.Officers(ctx, district)
-	if err != nil {
-		return who, err
-	}
-	for d, roster := range all {
-		if roster.Organisation.ContinuedBy() != "" {
+// findOfficer returns the only officer who serves in one of the districts and matches, or ErrUnauthenticated.
+func (a *Access) findOfficer(ctx context.Context, districts []string, match func(id string, p organisation.Person) bool) (who engine.Identity, err error) {
+	for _, d := range districts {
+		roster, err := a.roster(ctx, d)
+		if err != nil {
+			return engine.Identity{}, err
+		}
+		if roster.Organisation == nil || roster.Organisation.ContinuedBy() != "" {
 			continue
 		}
 		for _, id := range roster.Organisation.People() {

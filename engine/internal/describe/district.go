@@ -112,7 +112,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	for _, m := range runs {
 		run := view.DistrictProcedure{
 			Procedure: m.Name, Version: m.Version, Identity: m.Identity, Title: m.Title.In(d.Lang), Roles: map[string][]string{},
-			Allowances: d.Allowances(m), Unverified: nonNil(m.Legal.Unverified),
+			Allowances: Allowances(m, register.Tightened(org, m.Name), d.Lang), Unverified: nonNil(m.Legal.Unverified),
 		}
 		for _, role := range m.Roles {
 			run.Roles[role.Name] = nonNil(org.BoundUnits(m.Name, role.Name))
@@ -142,20 +142,20 @@ func (d *District) roleTitles(runs []*procedure.Machine) map[string]string {
 	return titles
 }
 
-// Allowances describes the limits of a procedure that the district has tightened: those of
+// Allowances describes the limits of a procedure that a district has tightened: those of
 // clocks, then those of states.
-func (d *District) Allowances(m *procedure.Machine) view.Allowances {
+func Allowances(m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang) view.Allowances {
 	doc := view.Allowances{Within: map[string][]string{}, WithinTitles: map[string]string{}}
 	add := func(name string, title i18n.Text) {
-		limits := d.Organisation().Tightened(m.Name, name)
+		limits := tightened[name]
 		if limits == nil {
 			return
 		}
 		doc.Within[name] = mapSlice(limits, func(l organisation.TightenedLimit) string {
 			return textIf(l.When != "", l.When+": ") + l.Limit.String()
 		})
-		doc.WithinTitles[name] = title.In(d.Lang)
-		doc.Tightened = append(doc.Tightened, "«"+title.In(d.Lang)+"»: "+describeLimits(limits, d.Lang))
+		doc.WithinTitles[name] = title.In(lang)
+		doc.Tightened = append(doc.Tightened, "«"+title.In(lang)+"»: "+describeLimits(limits, lang))
 	}
 	for i := range m.Clocks {
 		add(m.Clocks[i].Name, m.Clocks[i].Title)
@@ -166,15 +166,15 @@ func (d *District) Allowances(m *procedure.Machine) view.Allowances {
 	return doc
 }
 
-// Tightened returns the limits of [District.Allowances] in words, without their conditions, by
+// Tightened returns the limits of [Allowances] in words, without their conditions, by
 // the name of their clock or state. It is nil if there are none.
-func (d *District) Tightened(m *procedure.Machine) (words map[string][]string) {
+func Tightened(m *procedure.Machine, tightened map[string][]organisation.TightenedLimit, lang i18n.Lang) (words map[string][]string) {
 	add := func(name string) {
-		for _, l := range d.Organisation().Tightened(m.Name, name) {
+		for _, l := range tightened[name] {
 			if words == nil {
 				words = map[string][]string{}
 			}
-			words[name] = append(words[name], l.Limit.Text().In(d.Lang))
+			words[name] = append(words[name], l.Limit.Text().In(lang))
 		}
 	}
 	for i := range m.Clocks {

@@ -39,16 +39,21 @@ type MovedDue struct {
 
 // Correct applies new register records to the open cases that they concern, and returns
 // the cases that have another holder as a result. Whether and when it is called changes
-// no journal. An interrupted call can be repeated: it skips the cases that are done.
+// no journal. An interrupted call can be repeated: it skips the cases that are done. It also
+// stores an outline that is missing, or that another node made before the names were stored.
 func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Adjustment, error) {
 	w := n.workers.get(district)
 	w.working.Lock()
 	defer w.working.Unlock()
-	return n.correct(ctx, w, now)
+	moved, err := n.correct(ctx, w, now)
+	if state := n.Districts.Cached(district); state != nil && err == nil {
+		n.saveOutline(ctx, state)
+	}
+	return moved, err
 }
 
 // correct runs the correction reader of a district. One pass over the open cases handles
-// all new records of the register.
+// all new records of the register. It also stores the register's outline.
 func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Adjustment, err error) {
 	state, err := n.Districts.Refresh(ctx, w.district)
 	if err != nil {
@@ -66,6 +71,7 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 		}
 	}
 	if err == nil && r.value < state.Position {
+		n.saveOutline(ctx, state)
 		err = r.moveTo(ctx, state.Position)
 	}
 	if err == nil {

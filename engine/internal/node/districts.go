@@ -18,7 +18,7 @@ import (
 // store.ErrNotFound.
 var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
 
-// Districts caches the folded register of each district. It is safe for concurrent use.
+// Districts caches the folded registers and the outlines of districts. It is safe for concurrent use.
 type Districts struct {
 	store store.Registers
 	// linger is [Node.Linger].
@@ -26,11 +26,13 @@ type Districts struct {
 	readAt sync.Map // by district: the time.Time at which the last read by Recent began
 
 	calendars calendarPool
+	outlining chan struct{} // semaphore of one slot; see readAllOutlines
 
-	mu    sync.RWMutex
-	known map[string]*register.State
-	era   int             // counts the calls of forget
-	last  *register.State // cached last; a new register shares memory with it
+	mu       sync.RWMutex
+	known    map[string]*register.State
+	outlines map[string]*register.Outline
+	era      int             // counts the calls of forget
+	last     *register.State // read last; a new register shares memory with it
 }
 
 // calendarPool is a calendar.Pool that is safe for concurrent use.
@@ -46,7 +48,7 @@ func (p *calendarPool) Read(text string) (*calendar.Calendar, error) {
 }
 
 func newDistricts(s store.Registers) *Districts {
-	return &Districts{store: s, known: map[string]*register.State{}}
+	return &Districts{store: s, known: map[string]*register.State{}, outlines: map[string]*register.Outline{}, outlining: make(chan struct{}, 1)}
 }
 
 // Get returns the cached register of a district, and reads it only if there is none. It
@@ -64,21 +66,27 @@ func (d *Districts) Get(ctx context.Context, name string) (*register.State, erro
 // Refresh reads the new records of a register and returns its current state. If there are
 // none, it returns the same *State as before.
 func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, error) {
+	return d.read(ctx, name, true)
+}
+
+// Peek is Refresh, but caches no register that is not cached yet.
+func (d *Districts) Peek(ctx context.Context, name string) (*register.State, error) {
+	return d.read(ctx, name, false)
+}
+
+func (d *Districts) read(ctx context.Context, name string, keeps bool) (*register.State, error) {
 	d.mu.RLock()
 	state, era := d.known[name], d.era
 	d.mu.RUnlock()
-	if state == nil {
+	if keeps = keeps || state != nil; state == nil {
 		state = d.Empty(name)
 	}
 	records, err := d.Records(ctx, name, state.Position)
 	if err != nil {
 		return nil, err
 	}
-	d.mu.RLock()
-	isForgotten := d.era != era
-	d.mu.RUnlock()
-	if isForgotten { // the records may continue another history
-		return d.Refresh(ctx, name)
+	if d.currentEra() != era { // the records may continue another history
+		return d.read(ctx, name, keeps)
 	}
 	if len(records) == 0 && state.Position == 0 {
 		return nil, fmt.Errorf("%q: %w", name, ErrNoDistrict)
@@ -90,7 +98,13 @@ func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, 
 	if err != nil {
 		return nil, fmt.Errorf("%w: register of %q: %w", store.ErrCorrupt, name, err)
 	}
-	return d.put(next), nil
+	if keeps {
+		return d.put(next), nil
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.last = next
+	return next, nil
 }
 
 // Empty returns the register of a district before its first record.
@@ -122,6 +136,7 @@ func (d *Districts) forget() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	clear(d.known)
+	clear(d.outlines)
 	d.era++
 }
 

@@ -221,6 +221,18 @@ func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 	return slices.Compact(numbers), err
 }
 
+// AllVersions is Versions for every procedure, by name.
+func (m *Machines) AllVersions(ctx context.Context) (map[string][]int, error) {
+	all, err := m.definitions(ctx)
+	numbers := map[string][]int{}
+	for _, d := range all {
+		if at, isKnown := slices.BinarySearch(numbers[d.Procedure], versionOf(d)); !isKnown {
+			numbers[d.Procedure] = slices.Insert(numbers[d.Procedure], at, versionOf(d))
+		}
+	}
+	return numbers, err
+}
+
 // Latest returns the identity of each procedure's highest version, by name.
 func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	all, err := m.definitions(ctx)

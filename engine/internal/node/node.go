@@ -19,7 +19,7 @@
 //
 // One district's trouble stays its own. A district whose calls are slow or fail is batched apart,
 // no round of background work waits for a district, and whatever reads many districts goes
-// through [Gather].
+// through [Gather]. It reads their outlines and not their registers: see [Node.Outlines].
 //
 // A [Projector] over an [Overlay] does the same work in memory, to answer as of an instant.
 //

@@ -45,8 +45,8 @@ type Source interface {
 	// Names returns the notes with the names of a district's officers. isCurrent is false if the
 	// register has grown since the audit began, so that they may be newer.
 	Names(district string) (notes []store.Note, isCurrent bool, err error)
-	// List returns the note of a district's list with a digest, or nil.
-	List(district, digest string) ([]byte, error)
+	// Note returns the value of a district's note, or nil.
+	Note(kind, district, name string) ([]byte, error)
 	// IsLive reports whether others may write while the audit runs.
 	IsLive() bool
 	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
@@ -187,7 +187,7 @@ func (a *audit) run() error {
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
 		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursor, a.auditCases, a.auditLog, a.auditLastInstant,
-			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditLists, a.auditSummaries)
+			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditSummaries)
 		if err != nil {
 			return err
 		}

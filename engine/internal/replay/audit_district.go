@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
@@ -220,4 +221,22 @@ func (a *audit) auditNames() error {
 	}
 	return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("thiếu họ tên của «%s» mà sổ đăng ký không ghi là đã xóa",
 		"the name of «%s» is missing, and the register records no erasure", slices.Sorted(maps.Keys(missing))[0])))
+}
+
+// auditOutline compares the stored outline with the register, unless queries ignore it because it is
+// unreadable or of another position.
+func (a *audit) auditOutline() error {
+	value, err := a.Note(register.OutlineNote, a.district.Name, "")
+	var got register.Outline
+	if err != nil || json.Unmarshal(value, &got) != nil || got.Position != a.state.Position {
+		return a.attribute(err, "", 0)
+	}
+	want := a.state.Outline()
+	want.Logins = got.Logins // they only narrow a search, and the register has none
+	if wanted, err := json.Marshal(want); err != nil || bytes.Equal(value, wanted) {
+		return err
+	}
+	return failed(view.CheckSummary, a.discrepancy("", 0, i18n.Text{
+		VI: "bản tóm lược đang lưu của sổ đăng ký không khớp với sổ", EN: "the stored outline of the register does not match the register",
+	}))
 }

@@ -18,7 +18,7 @@ func (a *audit) auditLists() error {
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it
 			continue
 		}
-		value, err := a.List(a.district.Name, l.Digest)
+		value, err := a.Note(register.ListKind, a.district.Name, l.Digest)
 		if err != nil {
 			return a.attribute(err, "", 0)
 		}

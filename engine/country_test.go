@@ -1,0 +1,245 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// nation is a store with the wards "ward-0" and so on. In each, An is a clerk who signs in as "an-0" and
+// so on, and Chi is the administrator. The auditor Em of ward-0 also audits ward-1.
+type nation struct {
+	*storetest.Faulty
+	t     *testing.T
+	wards int
+}
+
+func nationWard(i int) string {
+	text := strings.NewReplacer(
+		"district: ward", fmt.Sprintf("district: ward-%d\ntitle: Xã số %[1]d | Ward number %[1]d", i),
+		`police: ["police:hq"]`, "police: [desk]\n  administrator: [office]",
+		"an: [desk]", fmt.Sprintf("an: {login: an-%d, email: an@ward.example, roles: [desk]}", i),
+		"chi: [boss]", "chi: [boss, administrator], em: [auditor]", "permit: {version: 1}", "permit: {}",
+	).Replace(ward)
+	if i == 1 {
+		text = replaced(text, "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n")
+	}
+	return text
+}
+
+func newNation(t *testing.T, wards int) *nation {
+	c := &nation{storetest.NewFaulty(memory.New(memory.Config{Virtual: true})), t, wards}
+	loader := c.newNode(nil)
+	for i := range wards {
+		loader.load(nationWard(i))
+	}
+	must(t, loader.Advance(t.Context(), monday))
+	return c
+}
+
+// newNode opens an engine that has read nothing yet. mail may be nil.
+func (c *nation) newNode(mail engine.NoticeSender) *city {
+	return openCity(c.t, engine.Config{Store: c, Procedures: file, Calendars: procedures.Calendar, Notices: engine.Notices{Mail: mail}})
+}
+
+// count returns the calls of the store that some work makes, by method.
+func (c *nation) count(work func()) map[string]int {
+	c.Inject(storetest.Fault{})
+	work()
+	calls := map[string]int{}
+	for _, method := range c.Calls() {
+		calls[method]++
+	}
+	return calls
+}
+
+func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
+	ctx := t.Context()
+	clerk := func(n *city) *engine.Client { return n.as("ward-0", "an").Within("") }
+	administrator := func(n *city) *engine.Client { return n.as("ward-0", "chi").Within("") }
+	refused := func(err, kind error) error {
+		if errors.Is(err, kind) {
+			return nil
+		}
+		return fmt.Errorf("got %v, want %w", err, kind)
+	}
+	requests := map[string]func(n *city) error{
+		"catalogue":                func(n *city) error { return errOf(clerk(n).Procedures(ctx)) },
+		"coverage":                 func(n *city) error { return errOf(clerk(n).Coverage(ctx)) },
+		"coverage of the past":     func(n *city) error { return errOf(clerk(n).At(monday.Add(-time.Hour)).Coverage(ctx)) },
+		"administrator's coverage": func(n *city) error { return errOf(administrator(n).Coverage(ctx)) },
+		"administrator's wards":    func(n *city) error { return errOf(administrator(n).Districts(ctx)) },
+		"auditor's cases":          func(n *city) error { return errOf(n.as("ward-0", "em").Within("").Cases(ctx, engine.Query{})) },
+		"right to reset": func(n *city) error {
+			return n.as("ward-0", "chi").Within("ward-0").Can(ctx, engine.OpPasswordReset, "chi")
+		},
+		"ward by its title": func(n *city) error {
+			return errOf(clerk(n).Resolve(ctx, engine.NounDistrict, engine.Scope{}, "Xã số 17"))
+		},
+		"child of another ward's case": func(n *city) error {
+			return refused(errOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), engine.ErrNotFound)
+		},
+		"receipt": func(n *city) error {
+			return refused(errOf(n.Receipt(ctx, "ward-7-260302-0001", "BCDFGHJK", "")), engine.ErrUnauthenticated)
+		},
+		"sign-in without a ward": func(n *city) error {
+			sessions, err := access.New(n.Engine, access.Config{})
+			must(t, err)
+			who, err := sessions.FindByLogin(ctx, "", "an-7")
+			if who.District != "ward-7" {
+				t.Errorf("an-7 is %+v", who)
+			}
+			return err
+		},
+		"another ward's login": func(n *city) error {
+			return refused(n.loadAs("chi", replaced(nationWard(0), "an-0", "an-7")), engine.ErrInvalid)
+		},
+		"adoption for all": func(n *city) error {
+			return refused(errOf(administrator(n).Adopt(ctx, engine.Adoption{Procedure: "permit"})), engine.ErrDenied)
+		},
+		"cancellation for all": func(n *city) error {
+			return refused(errOf(administrator(n).Adopt(ctx, engine.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
+		},
+		"totals": func(n *city) error { return errOf(n.Totals(ctx)) },
+	}
+	few, many := newNation(t, 20), newNation(t, 40)
+	for name, request := range requests {
+		cost := func(c *nation) map[string]int {
+			n := c.newNode(nil)
+			return c.count(func() {
+				if err := request(n); err != nil {
+					t.Errorf("%s: %v", name, err)
+				}
+			})
+		}
+		if a, b := cost(few), cost(many); !maps.Equal(a, b) {
+			t.Errorf("%s: %v among %d wards, %v among %d", name, a, few.wards, b, many.wards)
+		}
+	}
+	notices := func(c *nation) map[string]int {
+		n := c.newNode(new(outbox))
+		return c.count(func() { must(t, n.Settle(ctx)) })
+	}
+	if a, b := notices(few), notices(many); !maps.Equal(a, b) {
+		t.Errorf("the notices of wards without cases: %v among few, %v among many", a, b)
+	}
+}
+
+func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
+	c := newNation(t, 2)
+	n := c.newNode(nil)
+	n.load(nationWard(2)) // a node's first load looks for plans
+	c.count(func() { n.load(nationWard(3)) })
+	if asked := c.Asked(); !slices.Equal(asked, []string{"*", "ward-3"}) {
+		t.Errorf("the store was asked about %q", asked)
+	}
+}
+
+func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
+	c, ctx := newNation(t, 20), t.Context()
+	must(t, errOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, opening(""))))
+	old, err := c.Note(ctx, register.OutlineNote, "ward-2", "")
+	must(t, err)
+	c.newNode(nil).load(replaced(replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
+	type answers struct {
+		coverage view.Coverage
+		audited  []string
+		signsIn  engine.Identity
+	}
+	ask := func() (a answers) {
+		n := c.newNode(nil)
+		a.coverage, err = n.as("ward-0", "em").Coverage(ctx)
+		must(t, err)
+		wards, err := n.as("ward-0", "em").Within("").Districts(ctx)
+		must(t, err)
+		for _, d := range wards.Districts {
+			a.audited = append(a.audited, d.District)
+		}
+		sessions, err := access.New(n.Engine, access.Config{})
+		must(t, err)
+		a.signsIn, err = sessions.FindByLogin(ctx, "", "moved")
+		must(t, err)
+		return a
+	}
+	want := ask()
+	if !slices.Equal(want.audited, []string{"ward-0", "ward-1", "ward-2"}) || want.signsIn.District != "ward-2" || len(want.coverage.Districts) != 20 {
+		t.Fatalf("%+v", want)
+	}
+	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
+		must(t, c.PutNotes(ctx, "ward-2", []store.Note{{Kind: register.OutlineNote, Value: value}}))
+		if got := ask(); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %+v, want %+v", name, got, want)
+		}
+		if doc, err := c.newNode(nil).Within("ward-2").Audit(ctx, ""); err != nil || !doc.Audit.OK {
+			t.Errorf("%s: the audit: %+v, %v", name, doc, err)
+		}
+	}
+}
+
+func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T) {
+	c, ctx := newNation(t, 4), t.Context()
+	n := c.newNode(nil)
+	stop := engine.Adoption{Procedure: "permit", Withdraw: true, On: april, Districts: []string{"ward-0"}}
+	must(t, errOf(n.as("ward-0", "chi").Adopt(ctx, stop)))
+	cancel := func() error {
+		return errOf(n.as("ward-0", "chi").Within("").Adopt(ctx, engine.Adoption{Procedure: "permit", Cancel: true, DryRun: true}))
+	}
+	must(t, cancel())
+	stop.Districts = []string{"ward-3"}
+	must(t, errOf(n.as("ward-3", "chi").Adopt(ctx, stop)))
+	if err := cancel(); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "number 3") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
+	c, ctx := newNation(t, 2), t.Context()
+	value, err := c.Note(ctx, register.OutlineNote, "ward-1", "")
+	must(t, err)
+	// An audit compares these bytes. If they must change, so must register.OutlineNote.
+	const stored = `{"district":"ward-1","position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
+		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
+		`"calendar_title":{"vi":"Lịch làm việc công chức Việt Nam 2020-2030","en":"Working calendar of Viet Nam 2020-2030"},` +
+		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
+		`"runs":[{"n":"permit","v":1}],"logins":"84S/eZQ5kPk="}`
+	if string(value) != stored {
+		t.Errorf("the outline is %s", value)
+	}
+	altered := replaced(string(value), "ward-0:office", "ward-0:desk")
+	must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: register.OutlineNote, Value: []byte(altered)}}))
+	if doc, err := c.newNode(nil).Within("ward-1").Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
+		t.Errorf("%+v, %v", doc, err)
+	}
+}
+
+func TestAWardThatWasQuietIsToldAsAnyOther(t *testing.T) {
+	c, ctx, mail := newNation(t, 20), t.Context(), new(outbox)
+	n := c.newNode(mail)
+	must(t, n.Settle(ctx))
+	o := opening("")
+	o.At = time.Time{}
+	must(t, errOf(n.Within("ward-3").OpenCase(ctx, o)))
+	n.load(replaced(nationWard(4), "an-4", "other"))
+	must(t, n.Advance(ctx, monday.Add(10*time.Minute)))
+	if got := mail.take(); len(got) != 1 || got[0].District != "ward-4" {
+		t.Errorf("want only the alert of a new login, and no morning notice at midday: %+v", got)
+	}
+	must(t, n.Advance(ctx, monday.Add(24*time.Hour)))
+	if got := mail.take(); len(got) != 1 || got[0].District != "ward-3" {
+		t.Errorf("want the morning notice of the ward with a case: %+v", got)
+	}
+}

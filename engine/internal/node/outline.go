@@ -1,0 +1,155 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// FewDistricts is the most districts of which something is read with a call for each, where one call for
+// all would do too.
+const FewDistricts = 16
+
+// Outlines returns the outlines of districts, in their order and no older than they are. It keeps no
+// register in memory, and reads one only if its stored outline is behind. With an error it returns
+// those that it could read.
+func (n *Node) Outlines(ctx context.Context, districts []store.District) ([]*register.Outline, error) {
+	if len(n.Districts.unoutlined(districts)) > FewDistricts {
+		n.readAllOutlines(ctx, districts)
+	}
+	all := make([]*register.Outline, 0, len(districts))
+	var errs errorList
+	for _, d := range districts {
+		if o, err := n.outline(ctx, d); err == nil {
+			all = append(all, o)
+		} else if errs.add(err); ctx.Err() != nil {
+			break
+		}
+	}
+	return all, errs.join()
+}
+
+// readAllOutlines caches the stored outlines of districts with one call. If that fails, they are read one by one.
+func (n *Node) readAllOutlines(ctx context.Context, districts []store.District) {
+	select { // the first requests of a new node all come here
+	case n.Districts.outlining <- struct{}{}:
+		defer func() { <-n.Districts.outlining }()
+	case <-ctx.Done():
+		return
+	}
+	era, wanted := n.Districts.currentEra(), n.Districts.unoutlined(districts)
+	if len(wanted) <= FewDistricts {
+		return
+	}
+	notes, _ := Ask(ctx, n.Directory, "", func(ctx context.Context, _ []string) ([]store.Note, error) {
+		return n.Store.Notes(ctx, register.OutlineNote, "")
+	})
+	for _, note := range notes {
+		if d, ok := wanted[note.District]; ok {
+			n.Districts.putOutline(era, decodeOutline(note.Value, d))
+		}
+	}
+}
+
+// outline returns the outline of a district: the cached one, the stored one, or else that of its register.
+func (n *Node) outline(ctx context.Context, d store.District) (*register.Outline, error) {
+	if o := n.Districts.cachedOutline(d.Name); o != nil && o.Position >= d.Register {
+		return o, nil
+	}
+	era := n.Districts.currentEra()
+	value, err := n.Store.Note(ctx, register.OutlineNote, d.Name, "")
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return nil, err
+	}
+	o := decodeOutline(value, d)
+	if o == nil {
+		state, err := n.Districts.Peek(ctx, d.Name)
+		if err != nil {
+			return nil, err
+		}
+		o = state.Outline()
+	}
+	n.Districts.putOutline(era, o)
+	return o, nil
+}
+
+// decodeOutline returns the outline in a note, or nil unless it is that of the district as it is.
+func decodeOutline(value []byte, d store.District) *register.Outline {
+	var o register.Outline
+	if json.Unmarshal(value, &o) != nil || o.District != d.Name || o.Position != d.Register {
+		return nil
+	}
+	o.Runs = slices.Clone(o.Runs) // without the room to grow
+	return &o
+}
+
+// saveOutline stores the outline of a register, unless it is there. A failure only costs time, because
+// the register is then read in its place.
+func (n *Node) saveOutline(ctx context.Context, state *register.State) {
+	old, _ := n.Store.Note(ctx, register.OutlineNote, state.District, "")
+	if o := decodeOutline(old, store.District{Name: state.District, Register: state.Position}); o != nil && o.Logins != nil {
+		return
+	}
+	notes, err := n.Store.Notes(ctx, NameKind, state.District)
+	if err != nil {
+		return
+	}
+	names := map[string]register.Name{}
+	for _, note := range notes {
+		var name register.Name
+		if note.Name != "" && json.Unmarshal(note.Value, &name) == nil {
+			names[note.Name] = name
+		}
+	}
+	o := state.Outline()
+	o.SetLogins(state, names)
+	if value, err := json.Marshal(o); err == nil && !bytes.Equal(value, old) {
+		_ = n.Store.PutNotes(ctx, state.District, []store.Note{{Kind: register.OutlineNote, Value: value}})
+	}
+}
+
+// LastOutline returns the outline of a district as it was last read, or nil. It asks no store.
+func (d *Districts) LastOutline(name string) *register.Outline {
+	o, state := d.cachedOutline(name), d.Cached(name)
+	if state != nil && (o == nil || o.Position < state.Position) {
+		return state.Outline()
+	}
+	return o
+}
+
+func (d *Districts) cachedOutline(name string) *register.Outline {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.outlines[name]
+}
+
+// unoutlined returns those districts whose cached outline is missing or behind, by name.
+func (d *Districts) unoutlined(districts []store.District) map[string]store.District {
+	behind := map[string]store.District{}
+	for _, district := range districts {
+		if o := d.cachedOutline(district.Name); o == nil || o.Position < district.Register {
+			behind[district.Name] = district
+		}
+	}
+	return behind
+}
+
+// putOutline caches an outline that was read in an era, unless it is nil or a later one is cached.
+func (d *Districts) putOutline(era int, o *register.Outline) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if o != nil && era == d.era && (d.outlines[o.District] == nil || d.outlines[o.District].Position < o.Position) {
+		d.outlines[o.District] = o
+	}
+}
+
+func (d *Districts) currentEra() int {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.era
+}
