@@ -5,7 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"runtime"
 	"slices"
+	"sync"
+	"unique"
 
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -49,11 +52,17 @@ func (n *Node) readAllOutlines(ctx context.Context, districts []store.District) 
 	notes, _ := Ask(ctx, n.Directory, "", func(ctx context.Context, _ []string) ([]store.Note, error) {
 		return n.Store.Notes(ctx, register.OutlineNote, "")
 	})
-	for _, note := range notes {
-		if d, ok := wanted[note.District]; ok {
-			n.Districts.putOutline(era, decodeOutline(note.Value, d))
-		}
+	var decoding sync.WaitGroup
+	for some := range slices.Chunk(notes, 1+len(notes)/runtime.GOMAXPROCS(0)) {
+		decoding.Go(func() {
+			for _, note := range some {
+				if d, ok := wanted[note.District]; ok {
+					n.Districts.putOutline(era, decodeOutline(note.Value, d))
+				}
+			}
+		})
 	}
+	decoding.Wait()
 }
 
 // outline returns the outline of a district: the cached one, the stored one, or else that of its register.
@@ -85,6 +94,9 @@ func decodeOutline(value []byte, d store.District) *register.Outline {
 		return nil
 	}
 	o.Runs = slices.Clone(o.Runs) // without the room to grow
+	for i := range o.Runs {
+		o.Runs[i].Name = unique.Make(o.Runs[i].Name).Value() // all wards have much the same
+	}
 	return &o
 }
 
