@@ -101,7 +101,7 @@ func Find(r Register, h *History, designed bool) []Finding {
 }
 
 // FindLatest is a faster [Find] for callers that want the findings whose Seq is the last entry. It may
-// leave out the indicators that have no such finding, which changes no [ID] of the others.
+// leave out any other, or return an earlier version of it. That changes no [ID] of those that are wanted.
 func FindLatest(r Register, h *History) []Finding {
 	return find(r, h, false, !h.Case.Ended()) // praise for an ending depends on all other findings
 }
@@ -121,7 +121,9 @@ func find(r Register, h *History, designed, onlyLatest bool) []Finding {
 	s := search{History: h, designed: designed, framework: f}
 	for i := range f.cases {
 		s.indicator, s.first = f.cases[i].indicator, len(s.found)
-		if d := f.cases[i].detector; !onlyLatest || s.findsAtLast(d) {
+		if d := f.cases[i].detector; onlyLatest {
+			s.findLatest(d)
+		} else {
 			d.find(&s)
 		}
 	}

@@ -27,13 +27,21 @@ type search struct {
 	skip int64
 }
 
-// findsAtLast reports whether a detector has a finding whose Seq is the last entry.
-func (s *search) findsAtLast(d caseDetector) bool {
-	s.skip = int64(len(s.Entries)) - 1
+// findLatest runs a detector for its findings whose Seq is the last entry, and for those on which their ids
+// depend. An id depends only on the findings that cite one of its entries.
+func (s *search) findLatest(d caseDetector) {
+	last := int64(len(s.Entries))
+	s.skip = last - 1
 	d.find(s)
-	has := slices.ContainsFunc(s.found[s.first:], func(f Finding) bool { return f.Seq > s.skip })
-	s.found, s.skip = s.found[:s.first], 0
-	return has
+	for _, f := range s.found[s.first:] {
+		if f.Seq == last {
+			s.skip = min(s.skip, f.Cites[0]-1)
+		}
+	}
+	if s.skip < last-1 {
+		s.found = s.found[:s.first]
+		d.find(s)
+	}
 }
 
 // reportable yields the entries that are not skipped, in order.
