@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -181,6 +182,9 @@ func each[T any](c *codec, tag uint64, list *[]T, i int) bool {
 	}
 	if c.next != tag {
 		return false
+	}
+	if i == 0 { // elements are large, so growing would cost more than counting
+		*list = slices.Grow(*list, c.reader().Repeats())
 	}
 	*list = append(*list, *new(T))
 	return c.begin(tag)

@@ -148,6 +148,14 @@ func (r *Reader) ReadGroup(tag uint64, g *Reader) bool {
 // NextTag returns the tag of the next field, or 0 after the last.
 func (r *Reader) NextTag() uint64 { return r.tag }
 
+// Repeats returns how many fields in a row have the tag of the next one: the length of its list.
+func (r *Reader) Repeats() (n int) {
+	for ahead := *r; ahead.tag == r.tag && r.tag != 0; ahead.advance() {
+		n++
+	}
+	return n
+}
+
 // Empty reports whether a group has no fields.
 func (r *Reader) Empty() bool { return len(r.b) == 0 }
 
