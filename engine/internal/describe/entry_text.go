@@ -253,25 +253,27 @@ func (c *Case) limitTitle(timer string) string {
 // worth mentioning.
 func (c *Case) timerChange(t *casefile.TimerChange) string {
 	what := c.limitTitle(t.Timer)
-	due := c.say("chưa có hạn", "no due date")
-	if !t.Due.IsZero() {
-		due = c.formatDue(t.Due)
+	due := func() string {
+		if t.Due.IsZero() {
+			return c.say("chưa có hạn", "no due date")
+		}
+		return c.formatDue(t.Due)
 	}
 	switch t.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
 		if t.Due.IsZero() {
 			return ""
 		}
-		return what + c.say(" đến ", " until ") + due
+		return what + c.say(" đến ", " until ") + due()
 	case casefile.TimerPause:
 		return what + c.say(" tạm dừng", " paused")
 	case casefile.TimerExtend:
-		return what + c.say(" gia hạn đến ", " extended until ") + due
+		return what + c.say(" gia hạn đến ", " extended until ") + due()
 	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
 		if t.Due.Equal(t.OldDue) {
 			return ""
 		}
-		return what + c.say(" điều chỉnh đến ", " moved to ") + due
+		return what + c.say(" điều chỉnh đến ", " moved to ") + due()
 	case casefile.TimerPromise:
 		return what + c.say(" hẹn lại ", " promised for ") + c.formatDue(t.Promised)
 	}

@@ -257,9 +257,12 @@ func (p *progress) ownAfter(position int64) (records []store.Record, last int64)
 
 // hasGap reports whether own commits reach end, but not in an unbroken run after a position.
 func (p *progress) hasGap(position, end int64) bool {
-	_, last := p.ownAfter(position)
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	last := max(position, p.done)
+	for s, ok := p.own[last+1]; ok; s, ok = p.own[last+1] {
+		last = s.last
+	}
 	return last < end && p.ownEnd >= end
 }
 
