@@ -43,20 +43,11 @@ type ServerResult struct {
 // Latency is the speed of one query, over HTTP or through the library.
 type Latency struct {
 	Question  string  `json:"question"`
-	Over      string  `json:"over"` // "http" or "engine"
+	Over      string  `json:"over"` // "http" or "engine"; for moves also "bare"
 	Callers   int     `json:"callers"`
 	PerSecond float64 `json:"per_second"`
 	P50       float64 `json:"p50_ms"`
 	P99       float64 `json:"p99_ms"`
-}
-
-// MoveRatio is the rate of moves over HTTP, relative to that through the library in the same round: the median,
-// lowest and highest of the rounds. The callers share the machine with the server.
-type MoveRatio struct {
-	Callers int     `json:"callers"`
-	Ratio   float64 `json:"ratio"`
-	Lowest  float64 `json:"ratio_lowest"`
-	Highest float64 `json:"ratio_highest"`
 }
 
 const (
@@ -152,46 +143,6 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 	}
 	s.Peak = peakMemory(program.Process.Pid)
 	return s, nil
-}
-
-// servedCases returns the cases that only the server moves. The library moves those before them.
-func (c *fixture) servedCases() []benchCase { return c.cases[len(c.cases)/2:] }
-
-// compareMoves measures moves through the library and over HTTP, in turns. A node is faster with a case that it
-// wrote last, so each has its own cases, and has moved all of them before.
-func (s *ServerResult) compareMoves(ctx context.Context, o Options, c *fixture, w *client, steps *progress) error {
-	served := c.servedCases()
-	if err := inParallel(len(served), func(i int) error { return served[i].move(ctx, w.move) }); err != nil {
-		return err
-	}
-	for _, callers := range o.Callers {
-		ways := []struct {
-			over string
-			move func(int) error
-			contender
-		}{
-			{over: "engine", move: moveRandomCase(ctx, c.cases[:len(c.cases)-len(served)], direct(c.engine))},
-			{over: "http", move: moveRandomCase(ctx, served, w.move)},
-		}
-		for round := range o.Rounds {
-			for i := range ways {
-				way := &ways[(i+round)%len(ways)]
-				l, err := runLoad(ctx, callers, o.Time/4, o.Time, way.move)
-				if err != nil {
-					return err
-				}
-				way.samples = append(way.samples, l)
-			}
-			steps.step()
-		}
-		var r Row
-		for _, way := range ways {
-			r = way.summarise(ways[0].samples)
-			s.Latencies = append(s.Latencies, Latency{"move", way.over, callers, r.PerSecond, r.P50, r.P99})
-		}
-		s.Moves = append(s.Moves, MoveRatio{callers, r.Ratio, r.RatioLowest, r.RatioHighest})
-	}
-	return nil
 }
 
 // growToCity adds the remaining districts, and about as many summaries as rows. It returns the number of summaries.

@@ -79,7 +79,7 @@ func TestServed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 || len(s.Latencies) != queryCount+8 || len(s.Moves) != 1 || s.Moves[0].Ratio <= 0 {
+	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 || len(s.Latencies) != queryCount+9 || len(s.Moves) != 1 || min(s.Moves[0].Ratio, s.Moves[0].Ceiling) <= 0 {
 		t.Errorf("%+v", s)
 	}
 	if last := len(s.Memory) - 1; last < 1 || s.Memory[last].Seconds < 0.1 || s.Memory[last].Requests == 0 || s.Memory[last].Heap > s.Memory[last].Resident {

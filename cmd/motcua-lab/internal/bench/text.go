@@ -82,8 +82,9 @@ func printServed(p *view.Printer, s *ServerResult) {
 	}
 	w.Flush()
 	for _, m := range s.Moves {
-		fmt.Fprintf(p, p.Say("chuyển qua HTTP so với qua thư viện, %d người gọi: %.2f (%.2f–%.2f)\n", "moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f)\n"),
-			m.Callers, m.Ratio, m.Lowest, m.Highest)
+		fmt.Fprintf(p, p.Say("chuyển qua HTTP so với qua thư viện, %d người gọi: %.2f (%.2f–%.2f); mức trần, không kiểm tra và không trả lời gì: %.2f\n",
+			"moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n"),
+			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling)
 	}
 	for _, m := range s.Memory {
 		fmt.Fprintf(p, p.Say("sau %4.0f s, %d yêu cầu: heap %d MB, bộ nhớ %d MB\n", "after %4.0f s, %d requests: heap %d MB, resident %d MB\n"),
