@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -74,4 +75,20 @@ func TestCheckLatestCatchesAPlantedBug(t *testing.T) {
 	if checkLatest(w, w.machine, w.entries, planted) == nil {
 		t.Error("it was not caught")
 	}
+}
+
+// A corrected calendar makes the step late anew, so the finding of an earlier handover cites the last entry.
+func TestALatePassMayBeProvedAfterItsHandover(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 09:00 expert claim`)
+	w.reorganise("05/05/2026 08:00", func(f *organisation.File) {
+		f.Units = append(f.Units, organisation.Unit{ID: "other", Level: "commune", Officers: []organisation.Officer{{ID: "other", Roles: []string{"expert"}}}})
+		b := &f.Roles[slices.IndexFunc(f.Roles, func(b organisation.Binding) bool { return b.Role == "expert" })]
+		b.Units = []string{"expert", "other"}
+	})
+	w.do("25/05/2026 09:00 expert forward unit=other reason")
+	w.close("25/05/2026 10:00", "2026-05-06")
+	w.wantFindings("late-pass", "2,6,9 25/05/2026 09:00 112h0m0s")
 }

@@ -119,12 +119,20 @@ func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time
 type latePass struct{ share, least int }
 
 func (d latePass) find(s *search) {
-	for e := range s.reportable() {
-		if isWorkOwed(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
-			(e.Holder.Unit != e.Before.Holder.Unit || e.Holder.Role != e.Before.Holder.Role) {
+	// A corrected calendar may record the overrun after the handover.
+	if !s.mayReport(handsLateStepOn) && !s.mayReport((*history.Entry).IsOverdue) {
+		return
+	}
+	for i := range s.Entries {
+		if e := &s.Entries[i]; handsLateStepOn(e) {
 			d.checkHandover(s, e)
 		}
 	}
+}
+
+func handsLateStepOn(e *history.Entry) bool {
+	return isWorkOwed(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
+		(e.Holder.Unit != e.Before.Holder.Unit || e.Holder.Role != e.Before.Holder.Role)
 }
 
 // checkHandover examines an entry that hands a late step on.
