@@ -519,6 +519,40 @@ func (s *cursorCounter) SetCursor(ctx context.Context, district, reader string, 
 	return s.Store.SetCursor(ctx, district, reader, from, to)
 }
 
+// requestCounter counts the reads of requests to retry. A search for the parked cases that are due begins with one.
+type requestCounter struct {
+	store.Store
+	calls atomic.Int64
+}
+
+func (s *requestCounter) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+	if kind == "parked" {
+		s.calls.Add(1)
+	}
+	return s.Store.Note(ctx, kind, district, name)
+}
+
+func TestManyParkedCasesAreSearchedOnce(t *testing.T) {
+	s := &requestCounter{Store: virtualCity(t).store}
+	c, isDown := reopen(t, s, nil), true
+	b := c.subscribe("mail", func(context.Context, view.Event) error {
+		if isDown {
+			return errors.New("down")
+		}
+		return nil
+	})
+	const cases = 130
+	for range cases {
+		c.open("")
+	}
+	must(t, c.Settle(t.Context()))
+	isDown = false
+	must(t, c.Retry(t.Context(), "mail"))
+	if len(b.events) != cases || s.calls.Load() > 2 {
+		t.Errorf("%d events after %d searches", len(b.events), s.calls.Load())
+	}
+}
+
 func TestIdleWardsCostASubscriptionNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))

@@ -155,17 +155,33 @@ func (p *session) loadParked(ctx context.Context) error {
 // enqueueRetries queues some of the parked cases that are due, so that new entries need not wait for
 // all of them. It reports whether more may be due.
 func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
+	if len(p.due) == 0 {
+		if err := p.findDue(ctx); err != nil {
+			return false, err
+		}
+	}
+	some := p.due[:min(len(p.due), maxHandlers)]
+	for _, id := range some {
+		p.enqueue(ctx, turn{Record: store.Record{Case: id}, isRetry: true})
+	}
+	p.due = p.due[len(some):]
+	return len(p.due) > 0, nil
+}
+
+// findDue fills p.due.
+func (p *session) findDue(ctx context.Context) error {
 	now, err := p.node.Trusted(ctx)
 	if err != nil || !p.isRetryDue(now, true) {
-		return false, err
+		return err
 	}
 	request, err := p.store.Note(ctx, ParkedKind, p.district, p.sub.Name)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		p.retryBy(now)
-		return false, err
+		return err
 	}
 	var due []Parked
 	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.request = string(request)
 	for _, row := range p.parked {
 		switch {
@@ -177,19 +193,14 @@ func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 		}
 	}
 	slices.SortFunc(due, func(a, b Parked) int { return cmp.Or(a.Next.Compare(b.Next), compareIDs(a.Case, b.Case)) })
-	if more = len(due) > maxHandlers; more {
-		due = due[:maxHandlers]
-		p.retryBy(now)
+	if len(due) > maxHandlers {
+		p.retryBy(now) // the session may end before it has come to all
 	}
 	for _, row := range due {
 		row.isQueued = true
-		p.parked[row.Case] = row
+		p.parked[row.Case], p.due = row, append(p.due, row.Case)
 	}
-	p.mu.Unlock()
-	for _, row := range due {
-		p.enqueue(ctx, turn{Record: store.Record{Case: row.Case}, isRetry: true})
-	}
-	return more, nil
+	return nil
 }
 
 // retry handles the entries of a parked case to the end of its journal, and then erases its note. It must

@@ -105,6 +105,7 @@ type session struct {
 	handlers sync.WaitGroup // counts the queues that are in the pool
 	unbegun  sync.WaitGroup // counts those of them that wait there
 	added    int            // how many it has given to the pool
+	due      []uuid.UUID    // the parked cases whose retries are still to be queued, the earliest first
 	handled  atomic.Bool    // a handler was called
 
 	mu      sync.Mutex
