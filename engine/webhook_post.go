@@ -96,11 +96,21 @@ func (e *Engine) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 	if err != nil {
 		return err
 	}
-	switch _, err := e.store.Note(ctx, webhookKind, hook.district, hook.id); {
-	case errors.Is(err, store.ErrNotFound):
-		return nil
-	case err != nil:
-		return wrap(err)
+	if isRemoved, err := e.isRemoved(ctx, hook); isRemoved || err != nil {
+		return err
 	}
-	return e.config.Webhooks.Send(ctx, hook.URL, hook.Secret, event.ID, body)
+	if err = e.config.Webhooks.Send(ctx, hook.URL, hook.Secret, event.ID, body); err != nil {
+		if isRemoved, _ := e.isRemoved(ctx, hook); isRemoved { // nobody would erase its parked case
+			return nil
+		}
+	}
+	return err
+}
+
+func (e *Engine) isRemoved(ctx context.Context, hook *storedWebhook) (bool, error) {
+	_, err := e.store.Note(ctx, webhookKind, hook.district, hook.id)
+	if errors.Is(err, store.ErrNotFound) {
+		return true, nil
+	}
+	return false, wrap(err)
 }

@@ -109,6 +109,20 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 	})
 }
 
+func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
+	ctx, box := t.Context(), new(postbox)
+	c := openCity(t, engine.Config{Store: virtualCity(t).store, Webhooks: box})
+	hook := c.addWebhook()
+	box.accept = func(context.Context, view.Event) error {
+		return errors.Join(c.RemoveWebhook(ctx, hook.ID), errors.New("timeout"))
+	}
+	c.open("")
+	must(t, c.Settle(ctx))
+	if notes, err := c.store.Notes(ctx, "parked", ""); err != nil || len(notes) > 0 {
+		t.Errorf("%s, %v", notes, err)
+	}
+}
+
 func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	ctx, box := t.Context(), new(postbox)
 	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Webhooks: box}, files["permit"])
