@@ -11,18 +11,19 @@ import (
 )
 
 // withdrawalKind is the kind of the notes that bar a version to all wards, named NAME@VERSION. No
-// register can say that of a ward which never had the version. They concern the whole store.
+// register can say that of a ward which never had the version. They concern the whole store, but
+// earlier builds kept them in the wards, and those count too.
 const withdrawalKind = "withdrawal"
 
-// withdrawals are the names of the notes of withdrawalKind.
-type withdrawals map[string]bool
+// withdrawals are the districts that have a note of withdrawalKind, by its name.
+type withdrawals map[string][]string
 
 func withdrawalName(procedure string, version int) string {
 	return procedure + "@" + strconv.Itoa(version)
 }
 
 func (w withdrawals) has(procedure string, version int) bool {
-	return w[withdrawalName(procedure, version)]
+	return len(w[withdrawalName(procedure, version)]) > 0
 }
 
 // without returns those versions of a procedure that are not withdrawn. It reuses the slice.
@@ -35,9 +36,15 @@ func (e *Engine) withdrawals(ctx context.Context) (withdrawals, error) {
 	notes, err := node.Ask(ctx, e.node.Directory, wholeStore, func(ctx context.Context, _ []string) ([]store.Note, error) {
 		return e.store.Notes(ctx, withdrawalKind, wholeStore)
 	})
+	if !e.hasNoWardWithdrawals.Load() { // asking all wards each time would make loading a country quadratic
+		inWards, err := e.notesOf(ctx, withdrawalKind, "")
+		inWards = slices.DeleteFunc(inWards, func(n store.Note) bool { return n.District == wholeStore })
+		e.hasNoWardWithdrawals.Store(err == nil && len(inWards) == 0)
+		notes = append(notes, inWards...)
+	}
 	all := withdrawals{}
 	for _, n := range notes {
-		all[n.Name] = true
+		all[n.Name] = append(all[n.Name], n.District)
 	}
 	return all, err
 }
@@ -55,12 +62,18 @@ func (o *organisations) withdrawals() withdrawals {
 // recordWithdrawal bars a version that is withdrawn from all wards. Adopting it for all, or cancelling
 // its withdrawal, lifts that.
 func (r *rollout) recordWithdrawal(ctx context.Context) error {
-	if !r.isForAll || r.Version == 0 || r.Withdraw == r.withdrawn.has(r.Procedure, r.Version) {
+	if !r.isForAll || r.Version == 0 {
 		return nil
 	}
 	note := store.Note{Kind: withdrawalKind, Name: withdrawalName(r.Procedure, r.Version)}
+	districts := r.withdrawn[note.Name]
 	if r.Withdraw {
-		note.Value = []byte{1}
+		note.Value, districts = []byte{1}, []string{wholeStore}
 	}
-	return wrap(r.store.PutNotes(ctx, wholeStore, []store.Note{note}))
+	for _, district := range districts {
+		if err := r.store.PutNotes(ctx, district, []store.Note{note}); err != nil {
+			return wrap(err)
+		}
+	}
+	return nil
 }
