@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -219,10 +220,35 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	if string(value) != stored {
 		t.Errorf("the outline is %s", value)
 	}
-	altered := replaced(string(value), "ward-0:office", "ward-0:desk")
-	must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: register.OutlineNote, Value: []byte(altered)}}))
-	if doc, err := c.newNode(nil).Within("ward-1").Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
-		t.Errorf("%+v, %v", doc, err)
+	for old, altered := range map[string]string{"ward-0:office": "ward-0:desk", "84S/": "AAAA"} { // an auditor, a login
+		must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: register.OutlineNote, Value: []byte(replaced(string(value), old, altered))}}))
+		if doc, err := c.newNode(nil).Within("ward-1").Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
+			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
+		}
+	}
+}
+
+// The epoch takes the position of the record that was lost.
+func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
+	ctx, s := t.Context(), &swappedStore{virtualCity(t).store}
+	c, earlier := reopen(t, s, nil), virtualCity(t)
+	changed := replaced(ward, "binh: [desk]", "em: [desk]")
+	c.load(changed)
+	secret, err := s.Secret(ctx, "ward")
+	must(t, errors.Join(err, earlier.store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, monday.Add(time.Second))))
+	s.Store = earlier.store
+	c.load(changed) // the node has not noticed yet
+	must(t, errOf(earlier.BeginEpoch(ctx, "ward")))
+	must(t, earlier.Settle(ctx))
+	earlier.checkAudit()
+}
+
+func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
+	c, ctx := newNation(t, 1), t.Context()
+	must(t, c.newNode(nil).Within("ward-0").ForgetOfficer(ctx, "an"))
+	var o register.Outline
+	if value, _ := c.Note(ctx, register.OutlineNote, "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
+		t.Errorf("the outline is %s", value)
 	}
 }
 

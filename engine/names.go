@@ -101,8 +101,11 @@ func (c *call) forgetOfficer(ctx context.Context, district, officer string) erro
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
-		erased = erased || err == nil
-		if err := c.store.PutNotes(ctx, log, []store.Note{{Kind: choiceKind, Name: officer}}); err != nil { // it has their telephone number
+		erasures := []store.Note{{Kind: choiceKind, Name: officer}} // it has their telephone number
+		if err == nil {
+			erased, erasures = true, append(erasures, store.Note{Kind: register.OutlineNote}) // it has a checksum of their login
+		}
+		if err := c.store.PutNotes(ctx, log, erasures); err != nil {
 			return wrap(err)
 		}
 		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }

@@ -314,13 +314,18 @@ func (n *Node) checkRegister(ctx context.Context, known *register.State) error {
 	if n.lineage.guard == nil {
 		return nil
 	}
-	for rec, err := range n.Store.Register(ctx, known.District, known.Position-1) {
-		if err != nil || rec.Hash == known.Head {
-			return err
-		}
-		break
+	if ok, err := n.isStored(ctx, known); ok || err != nil {
+		return err
 	}
 	return n.shrunk(ctx, n.Store, known)
+}
+
+// isStored reports whether the store has the last record of a register.
+func (n *Node) isStored(ctx context.Context, known *register.State) (bool, error) {
+	for rec, err := range n.Store.Register(ctx, known.District, known.Position-1) {
+		return err == nil && rec.Hash == known.Head, err
+	}
+	return false, nil
 }
 
 // checkPosition notes a commit that won at a log position. before is what lastSeen returned before

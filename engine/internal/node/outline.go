@@ -120,7 +120,11 @@ func (n *Node) saveOutline(ctx context.Context, state *register.State) {
 	}
 	o := state.Outline()
 	o.SetLogins(state, names)
-	if value, err := json.Marshal(o); err == nil && !bytes.Equal(value, old) {
+	value, err := json.Marshal(o)
+	if err != nil || bytes.Equal(value, old) {
+		return
+	}
+	if ok, _ := n.isStored(ctx, state); ok { // other records will take the positions of those that are lost
 		_ = n.Store.PutNotes(ctx, state.District, []store.Note{{Kind: register.OutlineNote, Value: value}})
 	}
 }

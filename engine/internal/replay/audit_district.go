@@ -27,9 +27,10 @@ type districtScope struct {
 	secret     []byte
 	records    []register.Record
 	state      *register.State
-	last       time.Time        // latest instant seen so far
-	openings   map[string]int64 // seen in the log so far, by series
-	summarised int64            // the log position up to which queries believe the summaries
+	names      map[string]register.Name // by officer; nil unless all have been checked
+	last       time.Time                // latest instant seen so far
+	openings   map[string]int64         // seen in the log so far, by series
+	summarised int64                    // the log position up to which queries believe the summaries
 	// A case row without a journal, and an entry that is after the next one of its case in the log.
 	// They are reported unless the log explains them.
 	orphan, misplaced error
@@ -207,7 +208,7 @@ func (a *audit) auditNames() error {
 	if err != nil || !isCurrent {
 		return a.attribute(err, "", 0)
 	}
-	missing := maps.Clone(a.state.Names())
+	missing, names := maps.Clone(a.state.Names()), map[string]register.Name{}
 	for _, note := range notes {
 		var name register.Name
 		if json.Unmarshal(note.Value, &name) != nil || name.Commitment() != missing[note.Name] {
@@ -215,6 +216,10 @@ func (a *audit) auditNames() error {
 				"the name that is stored for «%s» is not the one that the register has recorded", note.Name)))
 		}
 		delete(missing, note.Name)
+		names[note.Name] = name
+	}
+	if len(missing) == 0 {
+		a.names = names
 	}
 	if len(missing) == 0 || a.isAuditCopy {
 		return nil
@@ -232,7 +237,11 @@ func (a *audit) auditOutline() error {
 		return a.attribute(err, "", 0)
 	}
 	want := a.state.Outline()
-	want.Logins = got.Logins // they only narrow a search, and the register has none
+	if got.Logins != nil && a.names != nil {
+		want.SetLogins(a.state, a.names)
+	} else {
+		want.Logins = got.Logins
+	}
 	if wanted, err := json.Marshal(want); err != nil || bytes.Equal(value, wanted) {
 		return err
 	}
