@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/language"
@@ -36,8 +37,11 @@ var (
 var (
 	serialNumber  = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)]?$`)
 	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)
-	personName    = regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]{1,79}$`)
+	personName    = regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
 )
+
+// maxNameLength is in letters. As a bound in personName it would take a tenth of every command's time to compile.
+const maxNameLength = 80
 
 // parseStaff reads rows that were copied from a spreadsheet. The columns are those that a heading
 // names, or else name, unit and post. A row without a unit has that of the row above, as merged cells
@@ -62,7 +66,7 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, guessed []sta
 		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
 		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
 			unit, section = title, title
-		case !personName.MatchString(row.Name) || len(words) == 1 && !isNumbered && !isOneColumn:
+		case !personName.MatchString(row.Name) || utf8.RuneCountInString(row.Name) > maxNameLength || len(words) == 1 && !isNumbered && !isOneColumn:
 			skipped = append(skipped, strings.Join(words, " "))
 		default:
 			isGuessed := row.Unit == "" && unit != section
