@@ -64,7 +64,9 @@ func (c *compiler) checkOpenState(path string, s *StateDef) {
 	} else if complete && !waits && len(s.Within.Limits) == 0 {
 		c.fault("C07", path+".within")
 	}
-	if s.Owner != "" {
+	if isWaitedFor := slices.Contains(waitTargets, WaitsFor(s.Owner)); isWaitedFor && findNamed(c.def.Roles, s.Owner) == nil {
+		c.fault("C03 owner", path+".owner", s.Owner)
+	} else if s.Owner != "" {
 		c.checkRoleName(path+".owner", s.Owner)
 	}
 	if s.WaitsFor != "" {

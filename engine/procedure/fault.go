@@ -75,6 +75,10 @@ var messages = map[string]i18n.Text{
 		EN: "there is no role «{0}»; declare it or correct the name",
 		VI: "không có vai trò «{0}»; khai báo hoặc sửa tên",
 	},
+	"C03 owner": {
+		EN: "«{0}» is no role; let a role of the office own the state, and write waits_for: {0}",
+		VI: "«{0}» không phải vai trò; giao bước này cho một vai trò của cơ quan, rồi ghi waits_for: {0}",
+	},
 	"C03 event": {
 		EN: "there is no event «{0}»; declare it or correct the name",
 		VI: "không có sự kiện «{0}»; khai báo hoặc sửa tên",
