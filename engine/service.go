@@ -191,11 +191,16 @@ func (c *call) checkOpening(m *procedure.Machine) error {
 	return nil
 }
 
-// nameApplicant makes an opening that of the applicant for whom the caller acts, if they act for one.
+// nameApplicant makes an opening that of the applicant for whom the caller acts, if they act for one. A
+// service that acts for nobody may not open a case.
 func (c *call) nameApplicant(o *Opening) error {
 	o.Applicant = norm.NFC.String(o.Applicant)
-	if !c.client.who.isApplicant() {
+	if !c.client.who.isOutsider() {
 		return nil
+	}
+	if !c.client.who.isApplicant() {
+		return newError(ErrDenied, "dịch vụ chỉ tiếp nhận hồ sơ khi làm thay một người", "a service opens a case only for a person").
+			withHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
 	}
 	own := norm.NFC.String(c.client.who.Applicant)
 	if o.Applicant != "" && o.Applicant != own {

@@ -164,6 +164,11 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 	if _, err := pat.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Applicant: "sam"}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("in another's name: %v", err)
 	}
+	worker := portal
+	worker.Tasks = []string{"check"}
+	if _, err := p.through(worker, "").OpenCase(t.Context(), engine.Opening{Procedure: "permit"}); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "only for a person") {
+		t.Errorf("for nobody: %v", err)
+	}
 	if _, err := pat.Do(t.Context(), opened.Case, engine.Command{Event: "pass"}); refusal(err) != "not_yours" {
 		t.Errorf("an officer's move: %v", err)
 	}
