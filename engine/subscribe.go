@@ -45,8 +45,9 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 // [Engine.Advance], and must call none of them. Engines that share a store divide the districts of a
 // name among those that have subscribed to it.
 //
-// Each event is delivered at least once, and those of a case in order. After a crash some come
-// again, with the same Event.ID. Different cases are handled concurrently, except on a virtual clock.
+// Each event is delivered at least once, and those of a case in order. After a crash a case may begin
+// again at an earlier event; a repeat has the same Event.ID. Handlers that take more than a few
+// milliseconds run for up to 32 cases at a time, except on a virtual clock.
 //
 // If the handler returns an error, panics or outlasts Config.HandlerTimeout, the case is parked: its
 // event is tried again after 5 seconds, then twice as long each time up to an hour, and is never

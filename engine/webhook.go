@@ -154,12 +154,33 @@ func (c *Client) Webhooks(ctx context.Context) (view.Webhooks, error) {
 		if err != nil {
 			return doc, err
 		}
+		if w.Behind, err = q.entriesBehind(ctx, hook); err != nil {
+			return doc, err
+		}
 		if w.Parked = len(parked); len(parked) > 0 {
 			w.Failure = new(describeParked(slices.MinFunc(parked, func(a, b node.Parked) int { return a.Since.Compare(b.Since) }), c.lang))
 		}
 		doc.Webhooks = append(doc.Webhooks, w)
 	}
 	return doc, nil
+}
+
+// entriesBehind returns how many entries of its logs a webhook has yet to pass.
+func (e *Engine) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, err error) {
+	for _, log := range hook.Logs {
+		handled, err := e.node.Handled(ctx, hook.subscription(), log)
+		if err != nil {
+			return 0, wrap(err)
+		}
+		ends, err := e.node.Logs(ctx, log)
+		if err != nil {
+			return 0, wrap(err)
+		}
+		for _, end := range ends {
+			n += end.Log - handled
+		}
+	}
+	return n, nil
 }
 
 func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.Webhook, error) {

@@ -65,6 +65,9 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		id := now(cli)
 		hook := cli.addWebhook()
 		cli.do(id, "consult", "an", time.Time{}) // opens a case of the police
+		if list, err := cli.Webhooks(ctx); err != nil || list.Webhooks[0].Behind != 1 {
+			t.Errorf("before the server has looked: %+v, %v", list, err)
+		}
 		time.Sleep(3 * time.Second)
 		box.want(t, id, "moved")
 		if body := box.body.Load().(string); len(box.events) != 1 || strings.Contains(body, "Nguyễn") || strings.Contains(body, "Trần") {
@@ -76,7 +79,7 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		time.Sleep(100 * time.Second)
 		list, err := cli.Webhooks(ctx)
 		must(t, err)
-		if w := list.Webhooks[0]; w.Parked != 1 || w.Failure.Case != id || len(server.parked()) != 1 {
+		if w := list.Webhooks[0]; w.Parked != 1 || w.Behind != 0 || w.Failure.Case != id || len(server.parked()) != 1 {
 			t.Errorf("listed: %+v", w)
 		}
 		box.isDown.Store(false)

@@ -24,6 +24,9 @@ type Webhook struct {
 	Added         time.Time `json:"added"`            // when it was added; it gets what was committed since
 	Secret        string    `json:"secret,omitempty"` // the key of its signatures; given only once, when it is added
 	Parked        int       `json:"parked"`           // how many cases wait, because one of their events was not accepted
+	// Behind is how many entries there are from the oldest that is neither accepted nor parked. It lags by
+	// about two seconds. If it stays above 0, the receiver is slow or no server runs.
+	Behind int64 `json:"behind"`
 	// Failure is that of the parked case which has waited longest; omitted if none is parked.
 	Failure *Parked `json:"failure,omitempty"`
 	// IsPartial reports that wards have merged since it was added. It gets only the cases of the districts
@@ -45,11 +48,11 @@ func (v Webhooks) Text(lang i18n.Lang) string {
 	}
 	rows := Table{{
 		p.Say("Mã", "ID"), p.Say("Địa chỉ", "Address"), p.Say("Địa phương", "District"), p.Say("Thủ tục", "Procedures"),
-		p.Say("Thêm ngày", "Added"), p.Say("Hồ sơ chờ gửi lại", "Parked cases"),
+		p.Say("Thêm ngày", "Added"), p.Say("Mục chưa gửi xong", "Entries behind"), p.Say("Hồ sơ chờ gửi lại", "Parked cases"),
 	}}
 	for _, w := range v.Webhooks {
 		procedures := strings.Join(w.Procedures, ", ") + textIf(len(w.Procedures) == 0, p.Say("tất cả", "all"))
-		rows.Row(w.ID, w.URL, w.DistrictTitle, procedures, FormatTime(w.Added, w.Zone), strconv.Itoa(w.Parked))
+		rows.Row(w.ID, w.URL, w.DistrictTitle, procedures, FormatTime(w.Added, w.Zone), strconv.FormatInt(w.Behind, 10), strconv.Itoa(w.Parked))
 	}
 	p.Table("", len(rows[0]), rows...)
 	for _, w := range v.Webhooks {
