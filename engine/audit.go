@@ -8,6 +8,7 @@ import (
 	"io"
 	"iter"
 	"math"
+	"reflect"
 	"slices"
 	"time"
 
@@ -22,8 +23,8 @@ import (
 )
 
 // AuditStore recomputes everything in a store from the bytes of its journals and registers,
-// and names the first discrepancy. It decides every entry again. It only reads, and
-// nobody may write meanwhile. If papers is not nil, the files that it holds are compared
+// and names the first discrepancy. It decides every entry again. It only reads. If others write
+// meanwhile, it may have to check less; see Audit.InUse. If papers is not nil, the files that it holds are compared
 // with what was handed in. The error reports a failure of the store, not a discrepancy.
 //
 // This proves that the store agrees with itself. Only [AuditSealed] can tell that it was not
@@ -45,8 +46,38 @@ func AuditSealed(
 	if seals != nil {
 		seals = callersArchive{seals}
 	}
-	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers, calendars: calendars}, seals)
+	before, err := readProgress(ctx, s)
+	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit names damage
+		return view.Audit{}, wrap(err)
+	}
+	source := &auditSource{ctx: ctx, store: s, papers: papers, calendars: calendars}
+	v, auditErr := replay.Audit(source, seals)
+	if err != nil || auditErr != nil || v.OK {
+		return v, wrap(auditErr)
+	}
+	after, err := readProgress(ctx, s)
+	if err != nil || reflect.DeepEqual(before, after) {
+		return v, wrap(err)
+	}
+	source.live = after.logs // the discrepancy may be a write
+	if v, err = replay.Audit(source, seals); err == nil {
+		v.InUse = true
+		v.Verdict = v.Claim()
+	}
 	return v, wrap(err)
+}
+
+// storeProgress is where the logs, registers and readers of a store stand.
+type storeProgress struct {
+	logs    []store.District
+	cursors map[string]map[string]int64
+}
+
+func readProgress(ctx context.Context, s store.Store) (p storeProgress, err error) {
+	if p.logs, err = s.Districts(ctx); err == nil {
+		p.cursors, err = s.Cursors(ctx)
+	}
+	return p, err
 }
 
 // callersArchive turns the errors of an archive into ErrInvalid, so that none is blamed on the store.
@@ -129,7 +160,7 @@ type auditSource struct {
 	// calendars may be nil.
 	calendars func(name string) (*calendar.Calendar, error)
 	// live are the districts to audit while others write, as they were at the start. It is
-	// nil for the audit of a whole store.
+	// nil for the audit of a store that nobody writes to.
 	live []store.District
 	// machines, if set, supplies the procedures that the engine has compiled already.
 	machines *node.Machines
@@ -257,8 +288,6 @@ func (s *auditSource) Private(row *store.Row) ([]store.PrivateValue, error) {
 
 func (s *auditSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
 
-// Definitions returns all definitions, or only the latest wording of each if the engine's
-// compiled procedures are used.
 func (s *auditSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 	if s.calendars != nil {
 		cal, _ = s.calendars(name) // a ward may have brought its own
@@ -266,6 +295,8 @@ func (s *auditSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 	return cal
 }
 
+// Definitions returns all definitions, or only the latest wording of each if the engine's
+// compiled procedures are used.
 func (s *auditSource) Definitions() ([]store.Definition, error) {
 	all, err := s.store.ListDefinitions(s.ctx, 0)
 	if s.machines == nil || err != nil {

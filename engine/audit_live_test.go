@@ -2,13 +2,16 @@ package engine_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // busyStore is a store that runs a function before it lists cases.
@@ -63,5 +66,33 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		if bad := deref(v.FirstDiscrepancy); err != nil || bad.Case != id || bad.Seq != 1 {
 			t.Errorf("%s, entry %d is to blame: %v", bad.Case, bad.Seq, err)
 		}
+	}
+}
+
+// The audit of a whole store does not take concurrent work for a discrepancy either, and says what it left out.
+func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
+	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
+	c := newCity(t, b, nil)
+	id := c.open("").Case
+	audit := func(isBusy bool) view.Audit {
+		t.Helper()
+		if isBusy {
+			b.meanwhile = func() { c.open("") }
+		}
+		v, err := engine.AuditStore(t.Context(), b, nil)
+		must(t, err)
+		return v
+	}
+	if v := audit(true); !v.OK || !v.InUse || v.Cases != 2 || !strings.Contains(v.Verdict.EN, "was in use") {
+		t.Errorf("in use: %+v", v)
+	}
+	if v := audit(false); !v.OK || v.InUse {
+		t.Errorf("at rest: %+v", v)
+	}
+	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
+		t.Fatal(n, err)
+	}
+	if v := audit(true); v.OK || deref(v.FirstDiscrepancy).Case != id {
+		t.Errorf("work hides a vanished value: %+v", v)
 	}
 }

@@ -23,6 +23,10 @@ type Audit struct {
 	// Notes need no explanation. Each counts the days that a ward has closed beyond the shared calendar. It is
 	// omitted if there are none.
 	Notes []AuditFinding `json:"notes,omitempty"`
+	// InUse reports that others wrote during the audit of a whole store. It then went as far as the logs reached
+	// at one instant, and checked neither the counts of the overview nor that no row is an orphan. It is
+	// omitted if false.
+	InUse bool `json:"in_use,omitempty"`
 	// Cases is the number of cases that were verified.
 	Cases int64 `json:"cases"`
 	// Entries is the number of journal entries that were verified.
@@ -177,6 +181,10 @@ func (v Audit) Claim() i18n.Text {
 	switch {
 	case v.FirstDiscrepancy != nil:
 		return i18n.Textf("SAI: %v", "MISMATCH: %v", v.FirstDiscrepancy.Text())
+	case v.InUse:
+		v.InUse = false
+		return i18n.Textf("%v Cơ sở dữ liệu đang được dùng, nên chưa kiểm tra số liệu tổng hợp và các dòng thừa; muốn đủ thì kiểm tra trên một bản sao.",
+			"%v The database was in use, so its counts and stray rows were not checked; audit a copy for those.", v.Claim())
 	case v.Seals != nil:
 		return i18n.Text{VI: v.Seals.claim(i18n.VI), EN: v.Seals.claim(i18n.EN)}
 	}
