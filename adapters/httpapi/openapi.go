@@ -12,6 +12,7 @@ import (
 	"path"
 	"reflect"
 	"strings"
+	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -154,15 +155,18 @@ func (s *server) serveOpenAPI() error {
 			op.Parameters = append(op.Parameters, actingForParam())
 		}
 	}
-	spec, err := json.Marshal(api)
-	if err != nil {
-		return err
-	}
-	s.mux.HandleFunc("GET "+apiPrefix+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
+	spec := sync.OnceValues(func() ([]byte, error) { return json.Marshal(api) }) // most servers are never asked
+	s.mux.HandleFunc("GET "+apiPrefix+"/openapi.json", func(w http.ResponseWriter, r *http.Request) {
+		text, err := spec()
+		if err != nil {
+			s.writeError(w, r, err)
+			return
+		}
 		w.Header().Set("Content-Type", "application/openapi+json")
-		_, _ = w.Write(spec) // a failed write means that the client has gone
+		_, _ = w.Write(text) // a failed write means that the client has gone
 	})
-	return s.serveDocs(examples)
+	s.serveDocs(examples)
+	return nil
 }
 
 // humaOperation returns the registered description of an operation.
@@ -204,7 +208,23 @@ type operationDoc struct {
 
 // serveDocs mounts the reference page, the readable form of the OpenAPI description. The
 // page loads nothing and has no script, so a saved copy works too.
-func (s *server) serveDocs(examples map[string]example) error {
+func (s *server) serveDocs(examples map[string]example) {
+	render := sync.OnceValues(func() (map[i18n.Lang][]byte, error) { return s.renderDocs(examples) })
+	policy := "default-src 'none'; style-src " + HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	s.mux.HandleFunc("GET "+apiPrefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
+		pages, err := render()
+		if err != nil {
+			s.writeError(w, r, err)
+			return
+		}
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.Header().Set("Content-Security-Policy", policy)
+		_, _ = w.Write(pages[Language(r)]) // a failed write means that the client has gone
+	})
+}
+
+// renderDocs returns the reference page in each language.
+func (s *server) renderDocs(examples map[string]example) (map[i18n.Lang][]byte, error) {
 	api := s.api.OpenAPI()
 	data := struct {
 		Prefix     string
@@ -234,17 +254,11 @@ func (s *server) serveDocs(examples map[string]example) error {
 	for lang, t := range parsePage(docsTemplate, template.FuncMap{"status": web.Status, "title": web.Title, "type": typeName}) {
 		var page bytes.Buffer
 		if err := t.Execute(&page, data); err != nil {
-			return err
+			return nil, err
 		}
 		pages[lang] = page.Bytes()
 	}
-	policy := "default-src 'none'; style-src " + HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-	s.mux.HandleFunc("GET "+apiPrefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", "text/html; charset=utf-8")
-		w.Header().Set("Content-Security-Policy", policy)
-		_, _ = w.Write(pages[Language(r)]) // a failed write means that the client has gone
-	})
-	return nil
+	return pages, nil
 }
 
 func indentJSON(doc json.RawMessage) string {
