@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -25,26 +27,33 @@ type Districts struct {
 	linger time.Duration
 	readAt sync.Map // by district: the time.Time at which the last read by Recent began
 
-	calendars calendarPool
 	outlining chan struct{} // semaphore of one slot; see readAllOutlines
 
 	mu       sync.RWMutex
 	known    map[string]*register.State
 	outlines map[string]*register.Outline
-	era      int             // counts the calls of forget
-	last     *register.State // read last; a new register shares memory with it
+	era      int // counts the calls of forget
 }
 
-// calendarPool is a calendar.Pool that is safe for concurrent use.
-type calendarPool struct {
+// sharedPool is a register.Pool that is safe for concurrent use.
+type sharedPool struct {
 	mu   sync.Mutex
-	pool calendar.Pool
+	pool register.Pool
 }
 
-func (p *calendarPool) Read(text string) (*calendar.Calendar, error) {
+// parser serves all nodes of the process, because each query about the past has a node of its own.
+var parser sharedPool
+
+func (p *sharedPool) Calendar(body string) (*calendar.Calendar, i18n.Text) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.pool.Read(text)
+	return p.pool.Calendar(body)
+}
+
+func (p *sharedPool) Framework(body string) (*finding.Framework, i18n.Text) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.pool.Framework(body)
 }
 
 func newDistricts(s store.Registers) *Districts {
@@ -101,17 +110,12 @@ func (d *Districts) read(ctx context.Context, name string, keeps bool) (*registe
 	if keeps {
 		return d.put(next), nil
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.last = next
 	return next, nil
 }
 
 // Empty returns the register of a district before its first record.
 func (d *Districts) Empty(name string) *register.State {
-	d.mu.RLock()
-	defer d.mu.RUnlock()
-	return &register.State{District: name, Peer: d.last, Calendars: &d.calendars}
+	return &register.State{District: name, Parser: &parser}
 }
 
 // put caches a register unless a longer one is cached, and returns the cached one.
@@ -121,7 +125,7 @@ func (d *Districts) put(next *register.State) *register.State {
 	if known := d.known[next.District]; known != nil && known.Position >= next.Position {
 		return known
 	}
-	d.known[next.District], d.last = next, next
+	d.known[next.District] = next
 	return next
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -38,13 +37,8 @@ type State struct {
 	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
 	// and the first record will say so.
 	Virtual bool
-	// Peer may be set on the empty state to another district's. If both use the same
-	// indicator framework, as is usual, With shares it instead of parsing it again.
-	Peer *State
-	// Calendars, if set, reads the calendars of this state and of those that follow it.
-	Calendars interface {
-		Read(text string) (*calendar.Calendar, error)
-	}
+	// Parser, if set, reads the calendars and frameworks of this state and of those that follow it.
+	Parser Parser
 
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
@@ -87,7 +81,6 @@ func (s *State) With(records []Record) (*State, error) {
 		}
 		records = records[n:]
 	}
-	next.Peer = nil // otherwise each register would keep another alive
 	return &next, nil
 }
 
@@ -179,13 +172,8 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	c := r.calendar
 	if c == nil || c.JSON() != r.Body {
-		read := new(calendar.Pool).Read
-		if s.Calendars != nil {
-			read = s.Calendars.Read
-		}
-		var err error
-		if c, err = read(r.Body); err != nil {
-			return journal.Unreadable(err)
+		if c, reason = s.parser().Calendar(r.Body); !reason.IsZero() {
+			return reason
 		}
 	}
 	if c.Version() != r.Key {
@@ -198,16 +186,9 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 // addFramework puts a recorded indicator framework in force, or returns why it is
 // invalid.
 func (s *State) addFramework(r *Record) (reason i18n.Text) {
-	f := s.Peer.frameworkWithBody(r.Body)
-	if f == nil {
-		var data indicator.Data
-		if err := json.Unmarshal([]byte(r.Body), &data); err != nil {
-			return journal.Unreadable(err)
-		}
-		var faults []indicator.Fault
-		if f, faults = finding.NewFramework(data); len(faults) > 0 {
-			return i18n.Textf("%s: %s", "%s: %s", faults[0].Path, faults[0].Text)
-		}
+	f, reason := s.parser().Framework(r.Body)
+	if !reason.IsZero() {
+		return reason
 	}
 	if f.Version() != r.Key {
 		return journal.Differs("key", r.Key, f.Version())
@@ -216,13 +197,11 @@ func (s *State) addFramework(r *Record) (reason i18n.Text) {
 	return reason
 }
 
-// frameworkWithBody returns the latest framework if its JSON equals body, and otherwise
-// nil. s may be nil.
-func (s *State) frameworkWithBody(body string) *finding.Framework {
-	if s == nil || len(s.frameworks) == 0 || s.frameworks[len(s.frameworks)-1].framework.JSON() != body {
-		return nil
+func (s *State) parser() Parser {
+	if s.Parser == nil {
+		return new(Pool)
 	}
-	return s.frameworks[len(s.frameworks)-1].framework
+	return s.Parser
 }
 
 // Zone returns the local time of the latest calendar, or UTC without one. s may be nil.

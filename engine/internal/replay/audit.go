@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -141,6 +142,7 @@ type audit struct {
 	cover               view.SealCover
 	zone                calendar.Zone // for messages: that of the last register read
 	buf                 casefile.Decision
+	pool                register.Pool
 	fingerprint         hash.Hash                    // of everything read so far
 	erased              map[casefile.Commitment]bool // values whose erasure an entry records
 	missing             []missingValue

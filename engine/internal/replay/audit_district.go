@@ -98,7 +98,7 @@ func (a *audit) auditRegister() error {
 	if n := int64(len(records)); n != a.district.Register {
 		return a.discrepancy("", n+1, journal.Differs("register_size", a.district.Register, n))
 	}
-	state, err := register.Fold(a.district.Name, records)
+	state, err := (&register.State{District: a.district.Name, Parser: &a.pool}).With(records)
 	var broken *journal.ChainError
 	switch {
 	case errors.As(err, &broken):
