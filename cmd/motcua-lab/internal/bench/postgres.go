@@ -44,11 +44,23 @@ func (p *postgresDB) start(ctx context.Context) (err error) {
 	if len(districts) > 0 {
 		return ErrInUse
 	}
-	if p.admin, err = sql.Open("postgres", p.url); err != nil {
+	if p.admin, err = p.connect(); err != nil {
 		return err
 	}
 	p.admin.SetMaxOpenConns(2)
 	return p.admin.PingContext(ctx)
+}
+
+// connect returns a pool of the driver itself. Like the store, it needs no TLS on this machine.
+func (p *postgresDB) connect() (*sql.DB, error) {
+	address := p.url + "?binary_parameters=yes"
+	if strings.Contains(p.url, "?") {
+		address = p.url + "&binary_parameters=yes"
+	}
+	if !strings.Contains(address, "sslmode=") { // the store has connected, so a remote server has TLS
+		address += "&sslmode=prefer"
+	}
+	return sql.Open("postgres", address)
 }
 
 func (p *postgresDB) close() {
@@ -176,11 +188,7 @@ func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceili
 	if _, err := p.admin.ExecContext(ctx, fmt.Sprintf(pgCopies, strings.Join(districts, ","))); err != nil {
 		return nil, err
 	}
-	separator := "?"
-	if strings.Contains(p.url, "?") {
-		separator = "&"
-	}
-	db, err := sql.Open("postgres", p.url+separator+"binary_parameters=yes")
+	db, err := p.connect()
 	if err != nil {
 		return nil, err
 	}
