@@ -25,7 +25,8 @@ type Webhook struct {
 	Secret        string    `json:"secret,omitempty"` // the key of its signatures; given only once, when it is added
 	Parked        int       `json:"parked"`           // how many cases wait, because one of their events was not accepted
 	// Behind is how many entries there are from the oldest that is neither accepted nor parked. It lags by
-	// about two seconds. If it stays above 0, the receiver is slow or no server runs.
+	// about two seconds. If it stays above 0, the receiver is slow or no server runs. The entries of parked
+	// cases are not counted, so watch both numbers.
 	Behind int64 `json:"behind"`
 	// Failure is that of the parked case which has waited longest; omitted if none is parked.
 	Failure *Parked `json:"failure,omitempty"`
@@ -48,7 +49,7 @@ func (v Webhooks) Text(lang i18n.Lang) string {
 	}
 	rows := Table{{
 		p.Say("Mã", "ID"), p.Say("Địa chỉ", "Address"), p.Say("Địa phương", "District"), p.Say("Thủ tục", "Procedures"),
-		p.Say("Thêm ngày", "Added"), p.Say("Mục chưa gửi xong", "Entries behind"), p.Say("Hồ sơ chờ gửi lại", "Parked cases"),
+		p.Say("Thêm ngày", "Added"), p.Say("Mục đang xếp hàng", "Entries queued"), p.Say("Hồ sơ chờ gửi lại", "Parked cases"),
 	}}
 	for _, w := range v.Webhooks {
 		procedures := strings.Join(w.Procedures, ", ") + textIf(len(w.Procedures) == 0, p.Say("tất cả", "all"))
@@ -57,7 +58,8 @@ func (v Webhooks) Text(lang i18n.Lang) string {
 	p.Table("", len(rows[0]), rows...)
 	for _, w := range v.Webhooks {
 		if f := w.Failure; f != nil {
-			p.Line(p.Say("%s không gửi được từ %s: %s", "%s has been failing since %s: %s"), w.ID, FormatTime(f.Since, w.Zone), f.Error)
+			p.Line(p.Say("%s có hồ sơ chờ gửi lại từ %s, sẽ thử lại lúc %s; lần trước %s", "%s has a case parked since %s, to be tried again at %s; last time: %s"),
+				w.ID, FormatTime(f.Since, w.Zone), FormatTime(f.NextTry, w.Zone), f.Error)
 		}
 		if w.IsPartial {
 			p.Line(p.Say("%s có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ; thêm webhook mới cho cả địa phương",
