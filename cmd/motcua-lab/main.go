@@ -15,10 +15,10 @@
 //
 //	callers         1     16     64    256
 //	SQLite       0.85   1.98   2.35   3.67
-//	PostgreSQL   0.17   0.77   1.32   1.97
+//	PostgreSQL   0.22   0.92   1.19   1.70
 //	aim          0.30   1.50   2.50   3.00
 //
-// With 256 callers that is 4,800 transitions per second on SQLite and 6,700 on PostgreSQL. One caller waits for the
+// With 256 callers that is 4,800 transitions per second on SQLite and 10,100 on PostgreSQL. One caller waits for the
 // disk. Many callers on PostgreSQL are limited by the processor, most of which the server uses. Due takes 10 to 100 ns
 // and Decide 1 to 3 µs. An XES log is read at 210,000 events per second.
 //
