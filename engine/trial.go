@@ -19,7 +19,8 @@ import (
 // Trial returns an engine in which the client's district runs a draft of a procedure, so that cases
 // can be tried before the draft binds anyone. It works in the store in, which must be
 // empty and have a virtual clock; that clock starts at the district's last change. Nothing
-// is written to the client's store. A faulty draft gives an ErrInvalid that carries all faults.
+// is written to the client's store, and the trial sends, logs and reports nothing. A faulty draft
+// gives an ErrInvalid that carries all faults.
 //
 // The officers, posts and calendar are the district's. A role that nobody there has is played
 // by a new unit with two officers, so that one can check the other's work. The district's
@@ -36,14 +37,10 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 		return nil, err
 	}
 	e := c.engine
-	config := e.config
-	config.Store, config.Papers, config.Random = in, nil, rand.NewChaCha8([32]byte{})
-	config.Observe, config.Webhooks = nil, nil // its commands are not real
-	trial, err := Open(ctx, config)
+	trial, err := e.sandbox(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	trial.isTrial = true
 	name, _ := e.node.Machines.Declares(node.File{Name: draft.Name, Text: draft.Text})
 	others, err := e.copyTrialData(ctx, in, district, name)
 	if err != nil {
@@ -64,6 +61,28 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 		return nil, err
 	}
 	return trial, trial.putInForce(ctx, district, p.Machine)
+}
+
+// sandbox opens an engine for invented cases in a scratch store.
+//
+// The configuration lists what such an engine needs in order to decide as e does. It is never a copy
+// of e's configuration, so a field that is added to [Config] stays out until it is listed here. Do not
+// list anything that has an effect outside the scratch store, such as a sender, a callback or the log.
+func (e *Engine) sandbox(ctx context.Context, scratch store.Store) (*Engine, error) {
+	sandbox, err := Open(ctx, Config{
+		Store:           scratch,
+		Procedures:      e.config.Procedures,
+		Calendars:       e.config.Calendars,
+		Indicators:      e.config.Indicators,
+		Language:        e.config.Language,
+		OperatorChannel: e.config.OperatorChannel,
+		Random:          rand.NewChaCha8([32]byte{}), // the same commands give the same ids
+	})
+	if err != nil {
+		return nil, err
+	}
+	sandbox.isTrial = true
+	return sandbox, nil
 }
 
 // copyTrialData copies what a district's cases depend on into a store: the registers, the display

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"errors"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -65,5 +66,38 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	draft.Text = []byte(strings.Replace(string(draft.Text), "owner: signer", "owner: nowhere", 1))
 	if _, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
 		t.Error("a faulty draft:", err)
+	}
+}
+
+// A trial has the district's real officers and their addresses, but its cases are invented. Nothing
+// that happens in it may reach a sender, an observer or the server log.
+func TestTrialReachesNobodyOutside(t *testing.T) {
+	ctx, mail, log, observed := t.Context(), new(outbox), new(strings.Builder), 0
+	c := cityWith(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Log: slog.New(slog.NewTextHandler(log, nil)),
+		Notices: engine.Notices{Mail: mail, Gateway: mail}, Observe: func(engine.Observation) { observed++ },
+	}, files["permit"])
+	c.load(wardWithMail)
+	must(t, c.Advance(ctx, monday))
+	mail.take()
+	log.Reset()
+	observed = 0
+
+	trial, err := c.Trial(ctx, memory.New(memory.Config{Virtual: true}), engine.File{Name: "permit.yaml", Text: []byte(files["permit"])})
+	must(t, err)
+	must(t, trial.Advance(ctx, monday))
+	an, o := trial.As(engine.Identity{District: "ward", Officer: "an"}), opening("")
+	o.At = time.Time{}
+	opened, err := an.OpenCase(ctx, o)
+	must(t, err)
+	must(t, trial.Advance(ctx, monday.AddDate(0, 0, 2))) // the case is late, and it is in the morning's digest
+	_, err = an.Case(ctx, opened.Case)                   // a real engine logs who reads personal values
+	must(t, err)
+
+	for _, n := range mail.take() {
+		t.Errorf("the trial sent %q to %s", n.Subject, n.To.Email)
+	}
+	if observed > 0 || log.Len() > 0 {
+		t.Errorf("the trial made %d observations, and logged %q", observed, log)
 	}
 }
