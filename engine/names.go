@@ -66,8 +66,9 @@ func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
 	return i18n.Verbatim(district)
 }
 
-// ForgetOfficer erases the name and login of an officer in the whole ward of the client. Their
-// id stays in the journals, and the register records the erasure. It returns ErrNotFound if no name is stored.
+// ForgetOfficer erases the name and login of an officer in the whole ward of the client, including the
+// district files that are scheduled for it. Their id stays in the journals, and the register records
+// the erasure. It returns ErrNotFound if no name is stored.
 func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
 	ctx, q, err := c.beginChange(ctx)
 	if err != nil {
@@ -95,7 +96,10 @@ func (c *call) forgetOfficer(ctx context.Context, district, officer string) erro
 	if err != nil {
 		return err
 	}
-	erased := false
+	erased, err := c.forgetInPlans(ctx, district, logs, officer) // first, because it needs the stored name
+	if err != nil {
+		return err
+	}
 	for _, log := range logs {
 		_, err := c.store.Note(ctx, node.NameKind, log, officer)
 		if err != nil && !errors.Is(err, store.ErrNotFound) {

@@ -11,6 +11,7 @@ import (
 	"math"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -193,6 +194,87 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 // dropPlan removes a stored plan.
 func (e *Engine) dropPlan(ctx context.Context, p *plan) error {
 	return wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+}
+
+// forgetInPlans erases an officer's personal values from the plans of a ward, whose districts are
+// logs, and from the plans of any district that is going to continue the ward. It reports whether a
+// plan had any. It skips other districts that do not answer.
+func (e *Engine) forgetInPlans(ctx context.Context, ward string, logs []string, officer string) (found bool, err error) {
+	e.names.Delete(ward) // another engine may have changed the name
+	names, err := e.displayNames(ctx, ward)
+	if err != nil {
+		return false, err
+	}
+	plans, err := e.loadPlans(ctx, "")
+	if missing, other := node.Missing(err); other != nil || slices.ContainsFunc(missing, func(d string) bool { return slices.Contains(logs, d) }) {
+		return false, wrap(err)
+	}
+	for _, p := range plans {
+		isTheirs := slices.Contains(logs, p.note.District) || p.takesOver(ward, officer, names.Officers[officer])
+		if !isTheirs || !p.forget(officer, names.Officers) {
+			continue
+		}
+		if err := e.putPlan(ctx, p.note.District, p.note.Name, &p); err != nil {
+			return false, err
+		}
+		found = true
+	}
+	return found, nil
+}
+
+// takesOver reports whether the plan's district is going to continue a ward, with an officer of that
+// ward. It compares the names, because a merger may give the id of a forgotten officer to somebody else.
+func (p *plan) takesOver(ward, officer string, person organisation.Person) bool {
+	if !bytes.Contains(p.File, []byte(ward)) { // most plans need not be parsed
+		return false
+	}
+	f := source.District(p.Name, p.File).File
+	return slices.Contains(f.Continues, ward) && i18n.Fold(f.People()[officer].Name) == i18n.Fold(person.Name)
+}
+
+// forget erases an officer's personal values from the plan, and reports whether it had any. The officer
+// keeps the posts that the plan gives them. stored are the people whose names the district has now.
+func (p *plan) forget(officer string, stored map[string]organisation.Person) (found bool) {
+	known := []map[string]organisation.Person{stored}
+	for _, text := range []*[]byte{&p.File, &p.Base} {
+		f := source.District(p.Name, *text).File
+		people := f.People()
+		if known = append(known, people); people[officer] != (organisation.Person{}) {
+			f.SetPerson(officer, organisation.Person{})
+			*text, found = source.FormatDistrict(f), true // this also drops comments, which may name the officer
+		}
+	}
+	eraser := nameEraser(officer, known)
+	for i, change := range p.Changes {
+		p.Changes[i] = bilingual(eraser.Replace(change.VI), eraser.Replace(change.EN))
+		found = found || p.Changes[i] != change
+	}
+	return found
+}
+
+// nameEraser returns a replacer for descriptions of changes. It replaces each name that an officer has
+// in known with the officer's id, and keeps the longer names of other people that contain it. A name that
+// two people share becomes an ellipsis, because the text may mean either of them.
+func nameEraser(officer string, known []map[string]organisation.Person) *strings.Replacer {
+	replacements := map[string]string{}
+	for _, people := range known {
+		for id, person := range people {
+			replacement := person.Name
+			if id == officer {
+				replacement, replacements["«"+person.ListedAs+"»"] = officer, "«»"
+			}
+			if other, ok := replacements[person.Name]; ok && other != replacement {
+				replacement = "…"
+			}
+			replacements[person.Name] = replacement
+		}
+	}
+	delete(replacements, "")
+	var pairs []string
+	for _, name := range slices.Backward(sortedKeys(replacements)) { // a name comes before its prefixes
+		pairs = append(pairs, name, replacements[name])
+	}
+	return strings.NewReplacer(pairs...)
 }
 
 // noteRights sets the author of a plan, and the districts of its file that they administer. The

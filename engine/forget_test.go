@@ -1,0 +1,132 @@
+package engine_test
+
+import (
+	"encoding/base64"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// base64Value matches a JSON string that may be a byte slice, such as a scheduled file.
+var base64Value = regexp.MustCompile(`"[A-Za-z0-9+/]{16,}={0,2}"`)
+
+// kindsHolding returns the kinds of the stored items that contain one of the texts, sorted.
+func (c *city) kindsHolding(texts ...string) (kinds []string) {
+	c.t.Helper()
+	items, err := c.store.Notes(c.t.Context(), "", "")
+	must(c.t, err)
+	for _, item := range items {
+		content := item.Name + " " + string(item.Value)
+		for _, quoted := range base64Value.FindAllString(content, -1) {
+			decoded, _ := base64.StdEncoding.DecodeString(strings.Trim(quoted, `"`))
+			content += " " + string(decoded)
+		}
+		if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(content, text) }) {
+			kinds = append(kinds, item.Kind)
+		}
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// wardWithLogin gives Bình every value that a district file can hold about a person.
+var wardWithLogin = replaced(wardWithMail, "email: binh@", "login: lebinh77, listed_as: Bình một cửa, email: binh@")
+
+// aboutBinh are those values, with the name that a scheduled file gives and a telephone number.
+var aboutBinh = []string{"Lê Bình", "Lê Thị Bình", "lebinh77", "Bình một cửa", "binh@ward.example", "84912345678"}
+
+// schedule loads a district file for the Thursday after monday.
+func (c *city) schedule(text string) {
+	c.t.Helper()
+	_, err := c.tryLoad(text, engine.LoadOptions{On: calendar.DateOf(monday.AddDate(0, 0, 3).Date())})
+	must(c.t, err)
+}
+
+// fileAfterThursday lets the scheduled files take effect, and returns the file of a district.
+func (c *city) fileAfterThursday(district string) string {
+	c.t.Helper()
+	must(c.t, c.Advance(c.t.Context(), monday.AddDate(0, 0, 4)))
+	f, err := c.Within(district).DistrictFile(c.t.Context())
+	must(c.t, err)
+	return f.File
+}
+
+// The search covers every stored item, whatever its kind.
+func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
+	ctx, c := t.Context(), newToldCity(t, files["permit"], new(outbox))
+	c.load(wardWithLogin)
+	_, err := c.SetNoticeSettings(ctx, view.NoticeSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
+	must(t, err)
+	id := c.file(citizen)
+	c.act(id, "pass", "binh")
+	c.act(id, "back", "chi")
+	c.schedule(strings.NewReplacer(
+		"Lê Bình", "Lê Thị Bình", "Bình một cửa", "Bình một cửa; Lê Bình", "head: an,", "head: binh,", "Phạm Chi", "Phạm Thị Chi", "units:", "# Lê Bình is promoted.\nunits:",
+	).Replace(wardWithLogin))
+	must(t, c.Settle(ctx))
+	if got := c.kindsHolding(aboutBinh...); !slices.Equal(got, []string{"name", "notice-choice", "plan"}) {
+		t.Fatalf("before the erasure, the search finds %v", got)
+	}
+
+	must(t, c.ForgetOfficer(ctx, "binh"))
+	if got := c.kindsHolding("Bình"); len(got) > 0 {
+		t.Errorf("the name is left in %v", got)
+	}
+	must(t, c.Settle(ctx)) // sends the alert that tells the old address of the erasure
+	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
+		t.Errorf("personal values are left in %v", got)
+	}
+	history, err := c.DistrictHistory(ctx)
+	must(t, err)
+	if changes := strings.Join(history.Plans[0].Changes, "\n"); !strings.Contains(changes, "binh") || !strings.Contains(changes, "Phạm Thị Chi") {
+		t.Errorf("the scheduled changes read:\n%s", changes)
+	}
+	if file := c.fileAfterThursday("ward"); !strings.Contains(file, "head: binh") || !strings.Contains(file, "Phạm Thị Chi") {
+		t.Errorf("the other scheduled changes are lost:\n%s", file)
+	}
+	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
+		t.Errorf("the scheduled file has put personal values back into %v", got)
+	}
+	c.checkAudit()
+}
+
+// A scheduled merger is stored under the new district, where the same id may belong to somebody else.
+func TestForgetOfficerReachesAScheduledMerger(t *testing.T) {
+	ctx, c := t.Context(), virtualCity(t)
+	c.load(replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
+	c.load(wardWithLogin) // Cam leaves
+	must(t, c.ForgetOfficer(ctx, "cam"))
+	must(t, c.Advance(ctx, monday))
+	c.schedule(strings.NewReplacer("district: ward", "district: town\ncontinues: ward", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
+	must(t, c.ForgetOfficer(ctx, "binh"))
+	if err := c.ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
+		t.Error("the ward has erased the name of another district's officer:", err)
+	}
+	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
+		t.Errorf("personal values are left in %v", got)
+	}
+	if file := c.fileAfterThursday("town"); strings.Contains(file, "Bình") || !strings.Contains(file, "Vũ Cam") {
+		t.Errorf("after the merger:\n%s", file)
+	}
+}
+
+func TestForgetOfficerWhoIsOnlyInAScheduledFile(t *testing.T) {
+	ctx, c := t.Context(), virtualCity(t)
+	must(t, c.Advance(ctx, monday))
+	c.schedule(replaced(ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))
+	must(t, c.ForgetOfficer(ctx, "cam"))
+	if err := c.ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
+		t.Error("the second time:", err)
+	}
+	history, err := c.DistrictHistory(ctx)
+	must(t, err)
+	if changes := strings.Join(history.Plans[0].Changes, "\n"); strings.Count(changes, "Đỗ Cam") != 1 || !strings.Contains(changes, "Đỗ Cam Em") {
+		t.Errorf("the scheduled changes read:\n%s", changes)
+	}
+}
