@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -9,6 +8,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,8 +33,8 @@ type Engine struct {
 	// isTrial is set in an engine that tries a draft, which may be dated in the future.
 	isTrial bool
 	*caches
-	plans      planSchedule
-	subscribed subscriptionWatch
+	plans planSchedule
+	scans scanSchedule
 	noticeSchedule
 	// projector is set in the engine that serves one query.
 	projector *node.Projector
@@ -102,7 +102,10 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	return &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: &caches{sealing: make(chan struct{}, 1)}}, nil
+	e := &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: &caches{sealing: make(chan struct{}, 1)}}
+	n.AddJob(node.Job{Name: "plans", Do: e.applyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
+	n.AddJob(node.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
+	return e, nil
 }
 
 // Now returns the instant at which a command would be decided, in UTC and truncated to
@@ -127,7 +130,7 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 // It leaves summaries to Settle or Run; until then, queries compute what the summaries
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	_, err := e.settleSubscriptions(ctx)
+	err := e.settleSubscriptions(ctx)
 	if err == nil && e.virtual {
 		err = e.advanceThroughStops(ctx, to)
 	}
@@ -208,9 +211,6 @@ func (e *Engine) jump(ctx context.Context, to time.Time) error {
 func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
-	background.Go(func() { e.watchPlans(ctx) })
-	background.Go(func() { e.watchSubscriptions(ctx) })
-	background.Go(func() { e.watchNotices(ctx) })
 	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
 	e.node.Run(ctx, e.config.Poll)
 	return nil
@@ -220,27 +220,23 @@ func (e *Engine) Run(ctx context.Context) error {
 // called affects only when entries are written, never the dues that they state. It
 // continues after an error and returns all errors together.
 func (e *Engine) Settle(ctx context.Context) error {
-	now, err := e.node.Now(ctx)
-	if err != nil {
+	if _, err := e.node.Now(ctx); err != nil {
 		return wrap(err)
 	}
-	_, err = e.applyPlans(ctx, now)
-	return errors.Join(err, e.settle(ctx, 0))
+	return e.settle(ctx, 0)
 }
 
-// settle works until nothing is left. Summaries may be left as old as summaryLag.
+// settle works until nothing is left. Summaries may be left as old as summaryLag. A failure that several
+// steps meet, such as a district that does not answer, is reported once.
 func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
-	for {
-		again, err := e.node.Settle(ctx, summaryLag)
-		if !again {
-			var handlerErr error
-			again, handlerErr = e.settleSubscriptions(ctx)
-			again, err = again && handlerErr == nil, errors.Join(err, handlerErr)
-		}
-		if !again || err != nil && ctx.Err() != nil {
-			return cmp.Or(wrap(err), e.settleNotices(ctx))
+	var errs []error
+	for _, err := range e.node.Settle(ctx, summaryLag) {
+		err = wrap(err)
+		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
+			errs = append(errs, err)
 		}
 	}
+	return errors.Join(errs...)
 }
 
 // NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it

@@ -12,8 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -100,7 +98,7 @@ type news struct {
 
 func (n *news) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
 
-// subscribeNotices begins to note news, if the engine sends notices.
+// subscribeNotices begins to note news and adds the job that sends it, if the engine sends notices.
 func (e *Engine) subscribeNotices(ctx context.Context) error {
 	if !e.config.Notices.isOn() {
 		return nil
@@ -108,6 +106,8 @@ func (e *Engine) subscribeNotices(ctx context.Context) error {
 	if err := e.node.BeginSubscription(ctx, noticeSubscription); err != nil {
 		return wrap(err)
 	}
+	e.roundSlots = make(chan struct{}, maxRounds)
+	e.node.AddJob(node.Job{Name: "notices", Do: e.holdRounds, MaxCalls: maxRounds})
 	return e.subscribe(&node.Subscription{Name: noticeSubscription, Wants: mayBeNews, Handle: func(ctx context.Context, d node.Delivery) error {
 		return e.callHandler(ctx, noticeSubscription, d, func(ctx context.Context) error { return e.noteNews(ctx, d) })
 	}})
@@ -179,6 +179,7 @@ type noticeSchedule struct {
 	quietAt sync.Map // the time.Time at which a round was last left out, by district
 	resends sync.Map // resend by district and recipient
 
+	roundSlots    chan struct{} // a semaphore of maxRounds slots
 	failedNotices atomic.Int64
 }
 
@@ -188,43 +189,12 @@ type resend struct {
 	wait time.Duration
 }
 
-// watchNotices holds the rounds that are due, until ctx ends.
-func (e *Engine) watchNotices(ctx context.Context) {
-	ticker := time.NewTicker(e.config.Poll)
-	defer ticker.Stop()
-	var rounds errgroup.Group
-	rounds.SetLimit(maxRounds)
-	defer rounds.Wait() //nolint:errcheck // a round logs its error
-	for e.config.Notices.isOn() && ctx.Err() == nil {
-		_ = e.startRounds(ctx, func(round func() error) { // the node's loop logs a store that does not answer
-			rounds.Go(func() error {
-				if err := round(); err != nil && ctx.Err() == nil {
-					e.config.Log.ErrorContext(ctx, "cannot work out the notices of a district", "error", err)
-				}
-				return nil
-			})
-		})
-		select {
-		case <-ctx.Done():
-		case <-ticker.C:
-		}
-	}
-}
-
-// settleNotices holds the rounds that are due, one after the other.
-func (e *Engine) settleNotices(ctx context.Context) (err error) {
-	if !e.config.Notices.isOn() {
-		return nil
-	}
-	startErr := e.startRounds(ctx, func(round func() error) { err = errors.Join(err, round()) })
-	return errors.Join(startErr, err)
-}
-
-// startRounds hands the rounds that are due to start. There are none while the clock is in doubt.
-func (e *Engine) startRounds(ctx context.Context, start func(round func() error)) error {
+// holdRounds is the job that holds the rounds that are due. There are none while the clock is in doubt. On a
+// virtual clock they are held one after the other, so that a scenario runs the same way every time.
+func (e *Engine) holdRounds(ctx context.Context) (again bool, err error) {
 	now, err := e.node.Now(ctx)
 	if err != nil {
-		return wrap(err)
+		return false, nil // the node reports a failing clock
 	}
 	names, err := e.node.Directory.Names(ctx)
 	running := new(now.Add(roundInterval))
@@ -236,22 +206,28 @@ func (e *Engine) startRounds(ctx context.Context, start func(round func() error)
 		e.rounds.Store(district, running)
 	}
 	quiet := e.quietAmong(ctx, due)
-	for _, district := range due {
+	var rounds sync.WaitGroup
+	errs := make([]error, len(due))
+	for i, district := range due {
 		if quiet[district] {
 			e.quietAt.Store(district, now)
 			continue
 		}
-		start(func() error {
+		e.roundSlots <- struct{}{}
+		rounds.Go(func() {
+			defer func() { <-e.roundSlots }()
 			r := &round{Engine: e, ward: district, next: *running}
-			err := r.hold(ctx)
-			if err != nil {
-				r.next, err = now.Add(time.Minute), fmt.Errorf("%s: %w", district, err)
+			if err := r.hold(ctx); err != nil {
+				r.next, errs[i] = now.Add(time.Minute), fmt.Errorf("%s: %w", district, err)
 			}
 			e.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
-			return err
 		})
+		if e.virtual {
+			rounds.Wait()
+		}
 	}
-	return wrap(err)
+	rounds.Wait()
+	return false, errors.Join(wrap(err), errors.Join(errs...))
 }
 
 // quietAmong returns those of many districts that can have nothing to tell, so that their registers need not be

@@ -320,6 +320,15 @@ func (e *Engine) plannedDates(ctx context.Context, district string) ([]calendar.
 	return dates, wrap(err)
 }
 
+// applyDuePlans is the job that records planned files as their dates come.
+func (e *Engine) applyDuePlans(ctx context.Context) (again bool, err error) {
+	now, err := e.node.Now(ctx)
+	if err != nil {
+		return false, nil // the node reports a failing clock
+	}
+	return e.applyPlans(ctx, now)
+}
+
 // tryApplyPlans is applyPlans for callers that continue after an error, which it logs.
 func (e *Engine) tryApplyPlans(ctx context.Context, now time.Time) bool {
 	applied, err := e.applyPlans(ctx, now)
@@ -333,9 +342,8 @@ func (e *Engine) tryApplyPlans(ctx context.Context, now time.Time) bool {
 type planSchedule struct {
 	next atomic.Int64 // in Unix microseconds
 	mu   sync.Mutex
-	// known are the plans as last read, or nil. While isWatched is set, they are kept current.
-	known     atomic.Pointer[[]plan]
-	isWatched atomic.Bool
+	// known are the plans as last read, or nil. While the engine runs on a real clock, they are kept current.
+	known atomic.Pointer[[]plan]
 }
 
 // applyPlansOf is tryApplyPlans before a change in a district, or in any for "". While the engine
@@ -344,7 +352,7 @@ func (e *Engine) applyPlansOf(ctx context.Context, district string, now time.Tim
 	concerns := func(p plan) bool {
 		return !p.At.After(now) && (p.Adoption != nil && p.note.District == district || bytes.Contains(p.File, []byte(district)))
 	}
-	if known := e.plans.known.Load(); known != nil && e.plans.isWatched.Load() && !slices.ContainsFunc(*known, concerns) {
+	if known := e.plans.known.Load(); known != nil && e.node.IsRunning() && !e.virtual && !slices.ContainsFunc(*known, concerns) {
 		return false
 	}
 	return e.tryApplyPlans(ctx, now)
@@ -526,21 +534,4 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
 		"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.date(), i18n.ErrorText(err)))
 	return nil
-}
-
-// watchPlans records planned files as their dates come, until ctx ends.
-func (e *Engine) watchPlans(ctx context.Context) {
-	ticker := time.NewTicker(cmp.Or(min(e.config.Poll, planPollInterval), planPollInterval))
-	defer ticker.Stop()
-	e.plans.isWatched.Store(!e.virtual)
-	defer e.plans.isWatched.Store(false)
-	for ctx.Err() == nil {
-		if now, err := e.node.Now(ctx); err == nil { // the node's loop logs a failing clock
-			e.tryApplyPlans(ctx, now)
-		}
-		select {
-		case <-ctx.Done():
-		case <-ticker.C:
-		}
-	}
 }

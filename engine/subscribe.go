@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -94,7 +93,7 @@ func (e *Engine) subscribe(s *node.Subscription) (err error) {
 		}
 		all[s.Name] = s
 	})
-	e.subscribed.needsScan.Store(true)
+	e.scans.subscribed.Add(1)
 	return err
 }
 
@@ -192,11 +191,10 @@ func (e *Engine) Retry(ctx context.Context, name string) error {
 		return wrap(err)
 	}
 	all = slices.DeleteFunc(all, func(p node.Parked) bool { return p.Subscription != name && p.Subscription != taskPrefix+name })
-	if err := e.requestRetries(ctx, all); err != nil || e.subscribed.isWatched.Load() {
+	if err := e.requestRetries(ctx, all); err != nil || e.node.IsRunning() {
 		return err
 	}
-	_, err = e.settleSubscriptions(ctx)
-	return err
+	return e.settleSubscriptions(ctx)
 }
 
 // requestRetries makes parked cases due, and with them all others of their subscription and district.
@@ -244,9 +242,18 @@ func describeParked(p node.Parked, lang i18n.Lang) view.Parked {
 	}
 }
 
-// subscriptionWatch is the state of watchSubscriptions.
-type subscriptionWatch struct {
-	isWatched, needsScan atomic.Bool
+// scanSchedule decides when a running engine scans its subscriptions.
+type scanSchedule struct {
+	polls      atomic.Int64 // calls of scanIfChanged while the engine runs
+	subscribed atomic.Int64 // calls of subscribe
+	last       atomic.Pointer[scanMark]
+}
+
+// scanMark is what a scan is based on. Another scan is due when any part of it changes.
+type scanMark struct {
+	announced  string // the note of changedKind
+	subscribed int64
+	period     int64 // of pollsPerScan polls
 }
 
 // announceSubscriptions tells running engines to scan.
@@ -254,29 +261,25 @@ func (e *Engine) announceSubscriptions(ctx context.Context) error {
 	return wrap(e.store.PutNotes(ctx, wholeStore, []store.Note{{Kind: changedKind, Value: []byte(rand.Text())}}))
 }
 
-// watchSubscriptions scans when that is announced, and now and then, until ctx ends.
-func (e *Engine) watchSubscriptions(ctx context.Context) {
-	e.subscribed.isWatched.Store(true)
-	defer e.subscribed.isWatched.Store(false)
-	ticker := time.NewTicker(e.config.Poll)
-	defer ticker.Stop()
-	var seen []byte
-	for i := 0; ctx.Err() == nil; i++ {
-		if e.hasSubscriptions() {
-			// The node's loop logs a store that does not answer.
-			announced, _ := e.store.Note(ctx, changedKind, wholeStore, "")
-			if e.subscribed.needsScan.Swap(false) || i%pollsPerScan == 0 || !bytes.Equal(announced, seen) {
-				seen = announced
-				if _, err := node.Missing(e.scanSubscriptions(ctx)); err != nil {
-					e.subscribed.needsScan.Store(true)
-				}
-			}
-		}
-		select {
-		case <-ctx.Done():
-		case <-ticker.C:
-		}
+// scanIfChanged is the job that scans subscriptions. A running engine calls it in every poll, so it then
+// scans only after a change, and once in pollsPerScan calls.
+func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
+	if !e.hasSubscriptions() {
+		return false, nil
 	}
+	if !e.node.IsRunning() {
+		return false, e.scanSubscriptions(ctx)
+	}
+	announced, _ := e.store.Note(ctx, changedKind, wholeStore, "") // the node reports a store that does not answer
+	mark := scanMark{string(announced), e.scans.subscribed.Load(), e.scans.polls.Add(1) / pollsPerScan}
+	if last := e.scans.last.Load(); last != nil && *last == mark {
+		return false, nil
+	}
+	err = e.scanSubscriptions(ctx)
+	if _, failure := node.Missing(err); failure == nil {
+		e.scans.last.Store(&mark)
+	}
+	return false, err
 }
 
 func (e *Engine) hasSubscriptions() bool {
@@ -294,15 +297,12 @@ func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	return cmp.Or(hookErr, err)
 }
 
-// settleSubscriptions calls the handlers until they have nothing left to do, and reports whether it
-// called any.
-func (e *Engine) settleSubscriptions(ctx context.Context) (handled bool, err error) {
+// settleSubscriptions calls the handlers until they have nothing left to do.
+func (e *Engine) settleSubscriptions(ctx context.Context) error {
 	if !e.hasSubscriptions() {
-		return false, nil
+		return nil
 	}
 	scanErr := e.scanSubscriptions(ctx)
-	for again := true; again && err == nil; handled = handled || again {
-		again, err = e.node.SettleSubscriptions(ctx)
-	}
-	return handled, wrap(errors.Join(scanErr, err))
+	_, err := e.node.SettleSubscriptions(ctx)
+	return wrap(errors.Join(scanErr, err))
 }

@@ -95,7 +95,7 @@ func plant() map[string]string {
 				if len(parts) == 3 {
 					name = "(*" + parts[0] + "." + parts[1] + ")." + parts[2]
 				}
-				elsewhere := map[string]string{"http": "net/http", "csv": "encoding/csv", "excelize": "github.com/xuri/excelize/v2", "engine": module + "engine"}
+				elsewhere := map[string]string{"time": "time", "http": "net/http", "csv": "encoding/csv", "excelize": "github.com/xuri/excelize/v2", "engine": module + "engine"}
 				imported := cmp.Or(elsewhere[parts[0]], module+"engine/"+parts[0])
 				add(room, `import "`+imported+"\"\nvar _ = "+name+" // "+b.rule)
 			}

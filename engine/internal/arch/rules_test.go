@@ -48,6 +48,11 @@ var bans = []ban{
 		in:   []string{"engine"}, imports: []string{"net/http", "flag", "html/template"},
 	},
 	{
+		rule: "recurring work is a node.Job, and has no ticker of its own",
+		in:   []string{"engine"}, except: []string{"engine/internal/node"},
+		uses: []string{"time.NewTicker", "time.Tick"},
+	},
+	{
 		rule:    "the write path ends at the journal",
 		in:      []string{"engine/internal/node/execute.go", "engine/request.go", "engine/store"},
 		imports: []string{module + "engine/finding", module + "engine/internal/history", module + "engine/view"},

@@ -110,7 +110,7 @@ func (d *Directory) setSilent(isSilent bool, names ...string) {
 
 // probe asks one silent district of each host, and lets the result stand for the others. So a
 // running node finds out that they are back, and no request has to wait for them meanwhile.
-func (d *Directory) probe(ctx context.Context) {
+func (d *Directory) probe(ctx context.Context) (again bool, err error) {
 	byHost := map[string][]string{}
 	d.mu.Lock()
 	for name := range d.silentAt {
@@ -127,6 +127,7 @@ func (d *Directory) probe(ctx context.Context) {
 		})
 	}
 	probes.Wait()
+	return false, nil
 }
 
 // Read reads something of one district or of several. It may be called concurrently, for the same

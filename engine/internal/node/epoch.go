@@ -405,12 +405,19 @@ func (n *Node) forget() {
 	n.lineage.guard.Forget()
 }
 
-// Run is [Node.Loop], started afresh whenever the store has gone back in time. Besides, it looks for
-// the signs of that which neither a commit nor a new connection would show.
+// Run does all background work until ctx ends, and returns once that work has stopped. It runs
+// [Node.Loop], which it restarts whenever the store has gone back in time, and calls each [Job] on a
+// goroutine of its own. It also looks for signs of a rollback that neither a commit nor a new connection
+// would show.
 func (n *Node) Run(ctx context.Context, poll time.Duration) {
-	var watcher sync.WaitGroup
-	defer watcher.Wait()
-	watcher.Go(func() { n.watchStore(ctx, poll) })
+	n.runs.Add(1)
+	defer n.runs.Add(-1)
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { n.watchStore(ctx, poll) })
+	for _, job := range n.allJobs() {
+		running.Go(func() { n.repeat(ctx, job, poll) })
+	}
 	for ctx.Err() == nil {
 		working, stop := n.untilForgotten(ctx)
 		n.Loop(working, poll)

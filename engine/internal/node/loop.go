@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -21,8 +20,6 @@ const (
 	// room for more, up to maxSlowDistricts.
 	maxBusyDistricts = 8
 	maxSlowDistricts = 64
-	// logRepeatInterval is how often a failure that lasts is logged. It is retried in every round.
-	logRepeatInterval = 15 * time.Minute
 )
 
 // Loop does the background work of all districts until ctx ends. Between rounds it sleeps
@@ -32,16 +29,9 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 	defer n.releaseLeases(context.WithoutCancel(ctx))
 	l := loop{
 		Node: n, slots: n.semaphore(maxSlowDistricts), turns: n.semaphore(maxBusyDistricts),
-		worked: make(chan struct{}, 1), loggedAt: loggedAt{},
+		worked: make(chan struct{}, 1),
 	}
 	defer l.running.Wait()
-	for _, chore := range []func(context.Context){n.Directory.probe, n.sweepPapers} {
-		l.running.Go(func() {
-			for chore(ctx); sleep(ctx, poll); {
-				chore(ctx)
-			}
-		})
-	}
 	planned := make(chan struct{}, 1)
 	l.running.Go(func() { n.runSubscribers(ctx, planned) })
 	var pollAt time.Time
@@ -72,7 +62,7 @@ type loop struct {
 	turns    turns
 	queued   atomic.Int64  // districts that wait for a turn
 	worked   chan struct{} // signals that work has ended, so that its district's next timer is not known
-	loggedAt loggedAt
+	failures failureLog
 }
 
 // round starts work in every district that has some, and waits for none. It returns when the next
@@ -80,10 +70,8 @@ type loop struct {
 // leaves out the districts in which that achieved nothing; they are tried again in the next.
 func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 	todo, next, err := l.plan(ctx, summaryPause)
-	if err != nil && !isHold(err) && ctx.Err() == nil { // WatchClock logs a hold
-		if l.status.failures.Add(1); l.loggedAt.add(err) {
-			l.logError(ctx, "cannot read the pending background work", "", err)
-		}
+	if !isHold(err) { // WatchClock logs a hold
+		l.reportFailure(ctx, &l.failures, err, "cannot read the pending background work", "district", "")
 	}
 	for _, w := range todo {
 		if !isFollowUp {
@@ -130,10 +118,25 @@ func unsignal(c <-chan struct{}) {
 	}
 }
 
-// Settle works once in every district that has work, without leases. again reports whether
+// settleCases works in all districts and calls handlers, until neither has anything left to do. It returns
+// the errors of the last pass, which include every failure that lasts.
+func (n *Node) settleCases(ctx context.Context, summaryLag time.Duration) error {
+	for {
+		again, err := n.settleDistricts(ctx, summaryLag)
+		if !again {
+			handled, handlerErr := n.SettleSubscriptions(ctx)
+			again, err = handled && handlerErr == nil, errors.Join(err, handlerErr)
+		}
+		if !again || err != nil && ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+// settleDistricts works once in every district that has work, without leases. again reports whether
 // that may have caused more work. An error in one district stops no other; all errors are
 // returned together. Summaries may be left as old as summaryLag.
-func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
+func (n *Node) settleDistricts(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
 	todo, _, planErr := n.plan(ctx, summaryLag)
 	if _, err := Missing(planErr); err != nil {
 		return false, err
@@ -146,7 +149,6 @@ func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) (again bool
 		w.fence = 0
 		progressed[i], errs[i] = n.work(ctx, w, summaryLag)
 	})
-	n.sweepPapers(ctx)
 	return slices.Contains(progressed, true), errors.Join(append(errs, planErr)...)
 }
 
@@ -239,7 +241,7 @@ type Status struct {
 	Missing []string
 	// OldestTimer is the earliest timer that was due in the last round, or zero.
 	OldestTimer time.Time
-	// Failures counts the rounds, and the passes over a district, that have failed.
+	// Failures counts the rounds, the passes over a district and the calls of a [Job] that have failed.
 	Failures int64
 }
 
@@ -266,30 +268,12 @@ func (n *Node) workUnderLease(ctx context.Context, w *districtWorker) (again boo
 	if err == nil {
 		again, err = n.work(ctx, w, summaryPause)
 	}
-	switch {
-	case errors.Is(err, store.ErrFenced): // another node holds the lease now
+	if errors.Is(err, store.ErrFenced) { // another node holds the lease now
 		w.fence = 0
-	case err != nil && ctx.Err() == nil:
-		if n.status.failures.Add(1); w.loggedAt.add(err) {
-			n.logError(ctx, "background work failed", w.district, err)
-		}
+	} else {
+		n.reportFailure(ctx, &w.failures, err, "background work failed", "district", w.district)
 	}
 	return again
-}
-
-// loggedAt says when failures were logged, by their text.
-type loggedAt map[string]time.Time
-
-// add reports whether err holds a failure that was not logged lately, and counts it as logged.
-// Joined errors have a line each, in any order.
-func (l loggedAt) add(err error) (isNew bool) {
-	maps.DeleteFunc(l, func(_ string, at time.Time) bool { return time.Since(at) >= logRepeatInterval })
-	for line := range strings.SplitSeq(err.Error(), "\n") {
-		if l[line].IsZero() {
-			l[line], isNew = time.Now(), true
-		}
-	}
-	return isNew
 }
 
 // work makes one pass over a district: it corrects open cases, fires timers, delivers

@@ -72,20 +72,22 @@ func (n *Node) isAttached(ctx context.Context, paper casefile.Commitment, except
 	return false, err
 }
 
-// sweepPapers removes uploads that no command handed in, at most once in
-// paperSweepInterval.
-func (n *Node) sweepPapers(ctx context.Context) {
+// sweepPapers is the job that removes uploads that no command handed in, at most once in
+// paperSweepInterval. It reports a failure instead of returning it: no case depends on the sweep, so
+// an unreachable store of papers must not make Settle fail.
+func (n *Node) sweepPapers(ctx context.Context) (again bool, err error) {
 	now := n.LocalNow()
 	if last := n.papersSweptAt.Load(); n.Papers == nil || last != nil && now.Sub(*last) < paperSweepInterval {
-		return
+		return false, nil
 	}
 	if _, err := n.Now(ctx); err != nil { // a clock that has leapt would expire every upload
-		return
+		return false, nil
 	}
 	n.papersSweptAt.Store(&now)
-	if err := n.removeUnattached(ctx, now); err != nil {
-		n.logError(ctx, "cannot delete papers that were never submitted", "", err)
-	}
+	ctx, done := n.untilForgotten(ctx)
+	defer done()
+	n.reportFailure(ctx, new(failureLog), n.removeUnattached(ctx, now), "cannot delete papers that were never submitted")
+	return false, nil
 }
 
 // removeUnattached removes expired uploads, but attaches those that a case turns out to have.

@@ -27,8 +27,8 @@ type subscriber struct {
 	reader
 
 	wakeup    chan struct{}
-	isRunning atomic.Bool // the loop has a goroutine for it, which alone uses loggedAt
-	loggedAt  loggedAt
+	isRunning atomic.Bool // the loop has a goroutine for it
+	failures  failureLog
 
 	mu      sync.Mutex
 	logEnd  int64
@@ -41,7 +41,7 @@ func (w *districtWorker) subscriber(st store.Store, sub *Subscription) *subscrib
 	defer w.mu.Unlock()
 	s := w.subscribers[sub]
 	if s == nil {
-		s = &subscriber{sub: sub, wakeup: make(chan struct{}, 1), loggedAt: loggedAt{}}
+		s = &subscriber{sub: sub, wakeup: make(chan struct{}, 1)}
 		s.cursor, s.wants = cursor{store: st, district: w.district, name: subscriptionPrefix + sub.Name}, sub.wantsRecord
 		w.subscribers[sub] = s
 	}

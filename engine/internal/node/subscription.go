@@ -260,17 +260,24 @@ func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts turns) {
 	for again := true; again; again = ctx.Err() == nil && len(s.wakeup) > 0 && !s.isRunning.Swap(true) {
 		_, err := n.follow(ctx, s, sync.OnceFunc(starts.take()), true)
 		if err != nil && ctx.Err() == nil {
-			if n.status.failures.Add(1); s.loggedAt.add(err) {
-				n.Log.ErrorContext(ctx, "a subscription cannot read the log", "subscription", s.sub.Name, "district", s.district, "error", err)
-			}
+			n.reportFailure(ctx, &s.failures, err, "a subscription cannot read the log", "subscription", s.sub.Name, "district", s.district)
 			sleep(ctx, n.Lease/claimPolls)
 		}
 		s.isRunning.Store(false)
 	}
 }
 
-// SettleSubscriptions does the work of all subscriptions once, and reports whether it called a handler.
+// SettleSubscriptions calls handlers until they have nothing left to do or the store fails, and reports
+// whether it called any.
 func (n *Node) SettleSubscriptions(ctx context.Context) (handled bool, err error) {
+	for again := true; again && err == nil; handled = handled || again {
+		again, err = n.followAll(ctx)
+	}
+	return handled, err
+}
+
+// followAll does the work of all subscriptions once, and reports whether it called a handler.
+func (n *Node) followAll(ctx context.Context) (handled bool, err error) {
 	if len(n.Subscriptions()) == 0 {
 		return false, nil
 	}

@@ -25,7 +25,7 @@ type districtWorker struct {
 
 	delivery, summary, correction reader
 	renewalTime, renewalEdition   cursor
-	loggedAt                      loggedAt
+	failures                      failureLog
 	keptBlocks                    int64 // of the tree over the log, as far as this node knows
 	childrenTriedAt               time.Time
 
@@ -61,7 +61,6 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 			correction:     reader{cursor: named(correctionReader)},
 			renewalTime:    named(renewalTimeCursor),
 			renewalEdition: named(renewalEditionCursor),
-			loggedAt:       loggedAt{},
 			subscribers:    map[*Subscription]*subscriber{},
 		}
 		ws.byName[district] = w
