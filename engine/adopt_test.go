@@ -502,18 +502,6 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 	}
 }
 
-func TestAWithdrawalThatAnEarlierBuildKeptInAWardCounts(t *testing.T) {
-	p := virtualProvince(t)
-	must(t, p.store.PutNotes(t.Context(), "b", []store.Note{{Kind: "withdrawal", Name: "letter@3", Value: []byte("van")}}))
-	p = testProvince{reopen(t, p.store, nil)}
-	p.Client = p.Within("")
-	p.load(edited(commune("d"), "[letter]", "{letter: {version: 3}}"))
-	p.expect("a1 b1 c1 d1")
-	p.adopt(engine.Adoption{Version: 3})
-	p.load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
-	p.expect("a3 b3 c3 d3 e3")
-}
-
 // The cases of all districts in a merged ward can follow it, whatever each had adopted before.
 func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p := virtualProvince(t)

@@ -55,8 +55,6 @@ type caches struct {
 	wardTitles atomic.Pointer[cachedTitles]
 	lastTitles sync.Map      // i18n.Text by ward; it outlasts wardTitles
 	sealing    chan struct{} // semaphore of one slot
-
-	hasNoWardWithdrawals atomic.Bool // see withdrawalKind
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open

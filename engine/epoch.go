@@ -60,7 +60,6 @@ func (c *caches) clear() {
 	c.secrets.Clear()
 	c.names.Clear()
 	c.wardTitles.Store(nil)
-	c.hasNoWardWithdrawals.Store(false)
 	c.labels.Clear()
 	c.results.Clear()
 	c.districts.Clear()

@@ -11,19 +11,18 @@ import (
 )
 
 // withdrawalKind is the kind of the notes that bar a version to all wards, named NAME@VERSION. No
-// register can say that of a ward which never had the version. They concern the whole store, but
-// earlier builds kept them in the wards, and those count too.
+// register can say that of a ward which never had the version. They concern the whole store.
 const withdrawalKind = "withdrawal"
 
-// withdrawals are the districts that have a note of withdrawalKind, by its name.
-type withdrawals map[string][]string
+// withdrawals is the set of the names of the notes of withdrawalKind.
+type withdrawals map[string]bool
 
 func withdrawalName(procedure string, version int) string {
 	return procedure + "@" + strconv.Itoa(version)
 }
 
 func (w withdrawals) has(procedure string, version int) bool {
-	return len(w[withdrawalName(procedure, version)]) > 0
+	return w[withdrawalName(procedure, version)]
 }
 
 // without returns those versions of a procedure that are not withdrawn. It reuses the slice.
@@ -36,15 +35,9 @@ func (e *Engine) withdrawals(ctx context.Context) (withdrawals, error) {
 	notes, err := node.Ask(ctx, e.node.Directory, wholeStore, func(ctx context.Context, _ []string) ([]store.Note, error) {
 		return e.store.Notes(ctx, withdrawalKind, wholeStore)
 	})
-	if !e.hasNoWardWithdrawals.Load() { // asking all wards each time would make loading a country quadratic
-		inWards, err := e.notesOf(ctx, withdrawalKind, "")
-		inWards = slices.DeleteFunc(inWards, func(n store.Note) bool { return n.District == wholeStore })
-		e.hasNoWardWithdrawals.Store(err == nil && len(inWards) == 0)
-		notes = append(notes, inWards...)
-	}
 	all := withdrawals{}
 	for _, n := range notes {
-		all[n.Name] = append(all[n.Name], n.District)
+		all[n.Name] = true
 	}
 	return all, err
 }
@@ -66,14 +59,10 @@ func (r *rollout) recordWithdrawal(ctx context.Context) error {
 		return nil
 	}
 	note := store.Note{Kind: withdrawalKind, Name: withdrawalName(r.Procedure, r.Version)}
-	districts := r.withdrawn[note.Name]
 	if r.Withdraw {
-		note.Value, districts = []byte{1}, []string{wholeStore}
+		note.Value = []byte{1}
+	} else if !r.withdrawn[note.Name] {
+		return nil
 	}
-	for _, district := range districts {
-		if err := r.store.PutNotes(ctx, district, []store.Note{note}); err != nil {
-			return wrap(err)
-		}
-	}
-	return nil
+	return wrap(r.store.PutNotes(ctx, wholeStore, []store.Note{note}))
 }
