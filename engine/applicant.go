@@ -298,12 +298,12 @@ func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || 
 
 // secret returns a district's secret. It never changes, so it is cached.
 func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
-	if s, ok := e.secrets.Load(district); ok {
-		return s.([]byte), nil
+	if s, ok := e.secrets.Get(district); ok {
+		return s, nil
 	}
 	s, err := e.store.Secret(ctx, district)
 	if err == nil {
-		e.secrets.Store(district, s)
+		e.secrets.Put(district, s)
 	}
 	return s, err
 }

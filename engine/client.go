@@ -259,7 +259,10 @@ func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
 	if !isPast {
 		n.Districts = e.node.Districts
 	}
-	derived := &Engine{config: e.config, store: overlay, node: node.New(n), virtual: true, caches: e.caches}
+	derived := &Engine{
+		config: e.config, store: overlay, node: node.New(n), virtual: true,
+		caches: e.caches, lastTitles: e.lastTitles, uploads: e.uploads, sealing: e.sealing,
+	}
 	if isPast {
 		derived.present = e
 	}

@@ -101,13 +101,11 @@ type cachedDistrict struct {
 // Every page needs it, and it grows with the procedures, so it is made only when something changed.
 func (e *Engine) cachedDocument(d *describe.District, runs []*procedure.Machine) view.District {
 	key := districtKey{d.Register.District, d.Lang}
-	if cached, ok := e.districts.Load(key); ok {
-		if c := cached.(*cachedDistrict); c.register == d.Register && c.names == d.Names && slices.Equal(c.runs, runs) {
-			return c.doc
-		}
+	if c, ok := e.districts.Get(key); ok && c.register == d.Register && c.names == d.Names && slices.Equal(c.runs, runs) {
+		return c.doc
 	}
 	fresh := &cachedDistrict{d.Document(runs), d.Register, d.Names, runs}
-	e.districts.Store(key, fresh)
+	e.districts.Put(key, fresh)
 	return fresh.doc
 }
 

@@ -10,7 +10,6 @@ import (
 	"math"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -33,28 +32,16 @@ type Engine struct {
 	// isTrial is set in an engine that tries a draft, which may be dated in the future.
 	isTrial bool
 	*caches
-	plans planSchedule
-	scans scanSchedule
+	lastTitles *titleMemory // shared like the caches, but it outlasts an epoch
+	uploads    *uploadLedger
+	sealing    chan struct{} // semaphore of one slot
+	plans      planSchedule
+	scans      scanSchedule
 	noticeSchedule
 	// projector is set in the engine that serves one query.
 	projector *node.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
 	present *Engine
-}
-
-// caches are shared by an engine and those that serve its queries.
-type caches struct {
-	secrets   sync.Map // []byte by district
-	names     sync.Map // *cachedNames by district
-	labels    sync.Map // *describe.Labels by *procedure.Machine
-	results   sync.Map // *wardResults by ward
-	districts sync.Map // *cachedDistrict by districtKey
-	uploads   sync.Map // *uploads by sender
-	lists     listCache
-
-	wardTitles atomic.Pointer[cachedTitles]
-	lastTitles sync.Map      // i18n.Text by ward; it outlasts wardTitles
-	sealing    chan struct{} // semaphore of one slot
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
@@ -100,7 +87,10 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	e := &Engine{config: config, store: config.Store, node: n, virtual: virtual, caches: &caches{sealing: make(chan struct{}, 1)}}
+	e := &Engine{
+		config: config, store: config.Store, node: n, virtual: virtual,
+		caches: newCaches(&n.Caches), lastTitles: new(titleMemory), uploads: new(uploadLedger), sealing: make(chan struct{}, 1),
+	}
 	n.AddJob(node.Job{Name: "plans", Do: e.applyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
 	n.AddJob(node.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil

@@ -46,7 +46,7 @@ func (e *Engine) BeginEpoch(ctx context.Context, district string) (view.Epochs, 
 
 // guard returns what the node calls when the store has gone back in time.
 func (e *Engine) guard() node.Guard {
-	return node.Guard{Forget: e.caches.clear, Begun: func(state *register.State) {
+	return node.Guard{Begun: func(state *register.State) {
 		epoch := lastEpoch(state)
 		e.config.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
 			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position)
@@ -54,15 +54,6 @@ func (e *Engine) guard() node.Guard {
 			e.config.OnEpoch(epoch)
 		}
 	}}
-}
-
-func (c *caches) clear() {
-	c.secrets.Clear()
-	c.names.Clear()
-	c.wardTitles.Store(nil)
-	c.labels.Clear()
-	c.results.Clear()
-	c.districts.Clear()
 }
 
 // errLeft is the error of a change in a district that has moved to another database.

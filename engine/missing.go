@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -148,13 +149,33 @@ func (c *call) missingWards() (doc view.Missing) {
 
 // lastTitle returns the title of a district as it was last read, or its id. It asks no store.
 func (e *Engine) lastTitle(district string) i18n.Text {
-	if cached, ok := e.names.Load(district); ok {
-		return cached.(*cachedNames).District
+	if cached, ok := e.names.Get(district); ok {
+		return cached.District
 	}
-	if title, ok := e.lastTitles.Load(district); ok {
-		return title.(i18n.Text)
+	return e.lastTitles.recall(district)
+}
+
+// titleMemory remembers the last title that was read of each district. It is not a cache: it is needed
+// when a district does not answer, and its title cannot be read again.
+type titleMemory struct {
+	mu         sync.Mutex
+	byDistrict map[string]i18n.Text
+}
+
+func (m *titleMemory) remember(titles map[string]i18n.Text) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.byDistrict == nil {
+		m.byDistrict = map[string]i18n.Text{}
 	}
-	return i18n.Verbatim(district)
+	maps.Copy(m.byDistrict, titles)
+}
+
+// recall returns the last title of a district, or its id if none was read.
+func (m *titleMemory) recall(district string) i18n.Text {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return cmp.Or(m.byDistrict[district], i18n.Verbatim(district))
 }
 
 // errMissing is the error of a call that needs districts which do not answer.

@@ -33,10 +33,8 @@ type cachedNames struct {
 // must not be changed.
 func (e *Engine) displayNames(ctx context.Context, district string) (*describe.Names, error) {
 	now := e.config.Now()
-	if cached, ok := e.names.Load(district); ok {
-		if n := cached.(*cachedNames); now.Sub(n.readAt) < namesTTL {
-			return &n.Names, nil
-		}
+	if n, ok := e.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
+		return &n.Names, nil
 	}
 	notes, err := e.store.Notes(ctx, node.NameKind, district)
 	if err != nil {
@@ -54,7 +52,7 @@ func (e *Engine) displayNames(ctx context.Context, district string) (*describe.N
 			return nil, wrap(note.Unreadable(err))
 		}
 	}
-	e.names.Store(district, n)
+	e.names.Put(district, n)
 	return &n.Names, nil
 }
 
@@ -210,7 +208,7 @@ func (e *Engine) saveTitle(ctx context.Context, f *organisation.File) error {
 	if !f.Title.IsZero() {
 		name.Value = title
 	}
-	defer e.wardTitles.Store(nil)
+	defer e.wardTitles.Clear()
 	err := e.replaceNotes(ctx, f.District, name, store.Note{Kind: wardKind, Value: title})
 	for i := 0; err == nil && i < len(f.Continues); i++ {
 		err = e.replaceNotes(ctx, f.Continues[i], store.Note{Kind: wardKind})
@@ -244,7 +242,7 @@ type cachedTitles struct {
 // shows within ten seconds. The result is shared and must not be changed.
 func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
 	now := e.config.Now()
-	if cached := e.wardTitles.Load(); cached != nil && now.Sub(cached.readAt) < namesTTL {
+	if cached, ok := e.wardTitles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
 		return cached.byWard, nil
 	}
 	notes, err := e.notesOf(ctx, wardKind, "")
@@ -258,9 +256,9 @@ func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
 			return nil, wrap(note.Unreadable(err))
 		}
 		titles[note.District] = title
-		e.lastTitles.Store(note.District, title)
 	}
-	e.wardTitles.Store(&cachedTitles{titles, now})
+	e.lastTitles.remember(titles)
+	e.wardTitles.Put(struct{}{}, cachedTitles{titles, now})
 	return titles, nil
 }
 

@@ -112,7 +112,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 				r := &wardResults{readAt: o.now}
 				r.results, r.sum = describe.Results(counts[some[i]])
 				if all[some[i]] = r.results; o.present == nil {
-					o.results.Store(some[i], r)
+					o.results.Put(some[i], r)
 				}
 			}
 			return err
@@ -124,11 +124,11 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 // cachedResults returns the cached results of a ward with those that have come since, or nil if
 // they must be counted.
 func (o *overview) cachedResults(ward string) (_ *wardResults, since describe.Result) {
-	found, ok := o.results.Load(ward)
+	r, ok := o.results.Get(ward)
 	if !ok || o.present != nil || len(o.wards) <= maxRecountedWards {
 		return nil, since
 	}
-	r, sum, cal := found.(*wardResults), o.settled[ward], o.described[ward].Calendar()
+	sum, cal := o.settled[ward], o.described[ward].Calendar()
 	since.Month, since.Settled, since.OnTime = view.MonthOf(cal.DateOf(o.now)), sum.Settled-r.sum.Settled, sum.OnTime-r.sum.OnTime
 	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // or a result was undone
 		return nil, since

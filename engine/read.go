@@ -102,11 +102,12 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 }
 
 func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
-	labels, ok := e.labels.Load(m)
+	labels, ok := e.labels.Get(m)
 	if !ok {
-		labels, _ = e.labels.LoadOrStore(m, describe.NewLabels(m))
+		labels = describe.NewLabels(m)
+		e.labels.Put(m, labels)
 	}
-	return labels.(*describe.Labels)
+	return labels
 }
 
 // addEntries adds the entries of a case, and its procedure. The case becomes the fold of these

@@ -73,7 +73,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Expect: d.File.Seq, Documents: documents}); err != nil {
 		return doc, err
 	}
-	e.uploads.Delete(sender)
+	e.uploads.forget(sender)
 	return e.Receipt(ctx, number, code, lang)
 }
 

@@ -40,6 +40,33 @@ func (c *call) mayHandIn(file record.File) bool {
 	return c.client.isOperator || isFrom(c.client.who.person()) || isFrom(anyUploader)
 }
 
+// uploadLedger has the uploads that count against each sender's quota. It is not a cache: the store does
+// not know who sent a file.
+type uploadLedger struct {
+	mu       sync.Mutex
+	bySender map[string]*uploads
+}
+
+// of returns the uploads of a sender, which are empty at first.
+func (l *uploadLedger) of(sender string) *uploads {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.bySender == nil {
+		l.bySender = map[string]*uploads{}
+	}
+	if l.bySender[sender] == nil {
+		l.bySender[sender] = new(uploads)
+	}
+	return l.bySender[sender]
+}
+
+// forget gives a sender their whole quota back.
+func (l *uploadLedger) forget(sender string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.bySender, sender)
+}
+
 // uploads are the papers that one officer has sent to this engine and no command has handed in.
 type uploads struct {
 	mu   sync.Mutex
@@ -58,8 +85,7 @@ func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota in
 	if e.config.Papers == nil {
 		return receive(ctx, r, nil, e.config.Random, uploader)
 	}
-	stored, _ := e.uploads.LoadOrStore(sender, new(uploads))
-	own := stored.(*uploads)
+	own := e.uploads.of(sender)
 	if err := e.releaseUploads(ctx, own, quota); err != nil {
 		return Paper{}, err
 	}

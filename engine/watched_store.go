@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -192,9 +193,9 @@ func (c *Client) List(ctx context.Context, digest string) (doc view.StoredList, 
 // listCache caches the decoded lists of districts. A ward that stores one list a day has a
 // hundred thousand lines after a year, and every query needs all of them.
 type listCache struct {
-	mu         sync.Mutex
-	byDistrict map[string]cachedLists
-	dossiers   int // lines in all cached lists
+	byDistrict *cache.Cache[string, cachedLists]
+	mu         sync.Mutex // held while decoding, so that concurrent queries decode a list once
+	dossiers   int        // lines that were added since the cache was last full
 }
 
 type cachedLists struct {
@@ -230,7 +231,7 @@ func (c *call) loadLists(ctx context.Context, district string) ([]listNote, erro
 	fresh := cachedLists{notesHash: [sha256.Size]byte(sum.Sum(nil))}
 	c.lists.mu.Lock()
 	defer c.lists.mu.Unlock()
-	if stored := c.lists.byDistrict[district]; stored.notesHash == fresh.notesHash {
+	if stored, ok := c.lists.byDistrict.Get(district); ok && stored.notesHash == fresh.notesHash {
 		return stored.lists, nil
 	}
 	interned, dossiers := map[string]string{}, 0
@@ -250,10 +251,11 @@ func (c *call) loadLists(ctx context.Context, district string) ([]listNote, erro
 		}
 		fresh.lists, dossiers = append(fresh.lists, l), dossiers+len(l.Dossiers)
 	}
-	if c.lists.dossiers += dossiers; c.lists.byDistrict == nil || c.lists.dossiers > maxCachedDossiers {
-		c.lists.byDistrict, c.lists.dossiers = map[string]cachedLists{}, dossiers
+	if c.lists.dossiers += dossiers; c.lists.dossiers > maxCachedDossiers {
+		c.lists.byDistrict.Clear()
+		c.lists.dossiers = dossiers
 	}
-	c.lists.byDistrict[district] = fresh
+	c.lists.byDistrict.Put(district, fresh)
 	return fresh.lists, nil
 }
 

@@ -18,17 +18,17 @@ const (
 	sharedPause = time.Minute
 )
 
-// cache keeps the rows that this node wrote last, so that the next command to a case needs
+// rowCache keeps the rows that this node wrote last, so that the next command to a case needs
 // no read. A cached row may be stale. Only a commit detects that, so a decision that
 // commits nothing must be verified against the store.
-type cache struct {
+type rowCache struct {
 	mu          sync.Mutex
 	young, old  map[store.Key]store.Row
 	sharedUntil map[string]time.Time // by district; see sharedPause
 }
 
 // get returns the row of a case as this node wrote it last.
-func (c *cache) get(k store.Key) (store.Row, bool) {
+func (c *rowCache) get(k store.Key) (store.Row, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	row, ok := c.young[k]
@@ -39,7 +39,7 @@ func (c *cache) get(k store.Key) (store.Row, bool) {
 }
 
 // put caches a committed row, unless its case has ended and so is unlikely to change again.
-func (c *cache) put(row store.Row, now time.Time) {
+func (c *rowCache) put(row store.Row, now time.Time) {
 	k := keyOf(&row)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -54,13 +54,13 @@ func (c *cache) put(row store.Row, now time.Time) {
 }
 
 // remove drops a row that may be stale.
-func (c *cache) remove(k store.Key) {
+func (c *rowCache) remove(k store.Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.removeLocked(k)
 }
 
-func (c *cache) forget() {
+func (c *rowCache) forget() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.young, c.old = nil, nil
@@ -68,7 +68,7 @@ func (c *cache) forget() {
 
 // markShared stops caching the rows of a district for a while, because another node
 // has replaced one of them.
-func (c *cache) markShared(district string, now time.Time) {
+func (c *rowCache) markShared(district string, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.sharedUntil == nil {
@@ -77,7 +77,7 @@ func (c *cache) markShared(district string, now time.Time) {
 	c.sharedUntil[district] = now.Add(sharedPause)
 }
 
-func (c *cache) removeLocked(k store.Key) {
+func (c *rowCache) removeLocked(k store.Key) {
 	delete(c.young, k)
 	delete(c.old, k)
 }

@@ -31,8 +31,6 @@ const (
 
 // Guard is what a node tells its owner about a store that went back in time.
 type Guard struct {
-	// Forget drops whatever the owner has cached of the store.
-	Forget func()
 	// Begun is called for each epoch that the node has begun.
 	Begun func(*register.State)
 }
@@ -402,7 +400,7 @@ func (n *Node) forget() {
 	n.Machines.forget()
 	n.cache.forget()
 	n.journals.forget()
-	n.lineage.guard.Forget()
+	n.Caches.Clear()
 }
 
 // Run does all background work until ctx ends, and returns once that work has stopped. It runs

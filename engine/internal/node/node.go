@@ -43,6 +43,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -72,6 +73,9 @@ type Config struct {
 // Node is one process's share of the engine over a store. It is safe for concurrent use.
 type Node struct {
 	Config
+	// Caches is the group of the caches of whoever uses the node. It is cleared when the store has gone
+	// back in time.
+	Caches cache.Group
 
 	id            uuid.UUID // identifies this node as the owner of leases
 	clock         *clock
@@ -79,7 +83,7 @@ type Node struct {
 	lineage       lineage
 	committer     *committer
 	rows          *batcher[store.Key, store.Row]
-	cache         cache
+	cache         rowCache
 	journals      journalCache
 	caseLocks     caseLocks
 	workers       districtWorkers
