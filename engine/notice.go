@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -183,10 +184,10 @@ type noticeSchedule struct {
 	failedNotices atomic.Int64
 }
 
-// resend is when a notice that has failed is tried again, and how long it has waited for that.
+// resend is when a notice that has failed is tried again, and how often it has failed in a row.
 type resend struct {
-	at   time.Time
-	wait time.Duration
+	at       time.Time
+	failures int
 }
 
 // holdRounds is the job that holds the rounds that are due. There are none while the clock is in doubt. On a
@@ -412,8 +413,8 @@ func (r *round) attempt(ctx context.Context, recipient string, n view.Notice, no
 		r.resends.Delete(key)
 		return true
 	}
-	last.wait = min(max(2*last.wait, firstResend), lastResend)
-	last.at = now.Add(last.wait)
+	last.failures++
+	last.at = now.Add(backoff.Delay(firstResend, lastResend, last.failures))
 	r.resends.Store(key, last)
 	r.comeBack(last.at)
 	r.failedNotices.Add(1)

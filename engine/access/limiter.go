@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"github.com/motcua/motcua/engine/internal/backoff"
 )
 
 // rate allows a burst of failures, then one per interval.
@@ -137,7 +139,7 @@ func (l *limiter) takeCode(now time.Time, s codeSource) bool {
 		return false
 	}
 	if wrong.count++; wrong.count > freeCodes {
-		wrong.next = now.Add(min(factorStep<<min(wrong.count-freeCodes-1, 20), maxCodeDelay))
+		wrong.next = now.Add(backoff.Delay(factorStep, maxCodeDelay, wrong.count-freeCodes))
 	}
 	if l.codes == nil {
 		l.codes = map[codeSource]wrongCodes{}

@@ -9,7 +9,7 @@ const module = "github.com/motcua/motcua/"
 // layers lists groups of packages from the bottom up. A package may import its own group
 // and those of lower layers. It belongs to the longest entry that contains it.
 var layers = [][]string{
-	{"engine/i18n", "engine/internal/cache"},
+	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
 	{"engine/organisation", "engine/internal/indicator"},
 	{"engine/procedure"},

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -268,7 +269,7 @@ func (p *session) park(ctx context.Context, row Parked, failure error) error {
 	if known, ok := failure.(i18n.Error); ok { // one that wraps it has added words of its own
 		row.ErrorVI = cut(known.Text().VI)
 	}
-	row.Next = now.Add(min(firstBackOff<<min(row.Attempts-1, 16), maxBackOff))
+	row.Next = now.Add(backoff.Delay(firstBackOff, maxBackOff, row.Attempts))
 	if err := p.putParked(ctx, row); err != nil {
 		return err
 	}
