@@ -185,7 +185,7 @@ func (b *borough) work() {
 	b.see(b.op.Cases(ctx, engine.Query{}))
 	b.see(b.op.Report(ctx, view.ReportQuery{}))
 	b.see(b.op.Inspect(ctx, view.InspectionQuery{Finding: "ping-pong"}))
-	b.see(b.op.Overview(ctx, engine.OverviewQuery{Census: true}))
+	b.see(b.op.Overview(ctx, engine.OverviewQuery{}))
 	b.see(b.op.Products(ctx, "alice", "2026-06"))
 	b.see(b.op.District(ctx))
 	b.see(b.op.DistrictHistory(ctx))

@@ -334,7 +334,7 @@ func (p *probed) questions() []question {
 			return c.Options(ctx, "", engine.Opening{Procedure: "permit", Applicant: markedApplicant})
 		}},
 		{"Overview", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Overview(ctx, engine.OverviewQuery{Census: true})
+			return c.Overview(ctx, engine.OverviewQuery{})
 		}},
 		{"Paper", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			paper, err := c.Paper(ctx, ref, "form")

@@ -29,7 +29,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	must(t, err)
 	mine, err := c.Cases(t.Context(), engine.Query{Mine: "chi"})
 	must(t, err)
-	city, err := c.Overview(t.Context(), engine.OverviewQuery{Census: true})
+	city, err := c.Overview(t.Context(), engine.OverviewQuery{})
 	must(t, err)
 	detail := c.caseOf("ward", id)
 	want := "received " + view.FormatTime(late, detail.Zone) + ", already late at Desk (binh)"

@@ -12,18 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The lengths of the lists of an overview, as [view.City] states them.
-const (
-	maxOverdue   = 10
-	maxTravelled = 3
-)
+// maxOverdue is the length of the list of overdue cases, as [view.City] states it.
+const maxOverdue = 10
 
 // The most that an overview of the present reads.
 const (
-	maxRecounted     = 1000   // entries, of all logs whose summaries are behind
-	maxWatchedWards  = 4      // for their dossiers, which have no summaries
-	maxCensus        = 50_000 // rows
-	maxCensusJournal = 1000   // journals, in search of the most travelled cases
+	maxRecounted    = 1000 // entries, of all logs whose summaries are behind
+	maxWatchedWards = 4    // for their dossiers, which have no summaries
 )
 
 // OverviewQuery selects the content of an overview.
@@ -31,9 +26,6 @@ type OverviewQuery struct {
 	// Period is the time whose results are counted. The default is the current month. A malformed
 	// one is an ErrInvalid.
 	Period view.Period
-	// Census adds what summaries do not tell. It reads the row of every case, so only the operator
-	// gets it, and only up to 50,000 cases.
-	Census bool
 }
 
 // Overview returns the figures of the client's ward, or of all on which the caller may report, with
@@ -51,14 +43,14 @@ func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, 
 		return view.City{}, err
 	}
 	o := overview{
-		call: q, hasCensus: query.Census && c.isOperator, recounted: map[string][]store.Count{},
+		call: q, recounted: map[string][]store.Count{},
 		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
 	}
 	if o.wards, err = q.wardsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
 	o.doc = view.City{Until: q.now, Period: query.Period, OmitsWatched: len(o.wards) > maxWatchedWards}
-	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addCensus, o.addOverdue} {
+	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
@@ -71,7 +63,6 @@ func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, 
 type overview struct {
 	*call
 	doc       view.City
-	hasCensus bool
 	wards     []string
 	recounted map[string][]store.Count      // the logs whose stored summaries are not used
 	described map[string]*describe.District // by ward
@@ -213,65 +204,6 @@ func (c *call) each(ctx context.Context, ward string, q Query, visit func(listIt
 	})
 }
 
-// routedCase is a case that may be among the most travelled.
-type routedCase struct {
-	store.Key
-	order              int // in the census
-	entries            int64
-	handovers, returns int
-}
-
-// addCensus adds what only the cases themselves tell, if the caller gets that.
-func (o *overview) addCensus(ctx context.Context) error {
-	if !o.hasCensus || o.doc.Cases+o.doc.Behind > maxCensus {
-		return nil
-	}
-	o.doc.Children, o.doc.States = new(0), []view.StateCount{}
-	var all []routedCase
-	for i, ward := range o.wards {
-		var census describe.Census
-		err := o.each(ctx, ward, Query{Own: true}, func(item listItem) {
-			census.Add(&item.view.Case)
-			all = append(all, routedCase{Key: keyOf(item.log, item.id), order: len(all), entries: item.view.Seq})
-		})
-		if err != nil {
-			return err
-		}
-		*o.doc.Children += census.Children
-		o.doc.States = append(o.doc.States, census.Complete(&o.doc.Districts[i])...)
-	}
-	return o.addTravelled(ctx, all)
-}
-
-// addTravelled adds the cases that changed hands most often.
-func (o *overview) addTravelled(ctx context.Context, cases []routedCase) error {
-	mostTravelledFirst := func(a, b routedCase) int {
-		return cmp.Or(cmp.Compare(b.handovers, a.handovers), cmp.Compare(b.entries, a.entries), cmp.Compare(a.order, b.order))
-	}
-	slices.SortFunc(cases, mostTravelledFirst) // so far, by their entries
-	cases = firstN(cases, maxCensusJournal)
-	for i := range cases {
-		journal, _, err := o.node.ReadJournal(ctx, cases[i].Key)
-		if err != nil {
-			return wrap(err)
-		}
-		cases[i].handovers, cases[i].returns = describe.Handovers(journal)
-	}
-	slices.SortFunc(cases, mostTravelledFirst)
-	o.doc.Travelled = []view.TravelledCase{}
-	for _, r := range firstN(cases, maxTravelled) {
-		d, err := o.readCase(ctx, r.Key)
-		if err == nil {
-			err = o.addPrivate(ctx, d)
-		}
-		if err != nil {
-			return err
-		}
-		o.doc.Travelled = append(o.doc.Travelled, view.TravelledCase{Case: d.Summary(), Handovers: r.handovers, Returns: r.returns, Journal: d.Journal()})
-	}
-	return nil
-}
-
 // addOverdue adds the cases that have been overdue longest.
 func (o *overview) addOverdue(ctx context.Context) error {
 	items, err := o.overdueItems(ctx)
@@ -293,17 +225,13 @@ func (o *overview) addOverdue(ctx context.Context) error {
 	return nil
 }
 
-// overdueItems returns all overdue cases for a census, and those of a single ward that are due first.
+// overdueItems returns the overdue cases of a single ward that are due first, and none for several wards.
 func (o *overview) overdueItems(ctx context.Context) (items []listItem, err error) {
-	q := Query{Overdue: true, Open: true, Own: o.doc.OmitsWatched}
-	if o.doc.States == nil {
-		if q.Order, q.Limit = ByDue, maxOverdue; len(o.wards) > 1 {
-			return nil, nil
-		}
+	if len(o.wards) != 1 {
+		return nil, nil
 	}
-	for i := 0; err == nil && i < len(o.wards); i++ {
-		err = o.each(ctx, o.wards[i], q, func(item listItem) { items = append(items, item) })
-	}
+	q := Query{Overdue: true, Open: true, Order: ByDue, Limit: maxOverdue}
+	err = o.each(ctx, o.wards[0], q, func(item listItem) { items = append(items, item) })
 	return items, err
 }
 

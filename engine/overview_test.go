@@ -58,7 +58,7 @@ func (c *city) fillForOverview() overviewCases {
 // overviewOf returns the overview of the year of monday.
 func overviewOf(t *testing.T, client *engine.Client) view.City {
 	t.Helper()
-	doc, err := client.Overview(t.Context(), engine.OverviewQuery{Period: "2026", Census: true})
+	doc, err := client.Overview(t.Context(), engine.OverviewQuery{Period: "2026"})
 	must(t, err)
 	return doc
 }
@@ -74,7 +74,6 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 	}
 	doc := overviewOf(t, client)
 	got := doc.Total()
-	got.Working, got.Waiting, got.Suspended = nil, nil, nil
 	want := view.DistrictCount{
 		Cases: listed(engine.Query{Own: true}), Open: listed(engine.Query{Own: true, Open: true}),
 		Overdue: listed(engine.Query{Overdue: true}), Circulating: listed(engine.Query{Circulating: true}),
@@ -244,26 +243,12 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	}
 }
 
-func TestOnlyTheOperatorGetsACensus(t *testing.T) {
+func TestAnOverviewHasNoCensus(t *testing.T) {
 	c := overviewCity(t)
 	ids := c.fillForOverview()
 	c.do(ids.idle, "consult", "an", monday.Add(2*time.Hour))
 	must(t, c.Settle(t.Context()))
-	doc := overviewOf(t, c.Within(""))
-	var states []string
-	for _, s := range doc.States {
-		states = append(states, fmt.Sprint(s.District, " ", s.State, " ", s.Cases))
-	}
-	if want := []string{"police asked 1", "ward ask 1", "ward check 1", "ward collect 1", "ward withdrawn 1"}; !slices.Equal(states, want) {
-		t.Errorf("states: %q", states)
-	}
-	if sum := doc.Total(); deref(doc.Children) != 1 || deref(sum.Working) != 2 || deref(sum.Waiting) != 2 || sum.Open != 4 {
-		t.Errorf("%d children, %+v", deref(doc.Children), sum)
-	}
-	if most := doc.Travelled; len(most) != 3 || most[0].ID != ids.circling || most[0].Handovers != 6 || most[0].Returns == 0 || most[1].ID != ids.early {
-		t.Errorf("travelled: %+v", most)
-	}
-	doc = overviewOf(t, c.as("ward", "an"))
+	doc := overviewOf(t, c.as("ward", "an"))
 	if text := doc.Text("en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 1 going in circles.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}

@@ -65,7 +65,8 @@ type Query struct {
 	// Sample, if set, draws from the matching cases. It overrides Limit.
 	Sample *Sample
 	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
-	// adds the next moves and the latest entry. Each costs one more read for each case of the page.
+	// adds the next moves, the latest entry and the delay of an overdue case. Each costs one more read for
+	// each case of the page.
 	Applicants, Details bool
 }
 
@@ -188,6 +189,9 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	doc.Latest, doc.Lacks = item.own.Latest(), item.own.Progress().Lacks
 	if !item.own.History.Settled.IsZero() {
 		doc.Settled = &item.own.History.Settled
+	}
+	if doc.Overdue {
+		doc.Delay = new(item.own.Overdue())
 	}
 	doc.Next, err = l.nextMoves(ctx, item.own)
 	return err

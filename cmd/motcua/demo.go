@@ -83,7 +83,11 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	if bar.Done(); err != nil {
 		return err
 	}
-	summary, err := town.Engine.Operator().In(d.Lang).Overview(ctx, engine.OverviewQuery{Census: true})
+	operator := town.Engine.Operator().In(d.Lang)
+	summary, err := operator.Overview(ctx, engine.OverviewQuery{})
+	if err == nil {
+		err = addCensus(ctx, operator, &summary)
+	}
 	if err != nil {
 		return err
 	}

@@ -103,6 +103,14 @@ func testDatabaseIsSound(t *testing.T, db string, doc *view.Demo) {
 	if doc.Cases == 0 || sum != 0 || len(doc.Travelled) != 3 || doc.DB == nil || *doc.DB != db {
 		t.Errorf("%d cases, %d more in states than in districts, %d travelled", doc.Cases, sum, len(doc.Travelled))
 	}
+	if all := doc.Total(); *all.Working+*all.Waiting+*all.Suspended != all.Open || *doc.Children == 0 || len(doc.Overdue) != all.Overdue {
+		t.Errorf("%d children, %d listed as overdue, %+v", *doc.Children, len(doc.Overdue), all)
+	}
+	for i, c := range doc.Travelled {
+		if c.Handovers == 0 || len(c.Journal) != int(c.Seq) || i > 0 && c.Handovers > doc.Travelled[i-1].Handovers {
+			t.Errorf("travelled case %d has %d handovers and %d of %d entries", i+1, c.Handovers, len(c.Journal), c.Seq)
+		}
+	}
 	if len(doc.Overdue) == 0 {
 		t.Error("nothing is overdue")
 	}

@@ -12,6 +12,7 @@ import (
 )
 
 // Demo is the result of `motcua demo`: the parameters of a simulation and the city that it produced.
+// Only this City has a census: the figures for which every case must be listed.
 type Demo struct {
 	Seed     uint64         `json:"seed"`
 	Weeks    int            `json:"weeks"`

@@ -39,6 +39,9 @@ type ListedCase struct {
 	// settled cases sets Settled too.
 	Next    []Option   `json:"-"`
 	Settled *time.Time `json:"-"`
+	// Delay says which limit an overdue case has missed, and since when, if the query asks for details.
+	// It is nil for a watched dossier.
+	Delay *OverdueCase `json:"-"`
 	// Latest and Lacks are details too: the last entry that a person made, and the titles of the
 	// papers that the applicant must bring.
 	Latest Entry    `json:"-"`

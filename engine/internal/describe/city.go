@@ -1,7 +1,6 @@
 package describe
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -39,53 +38,6 @@ func (d *District) Count(counts []store.Count) view.DistrictCount {
 	}
 	return doc
 }
-
-// Census counts, case by case, what the summaries of a ward do not tell.
-type Census struct {
-	Children                    int
-	working, waiting, suspended int
-	states                      map[[2]string]view.StateCount // by procedure and state
-}
-
-// Add counts a case.
-func (n *Census) Add(c *view.Case) {
-	if c.Parent != nil {
-		n.Children++
-	}
-	switch {
-	case c.Outcome != nil:
-	case c.Suspended:
-		n.suspended++
-	case c.WaitsFor != nil:
-		n.waiting++
-	default:
-		n.working++
-	}
-	if n.states == nil {
-		n.states = map[[2]string]view.StateCount{}
-	}
-	key := [2]string{c.Procedure, c.State}
-	s, known := n.states[key]
-	if !known {
-		s = view.StateCount{Procedure: c.Procedure, ProcedureTitle: c.Title, State: c.State, Title: c.StateTitle, Outcome: c.Outcome}
-	}
-	if s.Cases++; c.Overdue {
-		s.Overdue++
-	}
-	n.states[key] = s
-}
-
-// Complete divides the open cases of a ward's count, and returns its counts by state.
-func (n *Census) Complete(ward *view.DistrictCount) []view.StateCount {
-	ward.Working, ward.Waiting, ward.Suspended = new(n.working), new(n.waiting), new(n.suspended)
-	return mapSlice(slices.SortedFunc(maps.Keys(n.states), comparePairs), func(key [2]string) view.StateCount {
-		s := n.states[key]
-		s.District = ward.District
-		return s
-	})
-}
-
-func comparePairs(a, b [2]string) int { return slices.Compare(a[:], b[:]) }
 
 // Overdue describes an overdue case by the limit that expired first among those still overdue.
 // It needs History.
@@ -125,17 +77,4 @@ func (d *Dossier) Overdue(now time.Time) view.OverdueCase {
 
 func overdueSince(c view.Case, cal *calendar.Calendar, due, now time.Time) view.OverdueCase {
 	return view.OverdueCase{Case: c, Calendar: cal, PassedAt: due, LateMinutes: int64(cal.Between(due, now) / time.Minute)}
-}
-
-// Handovers counts how often a case changed hands, and how often that was a return.
-func Handovers(journal []casefile.Entry) (handovers, returns int) {
-	for _, e := range casefile.WithoutTakenBack(journal) {
-		if e.Kind == casefile.RefusedByPolicy || e.Handover == (casefile.Handover{}) { // the case stayed where it was
-			continue
-		}
-		if handovers++; e.Handover.ReturnNumber > 0 {
-			returns++
-		}
-	}
-	return handovers, returns
 }
