@@ -207,10 +207,10 @@ func roundsOf(t testing.TB) int {
 // is lost or duplicated, an audit finds nothing, and timers and child cases still
 // happen.
 func TestKill9(t *testing.T) {
-	rounds := roundsOf(t)
 	if testing.Short() {
-		rounds = 3
+		t.Skip("SKIPPED: -short kills no processes")
 	}
+	rounds := roundsOf(t)
 	for _, kind := range []string{"sqlite", "postgres"} {
 		t.Run(kind, func(t *testing.T) {
 			var h *harness

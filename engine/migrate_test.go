@@ -476,6 +476,9 @@ func migrateAll(db string) error {
 }
 
 func TestAMigrationSurvivesKill9(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short kills no processes")
+	}
 	const cases = 30
 	db := crashStores["sqlite"].fresh(t)
 	e, s, err := engineOver(t.Context(), "sqlite", db, true)

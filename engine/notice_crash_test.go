@@ -52,6 +52,9 @@ func noticeNode(db string) error {
 // Results become ready while no node runs. Then the mail server is down, and nodes are killed as they send.
 // Every applicant is told, and a repeat has the same Message-ID.
 func TestNoticesSurviveKill9(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short kills no processes")
+	}
 	const applicants = 20
 	for _, kind := range []string{"sqlite", "postgres"} {
 		t.Run(kind, func(t *testing.T) {

@@ -154,6 +154,9 @@ func reform(db string) error {
 // Loaded again to the end, every case is there once, was moved once, and is held by
 // the unit that succeeded its own.
 func TestAReformSurvivesKill9(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short kills no processes")
+	}
 	for kind := range crashStores {
 		t.Run(kind, func(t *testing.T) { provinceOf(t, province{wards: 8, into: 2, cases: 160}).survives(t, kind) })
 	}

@@ -87,6 +87,9 @@ func subscriberNode(db string) error {
 // Three nodes subscribe and work, and one after another is killed. No event is lost, none comes before the
 // one that precedes it in its case, a repeat has the same id, and every task is done once.
 func TestSubscribersSurviveKill9(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short kills no processes")
+	}
 	kills := 4
 	if os.Getenv(crashRounds) != "" {
 		kills = roundsOf(t)

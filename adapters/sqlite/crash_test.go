@@ -80,10 +80,10 @@ func crashChange(id uuid.UUID, n int64) store.Change {
 // TestCrash kills a busy process at a random moment. Every acknowledged change must be there
 // exactly once, at the acknowledged position, and no change may be there in part.
 func TestCrash(t *testing.T) {
-	rounds := 20
 	if testing.Short() {
-		rounds = 3
+		t.Skip("SKIPPED: -short kills no processes")
 	}
+	rounds := 20
 	if n, err := strconv.Atoi(os.Getenv("MOTCUA_CRASH_ROUNDS")); err == nil && n > 0 {
 		rounds = n
 	}

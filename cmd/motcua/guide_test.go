@@ -97,7 +97,7 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 	address := fmt.Sprintf("127.0.0.1:%d", port)
 	replacements := []string{"localhost:8080", address}
 	if i := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.commands, guideDatabase) }); i >= 0 {
-		if os.Getenv(pgtest.EnvEnable)+os.Getenv(pgtest.EnvDSN) == "" {
+		if testing.Short() || os.Getenv(pgtest.EnvEnable)+os.Getenv(pgtest.EnvDSN) == "" {
 			t.Log("SKIPPED: the steps on PostgreSQL are not tested; ./test.sh tests them")
 			all = all[:i]
 		} else {

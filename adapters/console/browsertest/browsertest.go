@@ -33,9 +33,12 @@ type Browser struct {
 	noScripts bool
 }
 
-// Chromium returns the path of the browser. It skips the test if there is none.
+// Chromium returns the path of the browser. It skips the test under -short, or if there is no browser.
 func Chromium(t testing.TB) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("SKIPPED: -short starts no browser")
+	}
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path
@@ -64,7 +67,7 @@ func FromNPM(t testing.TB, name, file string) string {
 // patience is the longest that one action may take on a busy machine.
 const patience = time.Minute
 
-// Start starts a browser, which ends with the test. It skips the test if there is no Chromium.
+// Start starts a browser, which ends with the test. It skips the test when [Chromium] does.
 func Start(t testing.TB) *Browser {
 	t.Helper()
 	return start(t)

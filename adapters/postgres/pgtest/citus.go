@@ -22,6 +22,7 @@ const EnvCitusDSN = "MOTCUA_TEST_CITUS_DSN"
 // one in [EnvCitusDSN], or else that of [OwnCitus].
 func CitusDatabase(t testing.TB) string {
 	t.Helper()
+	skipIfShort(t)
 	address := os.Getenv(EnvCitusDSN)
 	if address == "" {
 		return OwnCitus(t).Address("motcua")
@@ -50,9 +51,10 @@ var citusSettings = []string{
 }
 
 // OwnCitus starts a coordinator and two workers for a single test, which may crash or stop them.
-// It skips the test unless [EnvCitus] is set.
+// It skips the test under -short, and unless [EnvCitus] is set.
 func OwnCitus(t testing.TB, settings ...string) *Citus {
 	t.Helper()
+	skipIfShort(t)
 	if os.Getenv(EnvCitus) == "" {
 		t.Skipf("SKIPPED: this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
 	}

@@ -37,9 +37,10 @@ var shared struct {
 }
 
 // OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
-// unless [EnvEnable] is set and PostgreSQL is installed.
+// under -short, and unless [EnvEnable] is set and PostgreSQL is installed.
 func OwnCluster(t testing.TB, settings ...string) *Cluster {
 	t.Helper()
+	skipIfShort(t)
 	c, err := clusterIfAllowed(settings...)
 	skipOrFail(t, err)
 	t.Cleanup(func() { _ = c.Close() })
@@ -51,6 +52,14 @@ func clusterIfAllowed(settings ...string) (*Cluster, error) {
 		return nil, fmt.Errorf("%w: %s is not set", ErrMissing, EnvEnable)
 	}
 	return NewCluster(settings...)
+}
+
+// skipIfShort skips the test under -short, whatever the environment says.
+func skipIfShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("SKIPPED: -short uses no PostgreSQL")
+	}
 }
 
 // skipOrFail skips the test on ErrMissing and fails it on any other error.
@@ -66,9 +75,10 @@ func skipOrFail(t testing.TB, err error) {
 
 // Start returns the owner's URL of a new, empty database. All tests of the process share one
 // cluster, which is removed when the process ends, however it ends. On an external server the
-// database is dropped when the test ends.
+// database is dropped when the test ends. Start skips the test under -short, or if there is no server.
 func Start(t testing.TB) string {
 	t.Helper()
+	skipIfShort(t)
 	shared.once.Do(func() {
 		if shared.address = os.Getenv(EnvDSN); shared.address != "" {
 			return
