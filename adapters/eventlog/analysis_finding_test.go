@@ -100,7 +100,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 				seen[f.Indicator] = true
 			}
 		})
-		if len(seen) < least {
+		if len(seen) < least && !testing.Short() { // -short draws too few cases to demand this
 			t.Errorf("of %s, only %v were found", name, seen)
 		}
 	}

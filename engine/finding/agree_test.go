@@ -78,7 +78,7 @@ func TestNaiveReadersAgree(t *testing.T) {
 		w.checkDesigned(r)
 		w.checkReportedOnce(r)
 	})
-	if len(seen) < 4 { // each has a story of its own in TestCirculation
+	if len(seen) < 4 && !testing.Short() { // each has a story of its own in TestCirculation
 		t.Errorf("hardly anything was found: %v", seen)
 	}
 }

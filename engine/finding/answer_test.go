@@ -66,7 +66,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 			}
 		}
 	})
-	if answered < 10 || later < 5 {
+	if (answered < 10 || later < 5) && !testing.Short() { // -short draws too few cases to demand this
 		t.Errorf("%d answers, %d looked at later", answered, later)
 	}
 }

@@ -384,6 +384,9 @@ func TestPageAndAPIAgree(t *testing.T) {
 		w.open(t)
 		t.Repeat(map[string]func(*rapid.T){"open": w.open, "wait": w.wait, "try": w.try, "try again": w.try, "try once more": w.try, "compare": w.compare})
 	})
+	if testing.Short() {
+		return // too few cases were drawn to try every event
+	}
 	for _, event := range []string{"submit", "waive", "visit", "claim", "forward", "withdraw"} {
 		for _, isPossible := range []bool{true, false} {
 			if name := fmt.Sprintf("%s possible: %t", event, isPossible); counts[name] == 0 && !t.Failed() {

@@ -103,7 +103,8 @@ func TestADistrictOnlyTightens(t *testing.T) {
 			r.Fatalf("%s, %s: «%v» is accepted though it may be due after «%v»", a.m.Name, a.name, own, a.limit)
 		}
 	})
-	if t.Logf("%d accepted, %d refused", accepted, refused); accepted < 10 || refused < 10 {
+	t.Logf("%d accepted, %d refused", accepted, refused)
+	if (accepted < 10 || refused < 10) && !testing.Short() { // -short draws too few cases to demand this
 		t.Error("that is too few")
 	}
 }
