@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -19,8 +20,8 @@ const (
 	claimPolls    = 5
 )
 
-// claim is the lease of one subscription in one district. The district's own lease will not do: the
-// node that holds it need not have the subscription, and would keep out the one that has.
+// claim is the lease of one subscription, or other named work, in one district. The district's own lease
+// will not do: the node that holds it need not have the subscription, and would keep out the one that has.
 //
 // It is a counter, moved by compare-and-set, that is odd while it is held. The holder keeps raising
 // it. Whoever sees it stand still for a whole period takes over, so no clocks are compared.
@@ -60,33 +61,57 @@ func (c *claim) hold(ctx context.Context) error {
 // release frees a claim that is held.
 func (c *claim) release(ctx context.Context) error { return c.moveTo(ctx, c.value+1) }
 
-// Exclusively does some work under a claim of that name in a district, and reports whether it did. It does
-// not if a living node has the claim. The context of the work ends if the claim is lost.
-func (n *Node) Exclusively(outer context.Context, district, name string, work func(context.Context) error) (isDone bool, err error) {
-	c := claim{cursor{store: n.Store, district: district, name: claimPrefix + ":" + name}}
-	if err := c.load(outer); err != nil {
-		return false, err
-	}
-	if ok, err := c.await(outer, n.Lease); !ok {
-		return false, err
-	}
-	ctx, stop := context.WithCancelCause(outer)
+var errClaimLapsed = errors.New("the claim could not be renewed in time")
+
+// claimSteps are what [claim.run] does while it holds the claim. Only renew runs concurrently with
+// another step, which is work.
+type claimSteps struct {
+	// load, if not nil, comes before the first renewal. If it fails, work is skipped.
+	load func(context.Context) error
+	// work must return soon after ctx ends, which happens when the claim is lost. It may end ctx itself,
+	// with an error, by calling stop.
+	work func(ctx context.Context, stop context.CancelCauseFunc)
+	// renew is called regularly during work, and must call [claim.hold].
+	renew func(context.Context) error
+	// save, if not nil, comes after the last renewal and before the release, even if another step has
+	// failed. It gets a context of its own, with a short timeout.
+	save func(context.Context) error
+}
+
+// run takes the claim, does the steps and releases the claim. The caller must have called await. The
+// claim is lost a period after its last renewal began, whether or not the store answers.
+//
+// If the claim cannot be taken, wasHeld is false and err is that of [claim.hold]. Otherwise err is the
+// error of load, or the cause for which the context of work ended, or the error of save.
+func (c *claim) run(ctx context.Context, period time.Duration, steps claimSteps) (wasHeld bool, err error) {
+	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	lapse := time.AfterFunc(n.Lease, func() { stop(errClaimLapsed) })
+	lapse := time.AfterFunc(period, func() { stop(errClaimLapsed) })
 	defer lapse.Stop()
-	if err := c.hold(ctx); errors.Is(err, store.ErrFenced) {
-		return false, nil
-	} else if err != nil {
+	if err := c.hold(ctx); err != nil {
 		return false, err
 	}
-	var keeper sync.WaitGroup
-	ended := make(chan struct{})
-	keeper.Go(func() { stop(keepClaim(ctx, n.Lease, ended, lapse, c.hold)) })
-	err = work(ctx)
-	close(ended)
-	keeper.Wait()
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	if steps.load != nil {
+		err = steps.load(ctx)
+	}
+	if err == nil {
+		var keeper sync.WaitGroup
+		ended := make(chan struct{})
+		keeper.Go(func() {
+			if err := keepClaim(ctx, period, ended, lapse, steps.renew); err != nil {
+				stop(err)
+			}
+		})
+		steps.work(ctx, stop)
+		close(ended)
+		keeper.Wait()
+		err = context.Cause(ctx)
+	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(time.Second, period/claimRenewals))
 	defer cancel()
+	if steps.save != nil {
+		err = cmp.Or(err, steps.save(last))
+	}
 	_ = c.release(last) // on failure the claim runs out
 	return true, err
 }
@@ -107,4 +132,26 @@ func keepClaim(ctx context.Context, period time.Duration, ended <-chan struct{},
 		}
 		lapse.Reset(period - time.Since(began))
 	}
+}
+
+// Exclusively does some work under a claim of that name in a district, and reports whether it did. It does
+// not if a living node has the claim. The context of the work ends if the claim is lost. If the work was
+// done, the error is the work's own.
+func (n *Node) Exclusively(ctx context.Context, district, name string, work func(context.Context) error) (isDone bool, err error) {
+	c := claim{cursor{store: n.Store, district: district, name: claimPrefix + ":" + name}}
+	if err := c.load(ctx); err != nil {
+		return false, err
+	}
+	if ok, err := c.await(ctx, n.Lease); !ok {
+		return false, err
+	}
+	var workErr error
+	isDone, err = c.run(ctx, n.Lease, claimSteps{
+		work:  func(ctx context.Context, _ context.CancelCauseFunc) { workErr = work(ctx) },
+		renew: c.hold,
+	})
+	if isDone || errors.Is(err, store.ErrFenced) {
+		return isDone, workErr
+	}
+	return false, err
 }

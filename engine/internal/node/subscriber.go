@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -171,50 +170,35 @@ func (p *session) prepare(ctx context.Context, started func()) (ok bool, err err
 
 // run takes the claim, works, saves the cursor and releases the claim.
 func (p *session) run(outer context.Context, started func(), lingers bool) error {
-	ctx, stop := context.WithCancelCause(outer)
-	defer stop(nil)
-	p.stop = stop
-	// The claim is lost a period after its last renewal began, whether or not the store answers.
-	lapse := time.AfterFunc(p.node.Lease, func() { stop(errClaimLapsed) })
-	defer lapse.Stop()
-	if err := p.claim.hold(ctx); err != nil {
-		return err
-	}
-	err := p.load(ctx)
-	if err == nil {
-		var keeper sync.WaitGroup
-		ended := make(chan struct{})
-		keeper.Go(func() {
-			if err := keepClaim(ctx, p.node.Lease, ended, lapse, p.renew); err != nil {
+	_, err := p.claim.run(outer, p.node.Lease, claimSteps{
+		load: p.load,
+		work: func(ctx context.Context, stop context.CancelCauseFunc) {
+			p.stop = stop
+			if err := p.dispatch(ctx, started, lingers); err != nil {
 				stop(err)
 			}
-		})
-		if err := p.dispatch(ctx, started, lingers); err != nil {
-			stop(err)
-		}
-		p.handlers.Wait()
-		close(ended)
-		keeper.Wait()
-		err = context.Cause(ctx)
-	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(time.Second, p.node.Lease/claimRenewals))
-	defer cancel()
-	isSaved := p.loaded && !errors.Is(context.Cause(outer), errForgotten)
-	if isSaved && p.noteReached() > p.value {
-		saveErr := p.renew(last)
-		isSaved, err = saveErr == nil, cmp.Or(err, saveErr)
-	}
-	if !isSaved {
-		p.progress.rewind() // what this session has passed rests on notes that the next holder may change
-	}
-	_ = p.claim.release(last)      // on failure the claim runs out
+			p.handlers.Wait()
+		},
+		renew: p.renew,
+		save:  func(ctx context.Context) error { return p.save(ctx, errors.Is(context.Cause(outer), errForgotten)) },
+	})
 	for _, row := range p.parked { // a retry may have been interrupted
 		p.retryBy(row.Next)
 	}
 	return err
 }
 
-var errClaimLapsed = errors.New("the claim could not be renewed in time")
+// save stores the cursor at the end of a session, unless the store has gone back in time meanwhile.
+func (p *session) save(ctx context.Context, isForgotten bool) (err error) {
+	canSave := p.loaded && !isForgotten
+	if canSave && p.noteReached() > p.value {
+		err = p.renew(ctx)
+	}
+	if !canSave || err != nil {
+		p.progress.rewind() // what this session has passed rests on notes that the next holder may change
+	}
+	return err
+}
 
 // load reads the cursor, and then the parked cases, which are written before it.
 func (p *session) load(ctx context.Context) error {
