@@ -33,6 +33,9 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 		return true
 	}
 	must(t, filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.Name() == "testdata" {
+			return filepath.SkipDir
+		}
 		if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
 			return err
 		}

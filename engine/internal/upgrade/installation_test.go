@@ -1,0 +1,124 @@
+package upgrade
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// installation is this version's engine on an upgraded fixture, configured as the program configures it.
+type installation struct {
+	fixture
+	store    store.Store
+	eng      *engine.Engine
+	receiver *receiver
+}
+
+// start opens an engine on the migrated store of a fixture. It does no background work yet.
+func start(t *testing.T, f fixture, s store.Store) *installation {
+	r := &receiver{webhookSecret: f.want.WebhookSecret}
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store: s, Papers: f.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Language: i18n.EN, Webhooks: r, Notices: engine.Notices{Mail: r},
+	})
+	must(t, err)
+	must(t, eng.CheckPapers(t.Context()))
+	must(t, eng.On(t.Context(), "archive", r.handle))
+	return &installation{fixture: f, store: s, eng: eng, receiver: r}
+}
+
+func (in *installation) operator() *engine.Client { return in.eng.Operator().Within("ward") }
+
+func (in *installation) as(officer string) *engine.Client {
+	return in.eng.As(engine.Identity{District: "ward", Officer: officer})
+}
+
+// read returns a case by its name in expected.json.
+func (in *installation) read(t *testing.T, name string) view.CaseDetail {
+	t.Helper()
+	c, err := in.operator().Case(t.Context(), in.want.Cases[name])
+	must(t, err)
+	return c
+}
+
+// state describes a case in one line, in the form that the generator records.
+func (in *installation) state(t *testing.T, name string) string {
+	t.Helper()
+	c := in.read(t, name)
+	s := fmt.Sprintf("%s@%d in %s after %d entries", c.Procedure, c.Version, c.State, c.Seq)
+	if c.Holder != nil {
+		s += ", held by " + c.Holder.Unit
+	}
+	if c.Due != nil {
+		s += ", due " + c.Due.UTC().Format(time.RFC3339)
+	}
+	for _, child := range c.Children {
+		part, err := in.operator().Case(t.Context(), child.ID)
+		if errors.Is(err, engine.ErrNotFound) {
+			s += fmt.Sprintf(", part %s not open yet", child.Name)
+			continue
+		}
+		must(t, err)
+		s += fmt.Sprintf(", part %s in %s", child.Name, part.State)
+	}
+	return s
+}
+
+// deliveries lists what left an engine. Events went to the subscription "archive" and Posts to the
+// webhook; both are written as NUMBER/SEQ.
+type deliveries struct{ Events, Posts []string }
+
+// receiver stands for the systems outside the engine, and records what they get.
+type receiver struct {
+	webhookSecret string
+
+	mu      sync.Mutex
+	got     deliveries
+	digests []string // the officers who got a morning digest
+}
+
+func (r *receiver) record(list *[]string, item string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	*list = append(*list, item)
+	return nil
+}
+
+func entryName(number string, seq int64) string { return fmt.Sprint(number, "/", seq) }
+
+func (r *receiver) handle(_ context.Context, e view.Event) error {
+	return r.record(&r.got.Events, entryName(e.Number, e.Entry.Seq))
+}
+
+func (r *receiver) Check(string) error { return nil }
+
+// Send accepts only posts to the webhook's original address, with its original secret.
+func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) error {
+	if url != webhookURL || fmt.Sprintf("%x", sha256.Sum256([]byte(secret))) != r.webhookSecret {
+		return errors.New("wrong address or secret")
+	}
+	var post struct{ Data view.Event }
+	if err := json.Unmarshal(body, &post); err != nil {
+		return err
+	}
+	return r.record(&r.got.Posts, entryName(post.Data.Number, post.Data.Entry.Seq))
+}
+
+func (r *receiver) SendNotice(_ context.Context, n view.Notice) error {
+	if !slices.Contains(n.Topics, view.TopicDigest) {
+		return nil
+	}
+	return r.record(&r.digests, n.To.Officer)
+}

@@ -1,0 +1,76 @@
+package upgrade
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// replay decides every entry of a fixture's store again, and compares the history with the release's
+// seals. It returns an error for a discrepancy, a district without seals, or a missing attachment.
+func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
+	audit, err := engine.AuditSealed(t.Context(), s, f.files(), f.seals, procedures.Calendar)
+	switch {
+	case err != nil:
+		return audit, err
+	case !audit.OK:
+		return audit, errors.New(audit.FirstDiscrepancy.Message.In(i18n.EN))
+	case audit.Seals == nil || audit.Seals.Count == 0 || audit.Seals.Unchecked > 0 || len(audit.Seals.Unsealed) > 0:
+		return audit, fmt.Errorf("the seals do not cover every district: %+v", audit.Seals)
+	case audit.MissingPapers > 0:
+		return audit, fmt.Errorf("%d attachments are missing", audit.MissingPapers)
+	}
+	return audit, nil
+}
+
+// replayUnchanged is replay for a store that has only been migrated. The audit must then read the
+// same history and as many attachments as the release's own audit did.
+func (f fixture) replayUnchanged(t *testing.T, s store.Store) error {
+	audit, err := f.replay(t, s)
+	if err == nil && (audit.Fingerprint != f.want.Fingerprint || audit.Papers != f.want.Attachments) {
+		err = fmt.Errorf("got fingerprint %s and %d attachments, want %s and %d", audit.Fingerprint, audit.Papers, f.want.Fingerprint, f.want.Attachments)
+	}
+	return err
+}
+
+func TestReplayFailsOnAChangedFixture(t *testing.T) {
+	const release = "testdata/0.1.0"
+	execute := func(statement string) func(*testing.T, *fixture) {
+		return func(t *testing.T, f *fixture) {
+			db, err := sql.Open(f.name, f.address)
+			must(t, err)
+			_, err = db.ExecContext(t.Context(), statement)
+			must(t, errors.Join(err, db.Close()))
+		}
+	}
+	for name, plant := range map[string]func(*testing.T, *fixture){
+		"another actor":  execute(`update journal set bytes = unhex(replace(hex(bytes), hex('oanh'), hex('binh')))`),
+		"a lost entry":   execute(`delete from journal where position = (select max(position) from journal)`),
+		"another value":  execute(`update private set value = cast('Lê Văn Chín' as blob) where name = 'requester'`),
+		"no attachments": func(t *testing.T, f *fixture) { must(t, os.RemoveAll(f.attachments)) },
+		"no seals":       func(t *testing.T, f *fixture) { f.seals = sealfolder.Folder(t.TempDir()) },
+		"the seals of another history": func(_ *testing.T, f *fixture) {
+			f.seals = sealfolder.Folder(filepath.Join(release, postgresBackend.name, "seals"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := loadFixture(t, release, sqliteBackend)
+			plant(t, &f)
+			err := f.replayUnchanged(t, f.migrate(t, f.address))
+			if err == nil {
+				t.Fatal("the replay passed")
+			}
+			t.Log(err)
+		})
+	}
+}

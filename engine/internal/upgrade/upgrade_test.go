@@ -1,0 +1,263 @@
+package upgrade
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/motcua/motcua/adapters/paperfolder"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const webhookURL = "https://portal.example/motcua"
+
+// scheduledDay is the start of 12 November 2026 in Viet Nam, when the scheduled file takes effect.
+var scheduledDay = time.Date(2026, 11, 11, 17, 0, 0, 0, time.UTC)
+
+// TestUpgrade migrates each fixture, replays it against its seals, reads all that it holds, and then
+// carries on its work. The steps share one database and run in order.
+func TestUpgrade(t *testing.T) {
+	forEachFixture(t, func(t *testing.T, f fixture) {
+		s := f.migrate(t, f.address)
+		must(t, f.replayUnchanged(t, s))
+		in := start(t, f, s)
+
+		t.Run("states", in.checkStates)
+		t.Run("attachments", in.checkAttachments)
+		t.Run("confidential case", in.checkConfidentialCase)
+		t.Run("corrections", in.checkCorrections)
+		t.Run("versions", in.checkVersions)
+		t.Run("official list", in.checkOfficialList)
+		t.Run("credentials", in.checkCredentials)
+		t.Run("key, draft and settings", in.checkKeyDraftAndSettings)
+
+		t.Run("moves", in.moveOpenCases)
+		t.Run("digests", in.checkDigests)
+		t.Run("scheduled file", in.checkScheduledFile)
+		t.Run("deliveries", in.checkDeliveries)
+
+		after, err := f.replay(t, s)
+		must(t, err)
+		if after.Fingerprint == f.want.Fingerprint {
+			t.Error("the second audit saw none of the new entries")
+		}
+	})
+}
+
+func (in *installation) checkStates(t *testing.T) {
+	for name := range in.want.Cases {
+		equal(t, name, in.state(t, name), in.want.States[name])
+	}
+}
+
+func (in *installation) checkAttachments(t *testing.T) {
+	for _, a := range []struct{ name, officer, document, uploadedFor string }{
+		{"corrected", "an", "declaration", "corrected"},
+		{"reopened", "an", "birth_notice", "reopened"},
+		{"confidential", "oanh", "denunciation", "confidential"},
+		{"bundle-filed", "an", "declaration", "bundle-filed"},
+		{"birth-part", "chi", "birth_notice", "bundle-in-birth"},
+	} {
+		file, err := in.as(a.officer).Paper(t.Context(), in.want.Cases[a.name], a.document)
+		must(t, err)
+		content, err := io.ReadAll(file)
+		must(t, errors.Join(err, file.Close()))
+		equal(t, a.name, string(content), "%PDF-1.4 "+a.document+" of "+a.uploadedFor+"\n")
+	}
+
+	// The database still remembers which folder holds its attachments.
+	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Papers: paperfolder.New(t.TempDir())})
+	must(t, err)
+	if err := other.CheckPapers(t.Context()); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)
+	}
+}
+
+func (in *installation) checkConfidentialCase(t *testing.T) {
+	number := in.want.Cases["confidential"]
+	c, err := in.as("oanh").Case(t.Context(), number)
+	must(t, err)
+	equal(t, "the denouncer", c.Values["denouncer"], "Đỗ Văn Kín")
+
+	if _, err := in.as("binh").Case(t.Context(), number); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("an officer of another unit reads the case: got %v, want ErrNotFound", err)
+	}
+	for officer, want := range map[string]bool{"oanh": true, "binh": false} {
+		list, err := in.as(officer).Cases(t.Context(), engine.Query{})
+		must(t, err)
+		isListed := slices.ContainsFunc(list.Cases, func(c view.ListedCase) bool { return c.Number == number })
+		equal(t, "listed for "+officer, isListed, want)
+	}
+}
+
+func (in *installation) checkCorrections(t *testing.T) {
+	for name, kind := range map[string]casefile.Kind{"corrected": casefile.Corrected, "reopened": casefile.Reopened, "ended": casefile.Erased} {
+		if !slices.ContainsFunc(in.read(t, name).Journal, func(e view.Entry) bool { return e.Kind == kind }) {
+			t.Errorf("case %s has no entry of kind %s", name, kind)
+		}
+	}
+	equal(t, "the corrected value", in.read(t, "corrected").Values["child_name"], "Lê Minh Anh")
+}
+
+func (in *installation) checkVersions(t *testing.T) {
+	p, err := in.operator().Procedure(t.Context(), "licence", 1)
+	must(t, err)
+	equal(t, "the reworded title", p.Title.VI, "Cấp lại giấy phép bị mất")
+	if !strings.Contains(string(p.File), "follows: one-stop-1") {
+		t.Errorf("the imported file does not follow one-stop-1:\n%s", p.File)
+	}
+
+	// Without a version, Adopt takes the highest one that is not withdrawn.
+	rollout, err := in.eng.Operator().Adopt(t.Context(), engine.Adoption{Procedure: "licence", DryRun: true})
+	must(t, err)
+	equal(t, "the version on offer", rollout.Version, 1)
+	opened, err := in.as("an").OpenCase(t.Context(), engine.Opening{Procedure: "licence"})
+	must(t, err)
+	c, err := in.operator().Case(t.Context(), opened.Number)
+	must(t, err)
+	equal(t, "the version of a new case", c.Identity, p.Identity)
+}
+
+func (in *installation) checkOfficialList(t *testing.T) {
+	mai := in.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
+	file, err := mai.DistrictFile(t.Context())
+	must(t, err)
+	if !strings.Contains(file.File, "\nindicators: lists\n") {
+		t.Errorf("the ward has lost its indicators:\n%s", file.File)
+	}
+
+	stored, err := mai.List(t.Context(), in.want.ListDigest)
+	must(t, err)
+	equal(t, "the list's day", stored.List.Day.String(), "2026-11-10")
+	_, err = mai.Morning(t.Context())
+	must(t, err)
+
+	overdue, err := mai.Cases(t.Context(), engine.Query{Watched: true, Overdue: true})
+	must(t, err)
+	var codes []string
+	for _, c := range overdue.Cases {
+		codes = append(codes, c.ID)
+	}
+	equal(t, "the overdue external cases", codes, in.want.OverdueExternal)
+}
+
+func (in *installation) checkCredentials(t *testing.T) {
+	accounts, err := access.New(in.eng, access.Config{})
+	must(t, err)
+	check := func(credential string, who engine.Identity, err error) {
+		t.Helper()
+		if err != nil || who.District != "ward" || who.Officer != "binh" {
+			t.Errorf("the %s authenticates %+v, want binh of ward: %v", credential, who, err)
+		}
+	}
+	who, err := accounts.AuthenticateToken(t.Context(), in.want.Token)
+	check("token", who, err)
+	who, err = accounts.AuthenticateSession(t.Context(), in.want.Session)
+	check("session", who, err)
+	_, who, err = accounts.SignIn(t.Context(), access.Credentials{Login: "binh", Password: "seven herons cross the river"})
+	check("password", who, err)
+}
+
+func (in *installation) checkKeyDraftAndSettings(t *testing.T) {
+	c, err := in.as("an").Case(t.Context(), "26/00123")
+	must(t, err)
+	equal(t, "the case with the key", c.Number, in.want.Cases["imported"])
+
+	form, err := in.as("an").Draft(t.Context(), in.want.Cases["parked"], "decline")
+	must(t, err)
+	equal(t, "the draft", form, map[string][]string{"reason": {"Half a sentence"}})
+
+	settings, err := in.as("chi").NoticeSettings(t.Context(), "")
+	must(t, err)
+	equal(t, "the topics", settings.Topics, []view.Topic{view.TopicDigest})
+	equal(t, "the language", settings.Language, i18n.EN)
+}
+
+// moveOpenCases repeats the commands that the release ran on the same data, and expects the same
+// states, holders and due dates. These commands also open the parts of the bundles.
+func (in *installation) moveOpenCases(t *testing.T) {
+	unmoved := map[string]bool{}
+	for name := range in.want.Cases {
+		if in.read(t, name).Outcome == nil {
+			unmoved[name] = true
+		}
+	}
+	must(t, in.eng.Settle(t.Context()))
+	for _, m := range in.want.Moves {
+		_, err := in.as(m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Values: m.Values})
+		must(t, err)
+		must(t, in.eng.Settle(t.Context()))
+		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)
+		delete(unmoved, m.Case)
+	}
+	equal(t, "the open cases that were not moved", unmoved, map[string]bool{})
+}
+
+// checkDigests checks that the morning digest, which the release had sent, is not sent again until the next day.
+func (in *installation) checkDigests(t *testing.T) {
+	must(t, in.eng.Settle(t.Context()))
+	equal(t, "the digests of the same day", in.receiver.digests, nil)
+
+	now, err := in.eng.Now(t.Context())
+	must(t, err)
+	must(t, in.eng.Advance(t.Context(), now.Add(24*time.Hour)))
+	if !slices.Contains(in.receiver.digests, "an") {
+		t.Errorf("the next day's digests went to %v, want an among them", in.receiver.digests)
+	}
+}
+
+func (in *installation) checkScheduledFile(t *testing.T) {
+	for _, step := range []struct {
+		at   time.Time
+		want string
+	}{{scheduledDay.Add(-time.Minute), ""}, {scheduledDay.Add(time.Minute), "Mai Thị Cúc"}} {
+		must(t, in.eng.Advance(t.Context(), step.at))
+		d, err := in.operator().District(t.Context())
+		must(t, err)
+		equal(t, "the new officer at "+step.at.String(), d.Names["cuc"], step.want)
+	}
+}
+
+// checkDeliveries checks that the release and this version together delivered each entry exactly
+// once. That includes the entry that the release had not reached, and the post that it had parked.
+func (in *installation) checkDeliveries(t *testing.T) {
+	must(t, in.eng.Settle(t.Context()))
+	hooks, err := in.as("yen").Webhooks(t.Context())
+	must(t, err)
+	if h := hooks.Webhooks; len(h) != 1 || h[0].URL != webhookURL || h[0].Parked != 0 || h[0].Behind != 0 {
+		t.Errorf("got the webhooks %+v, want one for %s without a backlog", h, webhookURL)
+	}
+
+	all, err := in.operator().Cases(t.Context(), engine.Query{})
+	must(t, err)
+	var events, posts []string
+	for _, c := range all.Cases {
+		for seq := int64(1); seq <= c.Seq; seq++ {
+			events = append(events, entryName(c.Number, seq))
+			if c.Number != in.want.Cases["confidential"] {
+				posts = append(posts, entryName(c.Number, seq))
+			}
+		}
+	}
+	before, after := in.want.Delivered, in.receiver.got
+	anyOrder := cmpopts.SortSlices(strings.Compare)
+	equal(t, "the subscription's events", slices.Concat(before.Events, after.Events), events, anyOrder)
+	equal(t, "the webhook's posts", slices.Concat(before.Posts, after.Posts), posts, anyOrder)
+}
+
+func equal[T any](t *testing.T, what string, got, want T, options ...cmp.Option) {
+	t.Helper()
+	if diff := cmp.Diff(want, got, options...); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", what, diff)
+	}
+}
