@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -148,28 +149,24 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 	return found, nil
 }
 
-// voidedKind is the kind of the notes that name a district's recently voided cases, so that an opening
-// need not read every case of a common name. The value of a note is the instant of the void.
-const voidedKind = "voided"
-
 // rememberVoided adds the note of a voided case, and removes those that are too old to matter.
 func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
-	notes, err := c.store.Notes(ctx, voidedKind, k.District)
+	notes, err := kv.Voided.Items(ctx, c.store, k.District)
 	if err != nil {
 		return wrap(err)
 	}
-	changes := []store.Note{{Kind: voidedKind, Name: k.Case.String(), Value: []byte(at.Format(time.RFC3339))}}
+	changes := []store.Note{kv.Voided.Item(k.Case.String(), []byte(at.Format(time.RFC3339)))}
 	for _, note := range notes {
 		if then, _ := time.Parse(time.RFC3339, string(note.Value)); at.Sub(then) > resubmissionWindow {
-			changes = append(changes, store.Note{Kind: voidedKind, Name: note.Name})
+			changes = append(changes, kv.Voided.Deletion(note.Name))
 		}
 	}
-	return wrap(c.store.PutNotes(ctx, k.District, changes))
+	return wrap(kv.Write(ctx, c.store, k.District, changes...))
 }
 
 // recentlyVoided returns the cases that rememberVoided has noted.
 func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
-	notes, err := c.store.Notes(ctx, voidedKind, district)
+	notes, err := kv.Voided.Items(ctx, c.store, district)
 	for _, note := range notes {
 		keys = append(keys, keyOf(district, note.Name))
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/procedure"
@@ -255,7 +256,7 @@ func (s *auditSource) Count(district string, by store.Grouping) ([]store.Count, 
 }
 
 func (s *auditSource) Names(district string) (notes []store.Note, isCurrent bool, err error) {
-	if notes, err = s.store.Notes(s.ctx, node.NameKind, district); err != nil {
+	if notes, err = kv.Name.Items(s.ctx, s.store, district); err != nil {
 		return nil, false, err
 	}
 	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
@@ -264,12 +265,8 @@ func (s *auditSource) Names(district string) (notes []store.Note, isCurrent bool
 	return slices.DeleteFunc(notes, func(n store.Note) bool { return n.Name == "" }), true, nil // without the district's title
 }
 
-func (s *auditSource) Note(kind, district, name string) ([]byte, error) {
-	value, err := s.store.Note(s.ctx, kind, district, name)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil
-	}
-	return value, err
+func (s *auditSource) Note(table kv.Table, district, name string) ([]byte, error) {
+	return table.Bytes(s.ctx, s.store, district, name)
 }
 
 func (s *auditSource) IsLive() bool { return s.live != nil }

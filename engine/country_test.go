@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -153,7 +154,7 @@ func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
 	must(t, errOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, opening(""))))
-	old, err := c.Note(ctx, register.OutlineNote, "ward-2", "")
+	old, err := c.Note(ctx, kv.Outline.Kind(), "ward-2", "")
 	must(t, err)
 	c.newNode(nil).load(replaced(replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
 	type answers struct {
@@ -181,7 +182,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		t.Fatalf("%+v", want)
 	}
 	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
-		must(t, c.PutNotes(ctx, "ward-2", []store.Note{{Kind: register.OutlineNote, Value: value}}))
+		must(t, c.PutNotes(ctx, "ward-2", []store.Note{{Kind: kv.Outline.Kind(), Value: value}}))
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
@@ -209,9 +210,9 @@ func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T
 
 func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
-	value, err := c.Note(ctx, register.OutlineNote, "ward-1", "")
+	value, err := c.Note(ctx, kv.Outline.Kind(), "ward-1", "")
 	must(t, err)
-	// An audit compares these bytes. If they must change, so must register.OutlineNote.
+	// An audit compares these bytes. If they must change, so must the kind of kv.Outline.
 	const stored = `{"district":"ward-1","position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
 		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
 		`"calendar_title":{"vi":"Lịch làm việc công chức Việt Nam 2020-2030","en":"Working calendar of Viet Nam 2020-2030"},` +
@@ -221,7 +222,7 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 		t.Errorf("the outline is %s", value)
 	}
 	for old, altered := range map[string]string{"ward-0:office": "ward-0:desk", "84S/": "AAAA"} { // an auditor, a login
-		must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: register.OutlineNote, Value: []byte(replaced(string(value), old, altered))}}))
+		must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: kv.Outline.Kind(), Value: []byte(replaced(string(value), old, altered))}}))
 		if doc, err := c.newNode(nil).Within("ward-1").Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
 			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
 		}
@@ -247,7 +248,7 @@ func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
 	must(t, c.newNode(nil).Within("ward-0").ForgetOfficer(ctx, "an"))
 	var o register.Outline
-	if value, _ := c.Note(ctx, register.OutlineNote, "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
+	if value, _ := c.Note(ctx, kv.Outline.Kind(), "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
 		t.Errorf("the outline is %s", value)
 	}
 }

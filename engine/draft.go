@@ -3,11 +3,11 @@ package engine
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -20,7 +20,7 @@ const (
 	maxDraftBytes = 64 << 10
 )
 
-// draft is the value of a note of node.DraftKind.
+// draft is the value of an item of [kv.Draft].
 type draft struct {
 	At      time.Time           `json:"at"`
 	Officer string              `json:"officer"`
@@ -45,26 +45,26 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	note := store.Note{Kind: node.DraftKind, Name: node.DraftName(k.Case, c.who.Officer, event)}
+	name := node.DraftName(k.Case, c.who.Officer, event)
 	if form == nil {
 		if old, err := q.readDraft(ctx, k, event); old == nil {
 			return err
 		}
-		return wrap(q.store.PutNotes(ctx, k.District, []store.Note{note}))
+		return wrap(kv.Draft.Delete(ctx, q.store, k.District, name))
 	}
 	if err := c.checkIsNext(ctx, k, event); err != nil {
 		return err
 	}
-	note.Value, _ = json.Marshal(draft{q.now, c.who.Officer, form}) // strings cannot fail
+	note := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
 	if len(note.Value) > maxDraftBytes {
 		return newError(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
 			withHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or hand in the long text as a file")
 	}
-	expired, err := q.makeRoomForDraft(ctx, k.District, note.Name)
+	expired, err := q.makeRoomForDraft(ctx, k.District, name)
 	if err != nil {
 		return err
 	}
-	return wrap(q.store.PutNotes(ctx, k.District, append(expired, note)))
+	return wrap(kv.Write(ctx, q.store, k.District, append(expired, note)...))
 }
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
@@ -87,14 +87,13 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 // makeRoomForDraft checks that the caller may keep a draft under a name. It returns the notes that
 // delete the district's expired drafts.
 func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Note, err error) {
-	all, err := c.store.Notes(ctx, node.DraftKind, district)
+	all, err := kv.Draft.Items(ctx, c.store, district)
 	own := 0
 	for _, n := range all {
-		var old draft
-		switch {
+		switch old, unreadable := kv.Decode[draft](n); {
 		case n.Name == name: // it is being replaced
-		case json.Unmarshal(n.Value, &old) != nil || c.now.Sub(old.At) > draftLife:
-			expired = append(expired, store.Note{Kind: n.Kind, Name: n.Name})
+		case unreadable != nil || c.now.Sub(old.At) > draftLife:
+			expired = append(expired, kv.Draft.Deletion(n.Name))
 		case old.Officer == c.client.who.Officer:
 			own++
 		}
@@ -136,8 +135,8 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 
 // readDraft returns the caller's draft, expired or not. It returns nil if none can be read.
 func (c *call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
-	value, err := c.store.Note(ctx, node.DraftKind, k.District, node.DraftName(k.Case, c.client.who.Officer, event))
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	value, err := kv.Draft.Bytes(ctx, c.store, k.District, node.DraftName(k.Case, c.client.who.Officer, event))
+	if err != nil {
 		return nil, wrap(err)
 	}
 	var d draft

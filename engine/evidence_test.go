@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -41,7 +42,7 @@ func (c *city) recorded(kind string) []view.RegisterChange {
 
 // storedLists returns the notes of the ward's lists, and whether any has the applicant.
 func (c *city) storedLists() (notes []store.Note, hasApplicant bool) {
-	notes, err := c.store.Notes(c.t.Context(), register.ListKind, "ward")
+	notes, err := c.store.Notes(c.t.Context(), kv.List.Kind(), "ward")
 	must(c.t, err)
 	for _, n := range notes {
 		list, err := register.UnpackList(n.Value)

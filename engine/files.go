@@ -16,10 +16,10 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // ownFiles are the files of Config.Files and Config.Definitions, by kind.
@@ -173,10 +173,6 @@ type ownDistrict struct {
 	parsed source.DistrictFile
 }
 
-// revisionKind is the kind of the notes that have the digest of each revision of a district's file that
-// an engine was opened with. Until the file has been loaded to the end, the digest is followed by "?".
-const revisionKind = "revision"
-
 // loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if
 // an earlier attempt was interrupted.
 func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside []string, log *slog.Logger) error {
@@ -189,8 +185,8 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil && !isNew {
 		return wrap(err)
 	}
-	noted, err := e.store.Note(ctx, revisionKind, district, name)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	noted, err := kv.Revision.Bytes(ctx, e.store, district, name)
+	if err != nil {
 		return wrap(err)
 	}
 	switch {
@@ -203,7 +199,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 		return nil
 	}
 	note := func(value string) error {
-		return wrap(e.store.PutNotes(ctx, district, []store.Note{{Kind: revisionKind, Name: name, Value: []byte(value)}}))
+		return wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
 	}
 	options, err := e.ownOptions(ctx, d.parsed, isNew)
 	if options.Alongside = alongside; err == nil {

@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -59,15 +59,12 @@ func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]s
 	return append(found, slices.DeleteFunc(alike, func(f foundCase) bool { return slices.Contains(found, f) })...), err
 }
 
-// keysKind is the kind of the note which says that a case of a district has a key.
-const keysKind = "keys"
-
 // usesKeys reports whether a case of a ward has a key.
 func (e *Engine) usesKeys(ctx context.Context, ward string) (bool, error) {
 	logs, err := e.wardLogs(ctx, ward)
 	for _, log := range logs {
-		if _, err := e.store.Note(ctx, keysKind, log, ""); !errors.Is(err, store.ErrNotFound) {
-			return err == nil, wrap(err)
+		if hasKeys, err := kv.Keys.Has(ctx, e.store, log, ""); hasKeys || err != nil {
+			return hasKeys, wrap(err)
 		}
 	}
 	return false, err
@@ -78,7 +75,7 @@ func (e *Engine) rememberKeys(ctx context.Context, district string) error {
 	if hasKeys, err := e.usesKeys(ctx, district); err != nil || hasKeys {
 		return err
 	}
-	return wrap(e.store.PutNotes(ctx, district, []store.Note{{Kind: keysKind, Value: []byte{1}}}))
+	return wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
 }
 
 // openByKey gives the opening of a request the id that its key stands for. If a district that the

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -36,20 +36,19 @@ func (e *Engine) displayNames(ctx context.Context, district string) (*describe.N
 	if n, ok := e.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
 		return &n.Names, nil
 	}
-	notes, err := e.store.Notes(ctx, node.NameKind, district)
+	notes, err := kv.Name.Items(ctx, e.store, district)
 	if err != nil {
 		return nil, wrap(err)
 	}
 	n := &cachedNames{describe.Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}}, now}
 	for _, note := range notes {
-		var p organisation.Person
 		if note.Name == "" {
-			err = json.Unmarshal(note.Value, &n.District)
-		} else if err = json.Unmarshal(note.Value, &p); err == nil {
-			n.Officers[note.Name] = p
+			n.District, err = kv.Decode[i18n.Text](note)
+		} else {
+			n.Officers[note.Name], err = kv.Decode[organisation.Person](note)
 		}
 		if err != nil {
-			return nil, wrap(note.Unreadable(err))
+			return nil, wrap(err)
 		}
 	}
 	e.names.Put(district, n)
@@ -83,7 +82,7 @@ func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
 }
 
 func (c *call) forgetOfficer(ctx context.Context, district, officer string) error {
-	if officer == "" || store.CheckNotes(district, []store.Note{{Kind: node.NameKind, Name: officer}}) != nil {
+	if officer == "" || store.CheckNotes(district, []store.Note{kv.Name.Deletion(officer)}) != nil {
 		return c.noName(ctx, district, officer)
 	}
 	by, err := c.authorIn(ctx, district)
@@ -94,22 +93,13 @@ func (c *call) forgetOfficer(ctx context.Context, district, officer string) erro
 	if err != nil {
 		return err
 	}
-	erased, err := c.forgetInPlans(ctx, district, logs, officer) // first, because it needs the stored name
+	erased, err := kv.ForgetOfficer(ctx, c.store, logs, officer, map[kv.Table]kv.Eraser{
+		kv.Plan: func() (bool, error) { return c.forgetInPlans(ctx, district, logs, officer) },
+	})
 	if err != nil {
-		return err
+		return wrap(err)
 	}
 	for _, log := range logs {
-		_, err := c.store.Note(ctx, node.NameKind, log, officer)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return wrap(err)
-		}
-		erasures := []store.Note{{Kind: choiceKind, Name: officer}} // it has their telephone number
-		if err == nil {
-			erased, erasures = true, append(erasures, store.Note{Kind: register.OutlineNote}) // it has a checksum of their login
-		}
-		if err := c.store.PutNotes(ctx, log, erasures); err != nil {
-			return wrap(err)
-		}
 		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
 		if _, err := c.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
 			return err
@@ -161,7 +151,7 @@ func (e *Engine) appendWithNames(
 func (e *Engine) renamed(
 	ctx context.Context, s *register.State, people map[string]organisation.Person,
 ) (changes register.Names, notes []store.Note, err error) {
-	stored, err := e.store.Notes(ctx, node.NameKind, s.District)
+	stored, err := kv.Name.Items(ctx, e.store, s.District)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -173,7 +163,7 @@ func (e *Engine) renamed(
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		var name register.Name
 		_ = json.Unmarshal(old[id], &name) // one that cannot be read is replaced
-		note := store.Note{Kind: node.NameKind, Name: id}
+		note := kv.Name.Deletion(id)
 		switch {
 		case people[id] == organisation.Person{}:
 			if s.Names()[id] != "" {
@@ -187,7 +177,7 @@ func (e *Engine) renamed(
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
 			}
 			changes[id] = name.Commitment()
-			note.Value, _ = json.Marshal(name) // strings and bytes cannot fail
+			note = kv.Name.JSON(id, name)
 		}
 		if !bytes.Equal(note.Value, old[id]) {
 			notes = append(notes, note)
@@ -196,37 +186,26 @@ func (e *Engine) renamed(
 	return changes, notes, nil
 }
 
-// wardKind is the kind of the note that has a ward's title, or its id. A district loses it when
-// another continues it. So all wards can be listed without their registers and names.
-const wardKind = "ward"
-
 // saveTitle stores the title that a file gives its district, and lists the ward in place of those
 // that it continues.
 func (e *Engine) saveTitle(ctx context.Context, f *organisation.File) error {
-	title, _ := json.Marshal(cmp.Or(f.Title, i18n.Verbatim(f.District))) // strings cannot fail
-	name := store.Note{Kind: node.NameKind}
+	name := kv.Name.Deletion("")
 	if !f.Title.IsZero() {
-		name.Value = title
+		name = kv.Name.JSON("", f.Title)
 	}
 	defer e.wardTitles.Clear()
-	err := e.replaceNotes(ctx, f.District, name, store.Note{Kind: wardKind, Value: title})
+	err := e.replaceNotes(ctx, f.District, name, kv.Ward.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District))))
 	for i := 0; err == nil && i < len(f.Continues); i++ {
-		err = e.replaceNotes(ctx, f.Continues[i], store.Note{Kind: wardKind})
+		err = e.replaceNotes(ctx, f.Continues[i], kv.Ward.Deletion(""))
 	}
 	return err
 }
 
 // replaceNotes is putNames for those notes that would change.
 func (e *Engine) replaceNotes(ctx context.Context, district string, notes ...store.Note) error {
-	var changed []store.Note
-	for _, note := range notes {
-		old, err := e.store.Note(ctx, note.Kind, district, note.Name)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return wrap(err)
-		}
-		if !bytes.Equal(old, note.Value) {
-			changed = append(changed, note)
-		}
+	changed, err := kv.Changed(ctx, e.store, district, notes...)
+	if err != nil {
+		return wrap(err)
 	}
 	return e.putNames(ctx, district, changed)
 }
@@ -245,17 +224,15 @@ func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
 	if cached, ok := e.wardTitles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
 		return cached.byWard, nil
 	}
-	notes, err := e.notesOf(ctx, wardKind, "")
+	notes, err := e.notesOf(ctx, kv.Ward, "")
 	if _, err := node.Missing(err); err != nil {
 		return nil, wrap(err)
 	}
 	titles := make(map[string]i18n.Text, len(notes))
 	for _, note := range notes {
-		var title i18n.Text
-		if err := json.Unmarshal(note.Value, &title); err != nil {
-			return nil, wrap(note.Unreadable(err))
+		if titles[note.District], err = kv.Decode[i18n.Text](note); err != nil {
+			return nil, wrap(err)
 		}
-		titles[note.District] = title
 	}
 	e.lastTitles.remember(titles)
 	e.wardTitles.Put(struct{}{}, cachedTitles{titles, now})
@@ -281,5 +258,5 @@ func (e *Engine) putNames(ctx context.Context, district string, notes []store.No
 		return nil
 	}
 	defer e.names.Delete(district)
-	return wrap(e.store.PutNotes(ctx, district, notes))
+	return wrap(kv.Write(ctx, e.store, district, notes...))
 }

@@ -3,12 +3,11 @@ package engine
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -86,13 +85,13 @@ func (n *notes) Notes(ctx context.Context, kind, district string) ([]store.Note,
 	return all, wrap(err)
 }
 
-// notesOf returns the notes of a kind in a district, or in all for "". If it has to ask them one by
+// notesOf returns the items of a table in a district, or in all for "". If it has to ask them one by
 // one, its errors are those of [node.Gather], and it misses districts that are only planned.
-func (e *Engine) notesOf(ctx context.Context, kind, district string) ([]store.Note, error) {
+func (e *Engine) notesOf(ctx context.Context, table kv.Table, district string) ([]store.Note, error) {
 	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
 		for i := 0; err == nil && i < len(districts); i++ {
 			var notes []store.Note
-			notes, err = e.store.Notes(ctx, kind, districts[i])
+			notes, err = table.Items(ctx, e.store, districts[i])
 			all = append(all, notes...)
 		}
 		return all, err
@@ -109,25 +108,4 @@ func (e *Engine) notesOf(ctx context.Context, kind, district string) ([]store.No
 	}
 	parts, err := node.Gather(ctx, e.node.Directory, names, read)
 	return slices.Concat(parts...), err
-}
-
-// readNote decodes the JSON of a note into v, which stays as it is if there is none.
-func (e *Engine) readNote(ctx context.Context, kind, district, name string, v any) error {
-	note := store.Note{District: district, Kind: kind, Name: name}
-	value, err := e.store.Note(ctx, kind, district, name)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	if err == nil {
-		if err = json.Unmarshal(value, v); err != nil {
-			err = note.Unreadable(err)
-		}
-	}
-	return wrap(err)
-}
-
-// jsonNote returns a note with a value of strings, numbers and instants, whose encoding cannot fail.
-func jsonNote(kind, name string, v any) store.Note {
-	value, _ := json.Marshal(v)
-	return store.Note{Kind: kind, Name: name, Value: value}
 }

@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -72,8 +72,6 @@ func (n *Notices) senderTo(to view.Recipient) NoticeSender {
 const (
 	// noticeSubscription is a name that [Engine.On] does not accept.
 	noticeSubscription = "engine:notices"
-	// newsKind is the kind of the notes that hold news.
-	newsKind = "news"
 	// roundInterval is the longest time between two rounds of a ward in working hours.
 	roundInterval = 5 * time.Minute
 	// A notice that has failed waits firstResend, and twice as long each time up to lastResend.
@@ -161,11 +159,11 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 	for _, topic := range topicsOf(&entry, l.machine) {
 		if hasAddress(l.Case) || slices.Contains(view.OfficerTopics, topic) {
 			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
-			notes = append(notes, jsonNote(newsKind, n.name(), n))
+			notes = append(notes, kv.News.JSON(n.name(), n))
 		}
 	}
 	if len(notes) > 0 {
-		err = e.store.PutNotes(ctx, d.District, notes)
+		err = kv.Write(ctx, e.store, d.District, notes...)
 	}
 	if len(notes) > 0 || isPrompt(&entry) {
 		ward, _, _ := e.wardOf(ctx, d.District) // else its next round comes by itself
@@ -251,7 +249,7 @@ func (e *Engine) quietAmong(ctx context.Context, districts []string) map[string]
 	if len(quiet) == 0 {
 		return nil
 	}
-	alerts, err := e.notesOf(ctx, alertKind, "")
+	alerts, err := e.notesOf(ctx, kv.Alert, "")
 	if err != nil {
 		return nil
 	}
@@ -337,7 +335,7 @@ func (r *round) comeBack(at time.Time) {
 func (r *round) readNews(ctx context.Context, now time.Time) error {
 	logs, err := r.logs(ctx, r.ward)
 	for _, log := range logs {
-		notes, err := r.store.Notes(ctx, newsKind, log)
+		notes, err := kv.All[news](ctx, r.store, kv.News, log)
 		if err != nil {
 			return wrap(err)
 		}
@@ -349,15 +347,12 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 			return wrap(err)
 		}
 		for _, note := range notes {
-			n := news{log: log}
-			if err := json.Unmarshal(note.Value, &n); err != nil {
-				return wrap(note.Unreadable(err))
-			}
+			n := note.Value
 			if n.At.After(now) && slices.Contains(view.OfficerTopics, n.Topic) {
 				r.comeBack(n.At)
 				continue
 			}
-			n.mayRecur = n.Position > handled
+			n.log, n.mayRecur = log, n.Position > handled
 			r.news = append(r.news, n)
 		}
 	}
@@ -372,7 +367,7 @@ func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Note) er
 		byLog[all[0].log] = sent
 	}
 	for _, n := range all {
-		byLog[n.log] = append(byLog[n.log], store.Note{Kind: newsKind, Name: n.name()})
+		byLog[n.log] = append(byLog[n.log], kv.News.Deletion(n.name()))
 	}
 	for log, notes := range byLog {
 		if err := r.saveNotes(ctx, log, notes...); err != nil {
@@ -386,7 +381,7 @@ func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Note) er
 func (r *round) saveNotes(ctx context.Context, district string, notes ...store.Note) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease)
 	defer cancel()
-	return wrap(r.store.PutNotes(ctx, district, notes))
+	return wrap(kv.Write(ctx, r.store, district, notes...))
 }
 
 // send sends a notice unless the ward has closed or the last one to its recipient has just failed, and

@@ -3,21 +3,17 @@ package engine
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// alertKind is the kind of the notes that hold alerts.
-const alertKind = "alert"
 
 // alert tells an officer of a change with which somebody could take over their account or their powers. It is
 // the only notice that is stored with its address, because that may be what has changed.
@@ -35,14 +31,20 @@ type alert struct {
 
 // alertNotes returns the note of an alert under a key, or none if nothing reaches its officer.
 func (e *Engine) alertNotes(ctx context.Context, district, key string, a alert) ([]store.Note, error) {
-	var choice noticeChoice
-	if err := e.readNote(ctx, choiceKind, district, a.To.Officer, &choice); err != nil {
-		return nil, err
+	choice, _, err := kv.Get[noticeChoice](ctx, e.store, kv.Choice, district, a.To.Officer)
+	if err != nil {
+		return nil, wrap(err)
 	}
 	if a.To.Phone = choice.Phone; e.config.Notices.senderTo(a.To) == nil {
 		return nil, nil
 	}
-	return []store.Note{jsonNote(alertKind, key, a)}, nil
+	return []store.Note{kv.Alert.JSON(key, a)}, nil
+}
+
+// storedPerson reads an officer's name and address without the cache. It is zero if none is stored.
+func (e *Engine) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
+	p, _, err := kv.Get[organisation.Person](ctx, e.store, kv.Name, district, officer)
+	return p, wrap(err)
 }
 
 // alertOfReset stores the alert of an invitation that can replace a password.
@@ -51,8 +53,8 @@ func (e *Engine) alertOfReset(ctx context.Context, c Credential, by string) erro
 		return nil
 	}
 	district := c.For.District
-	var p organisation.Person
-	if err := e.readNote(ctx, node.NameKind, district, c.For.Officer, &p); err != nil {
+	p, err := e.storedPerson(ctx, district, c.For.Officer)
+	if err != nil {
 		return err
 	}
 	now, err := e.Now(ctx)
@@ -64,7 +66,7 @@ func (e *Engine) alertOfReset(ctx context.Context, c Credential, by string) erro
 		return err
 	}
 	defer e.rounds.Delete(district)
-	return wrap(e.store.PutNotes(ctx, district, notes))
+	return wrap(kv.Write(ctx, e.store, district, notes...))
 }
 
 // alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets
@@ -75,12 +77,12 @@ func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []s
 	}
 	staff := s.Timeline.Latest().People()
 	for i, note := range names {
-		var old, next organisation.Person
 		if !slices.Contains(staff, note.Name) {
 			continue
 		}
-		_ = json.Unmarshal(note.Value, &next) // an erasure has no value
-		if err := e.readNote(ctx, node.NameKind, s.District, note.Name, &old); errors.Is(err, ErrUnavailable) {
+		next, _ := kv.Decode[organisation.Person](note) // an erasure has no value
+		old, err := e.storedPerson(ctx, s.District, note.Name)
+		if errors.Is(err, ErrUnavailable) {
 			return nil, err // whereas a name that cannot be read is replaced
 		}
 		login := cmp.Or(old.Login, note.Name)
@@ -119,12 +121,11 @@ func (e *Engine) alertOfPowers(ctx context.Context, before, after *register.Stat
 		alerts = append(alerts, alert{To: view.Recipient{Officer: head}, Units: units})
 	}
 	for i, a := range alerts {
-		var p organisation.Person // as they were: a file's names are stored after its records
-		err := e.readNote(ctx, node.NameKind, after.District, a.To.Officer, &p)
+		p, err := e.storedPerson(ctx, after.District, a.To.Officer) // as they were: a file's names are stored after its records
 		a.To.Email, a.By, a.At = p.Email, by, after.At
 		notes, notesErr := e.alertNotes(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
 		if err = cmp.Or(err, notesErr); err == nil && len(notes) > 0 {
-			err = wrap(e.store.PutNotes(ctx, after.District, notes))
+			err = wrap(kv.Write(ctx, e.store, after.District, notes...))
 			e.rounds.Delete(after.District)
 		}
 		if errors.Is(err, ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
@@ -161,11 +162,11 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 
 // sendAlerts sends the alerts of the ward, whatever the hour.
 func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
-	if notes, err := r.store.Notes(ctx, alertKind, r.ward); len(notes) == 0 {
+	if notes, err := kv.Alert.Items(ctx, r.store, r.ward); len(notes) == 0 {
 		return wrap(err)
 	}
 	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
-		notes, err := r.store.Notes(ctx, alertKind, r.ward) // another engine may have sent some
+		notes, err := kv.Alert.Items(ctx, r.store, r.ward) // another engine may have sent some
 		for _, note := range notes {
 			err = errors.Join(err, r.sendAlert(ctx, note, now))
 		}
@@ -179,9 +180,9 @@ func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 
 // sendAlert sends an alert, and drops it unless it is to be tried again.
 func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) error {
-	var a alert
-	if err := json.Unmarshal(note.Value, &a); err != nil {
-		return note.Unreadable(err)
+	a, err := kv.Decode[alert](note)
+	if err != nil {
+		return err
 	}
 	settings, err := r.noticeSettings(ctx, r.ward, a.To.Officer)
 	if err != nil {
@@ -207,5 +208,5 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 	if now.Sub(a.At) <= maxNewsAge && r.config.Notices.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
 		return nil
 	}
-	return r.saveNotes(ctx, r.ward, store.Note{Kind: alertKind, Name: note.Name})
+	return r.saveNotes(ctx, r.ward, kv.Alert.Deletion(note.Name))
 }

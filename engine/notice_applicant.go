@@ -13,17 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-const (
-	// maxNewsAge is the age at which an applicant's news is given up.
-	maxNewsAge = 30 * 24 * time.Hour
-	// sentKind is the kind of the note of the last notice to an applicant, under the id of their case.
-	sentKind = "sent"
-)
+// maxNewsAge is the age at which an applicant's news is given up.
+const maxNewsAge = 30 * 24 * time.Hour
 
 // sentNews is the entry of which an applicant was told, and when the mail server or the gateway took that.
 type sentNews struct {
@@ -87,7 +84,7 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		if notice.ID, notice.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notice) {
 			return nil
 		}
-		sent = append(sent, jsonNote(sentKind, n.Case, sentNews{n.Seq, now}))
+		sent = append(sent, kv.Sent.JSON(n.Case, sentNews{n.Seq, now}))
 		break
 	}
 	r.resends.Delete(r.ward + " " + all[0].Case)
@@ -106,9 +103,8 @@ func (e *Engine) applicantNotice(ctx context.Context, d *describe.Case) (*view.A
 			if n := (news{Seq: entry.Seq, Topic: topic}); slices.Contains(view.OfficerTopics, topic) || !n.isTrueOf(d, progress()) {
 				continue
 			}
-			var sent sentNews
-			err := e.readNote(ctx, sentKind, d.File.District, d.File.ID, &sent)
-			switch {
+			sent, _, err := kv.Get[sentNews](ctx, e.store, kv.Sent, d.File.District, d.File.ID)
+			switch err = wrap(err); {
 			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
 				return &view.ApplicantNotice{Topic: topic, Sent: &sent.At}, err
 			case sent.Seq <= entry.Seq && e.config.Notices.isOn(): // a later one would hide whether this was sent

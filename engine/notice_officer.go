@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -30,9 +31,7 @@ const (
 	// The head of a unit hears of a case on the morning after it became late, and the heads above after
 	// escalationDays working days.
 	escalationDays = 3
-	// toldKind is the kind of the note of what an officer has been told, under their id. It remembers an
-	// item for toldDays after that was last true.
-	toldKind = "told"
+	// What an officer has been told is remembered for toldDays after it was last true.
 	toldDays = 7
 )
 
@@ -82,10 +81,14 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 	if err != nil || len(settings.Topics) == 0 || r.config.Notices.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
 		return nil, err
 	}
-	t, cal := told{Items: map[string]calendar.Date{}}, r.district.Calendar()
-	if err := r.readNote(ctx, toldKind, r.ward, officer, &t); err != nil {
-		return nil, err
+	t, _, err := kv.Get[told](ctx, r.store, kv.Told, r.ward, officer)
+	if err != nil {
+		return nil, wrap(err)
 	}
+	if t.Items == nil {
+		t.Items = map[string]calendar.Date{}
+	}
+	cal := r.district.Calendar()
 	today := cal.DateOf(now)
 	if t.Day != today && r.wasQuiet(today) {
 		t.Day, t.Sent = today, 0
@@ -115,7 +118,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 		t.add(untold, now)
 	}
 	maps.DeleteFunc(t.Items, func(_ string, last calendar.Date) bool { return today-last > toldDays })
-	return nil, r.saveNotes(ctx, r.ward, jsonNote(toldKind, officer, t))
+	return nil, r.saveNotes(ctx, r.ward, kv.Told.JSON(officer, t))
 }
 
 func hasTopic(items []noticeItem, topics ...view.Topic) bool {

@@ -7,12 +7,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// choiceKind is the kind of the note that holds an officer's noticeChoice, under their id.
-const choiceKind = "notice-choice"
 
 // noticeChoice is what an officer has chosen. The zero value is the default.
 type noticeChoice struct {
@@ -60,7 +57,7 @@ func (c *Client) SetNoticeSettings(ctx context.Context, s view.NoticeSettings) (
 	if choice.Phone != phoneMarks.Replace(strings.TrimSpace(s.Phone)) {
 		return doc, newError(ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
-	if err := q.store.PutNotes(ctx, district, []store.Note{jsonNote(choiceKind, officer, choice)}); err != nil {
+	if err := kv.Choice.Put(ctx, q.store, district, officer, choice); err != nil {
 		return doc, wrap(err)
 	}
 	return q.noticeSettings(ctx, district, officer)
@@ -77,11 +74,10 @@ func (e *Engine) noticeSettings(ctx context.Context, district, officer string) (
 	if err != nil {
 		return doc, err
 	}
-	var choice noticeChoice
-	err = e.readNote(ctx, choiceKind, district, officer, &choice)
+	choice, _, err := kv.Get[noticeChoice](ctx, e.store, kv.Choice, district, officer)
 	return view.NoticeSettings{
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, e.config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
 		HasMail: e.config.Notices.Mail != nil, HasGateway: e.config.Notices.Gateway != nil,
-	}, err
+	}, wrap(err)
 }

@@ -3,21 +3,16 @@ package engine
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/store"
 )
 
-// overlayKind is the kind of the note that says what a district's calendar was made of. The register
-// has only the result.
-const overlayKind = "overlay"
-
-// keptOverlay is how a district's file described its calendar.
+// keptOverlay is how a district's file described its calendar. It is the value of [kv.Overlay].
 type keptOverlay struct {
 	// Version is that of the resulting calendar.
 	Version string `json:"version"`
@@ -28,13 +23,13 @@ type keptOverlay struct {
 }
 
 func (e *Engine) keepOverlay(ctx context.Context, district string, kept keptOverlay) error {
-	return e.replaceNotes(ctx, district, jsonNote(overlayKind, "", kept))
+	return e.replaceNotes(ctx, district, kv.Overlay.JSON("", kept))
 }
 
 // overlayOf returns what the calendar in force was made of.
 func (e *Engine) overlayOf(ctx context.Context, s *register.State) (kept keptOverlay, err error) {
-	value, err := e.store.Note(ctx, overlayKind, s.District, "")
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	value, err := kv.Overlay.Bytes(ctx, e.store, s.District, "")
+	if err != nil {
 		return kept, wrap(err)
 	}
 	if json.Unmarshal(value, &kept) == nil && kept.Version == s.LatestCalendar().Version() {

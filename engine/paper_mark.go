@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -38,11 +38,11 @@ func (e *Engine) MarkPapers(ctx context.Context, replace bool) error {
 	if err != nil {
 		return err
 	}
-	notes := []store.Note{{Kind: node.PaperMarkKind, Name: own, Value: []byte{1}}}
+	notes := []store.Note{kv.PaperMark.Item(own, []byte{1})}
 	for _, old := range marks {
-		notes = append(notes, store.Note{Kind: node.PaperMarkKind, Name: old})
+		notes = append(notes, kv.PaperMark.Deletion(old))
 	}
-	if err := e.store.PutNotes(ctx, wholeStore, notes); err != nil {
+	if err := kv.Write(ctx, e.store, kv.WholeStore, notes...); err != nil {
 		return wrap(err)
 	}
 	// Of two engines that began at once, at least one now sees both marks. If it lacks one, it gives way.
@@ -50,7 +50,7 @@ func (e *Engine) MarkPapers(ctx context.Context, replace bool) error {
 		return wrap(err)
 	}
 	if err = p.find(ctx, marks); err != nil {
-		return errors.Join(err, wrap(e.store.PutNotes(ctx, wholeStore, []store.Note{{Kind: node.PaperMarkKind, Name: own}})))
+		return errors.Join(err, wrap(kv.PaperMark.Delete(ctx, e.store, kv.WholeStore, own)))
 	}
 	return nil
 }
@@ -67,9 +67,6 @@ func (e *Engine) CheckPapers(ctx context.Context) error {
 	}
 	return p.check(ctx)
 }
-
-// wholeStore is the district of notes that concern all districts. No district can have that name.
-const wholeStore = "*"
 
 // markedPapers changes papers only if they have the marks that the store names. That also stops a
 // server whose shared folder is no longer mounted.
@@ -130,7 +127,7 @@ func (p *markedPapers) checkForCopy(ctx context.Context) error {
 }
 
 func (p *markedPapers) readMarks(ctx context.Context) (marks []string, err error) {
-	notes, err := p.notes.Notes(ctx, node.PaperMarkKind, wholeStore)
+	notes, err := kv.PaperMark.Items(ctx, p.notes, kv.WholeStore)
 	for _, note := range notes {
 		marks = append(marks, note.Name)
 	}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -19,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -27,9 +27,6 @@ import (
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// planKind is the kind of the notes that hold planned district files, each under its id.
-const planKind = "plan"
 
 // planPollInterval is how often an engine checks for plans, so that one stored by another
 // engine is recorded within the first minute of its date.
@@ -122,11 +119,11 @@ func (e *Engine) forgetUnchangedCalendar(ctx context.Context, p *plan, district 
 
 // putPlan stores a plan of a district under an id that begins with its date, or removes it for nil.
 func (e *Engine) putPlan(ctx context.Context, district, id string, p *plan) error {
-	note := store.Note{Kind: planKind, Name: id}
+	note := kv.Plan.Deletion(id)
 	if p != nil {
-		note = jsonNote(planKind, id, p)
+		note = kv.Plan.JSON(id, p)
 	}
-	err := e.store.PutNotes(ctx, district, []store.Note{note})
+	err := kv.Write(ctx, e.store, district, note)
 	e.plans.known.Store(nil)
 	e.plans.next.Store(math.MinInt64) // check at the next opportunity
 	return wrap(err)
@@ -193,7 +190,7 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 
 // dropPlan removes a stored plan.
 func (e *Engine) dropPlan(ctx context.Context, p *plan) error {
-	return wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{{Kind: planKind, Name: p.note.Name}}))
+	return wrap(kv.Plan.Delete(ctx, e.store, p.note.District, p.note.Name))
 }
 
 // forgetInPlans erases an officer's personal values from the plans of a ward, whose districts are
@@ -399,16 +396,18 @@ func (e *Engine) applyPlans(ctx context.Context, now time.Time) (applied bool, e
 // loadPlans returns the plans of a district, or of all districts for "", sorted by date. With a
 // *node.MissingError it returns those of the others.
 func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error) {
-	notes, readErr := e.notesOf(ctx, planKind, district)
+	notes, readErr := e.notesOf(ctx, kv.Plan, district)
 	if _, err := node.Missing(readErr); err != nil {
 		return nil, wrap(err)
 	}
 	plans := make([]plan, len(notes))
 	for i, n := range notes {
-		if err := json.Unmarshal(n.Value, &plans[i]); err != nil {
-			return nil, wrap(n.Unreadable(err))
+		p, err := kv.Decode[plan](n)
+		if err != nil {
+			return nil, wrap(err)
 		}
-		plans[i].note = n
+		p.note = n
+		plans[i] = p
 	}
 	slices.SortStableFunc(plans, func(a, b plan) int { return a.At.Compare(b.At) })
 	return plans, readErr

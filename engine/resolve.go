@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 )
 
@@ -136,7 +137,7 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	for _, o := range outlines {
 		all.add(o.District, o.ContinuedBy != "", title(o.District))
 	}
-	plans, err := e.notesOf(ctx, planKind, "")
+	plans, err := e.notesOf(ctx, kv.Plan, "")
 	if _, err := node.Missing(err); err != nil {
 		return "", wrap(err)
 	}

@@ -16,16 +16,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 const (
-	// changedKind is the kind of the note of the whole store that gets a new value whenever running
-	// engines should read the webhooks and the parked cases. They look at it in every poll.
-	changedKind = "subscriptions-changed"
-	// pollsPerScan is how often they read them anyway, to find the cases that a dead engine has parked.
+	// pollsPerScan is how often a running engine reads the webhooks and the parked cases although no
+	// change was announced, to find the cases that a dead engine has parked.
 	pollsPerScan = 30
 	// handlerGrace is how long a handler has to return once its context has ended.
 	handlerGrace = time.Second
@@ -214,7 +212,7 @@ func (e *Engine) requestRetries(ctx context.Context, all []node.Parked) error {
 // parked returns the parked cases of a district, or of all for "", sorted by district and subscription.
 // Its errors are those of notesOf.
 func (e *Engine) parked(ctx context.Context, district string) ([]node.Parked, error) {
-	notes, readErr := e.notesOf(ctx, node.ParkedKind, district)
+	notes, readErr := e.notesOf(ctx, kv.Parked, district)
 	all, err := node.DecodeParked(notes)
 	return all, cmp.Or(err, readErr)
 }
@@ -251,14 +249,14 @@ type scanSchedule struct {
 
 // scanMark is what a scan is based on. Another scan is due when any part of it changes.
 type scanMark struct {
-	announced  string // the note of changedKind
+	announced  string // the value in kv.SubscriptionsChanged
 	subscribed int64
 	period     int64 // of pollsPerScan polls
 }
 
 // announceSubscriptions tells running engines to scan.
 func (e *Engine) announceSubscriptions(ctx context.Context) error {
-	return wrap(e.store.PutNotes(ctx, wholeStore, []store.Note{{Kind: changedKind, Value: []byte(rand.Text())}}))
+	return wrap(kv.SubscriptionsChanged.PutBytes(ctx, e.store, kv.WholeStore, "", []byte(rand.Text())))
 }
 
 // scanIfChanged is the job that scans subscriptions. A running engine calls it in every poll, so it then
@@ -270,7 +268,7 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 	if !e.node.IsRunning() {
 		return false, e.scanSubscriptions(ctx)
 	}
-	announced, _ := e.store.Note(ctx, changedKind, wholeStore, "") // the node reports a store that does not answer
+	announced, _ := kv.SubscriptionsChanged.Bytes(ctx, e.store, kv.WholeStore, "") // the node reports a store that does not answer
 	mark := scanMark{string(announced), e.scans.subscribed.Load(), e.scans.polls.Add(1) / pollsPerScan}
 	if last := e.scans.last.Load(); last != nil && *last == mark {
 		return false, nil

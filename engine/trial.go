@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -111,7 +112,7 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, ex
 		if len(records) == 0 {
 			continue // this district is not loaded yet
 		}
-		names, err := e.store.Notes(ctx, node.NameKind, name)
+		names, err := kv.Name.Items(ctx, e.store, name)
 		if err != nil {
 			return nil, err
 		}
@@ -119,7 +120,7 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, ex
 			others = append(others, name)
 			names = slices.DeleteFunc(names, func(n store.Note) bool { return n.Name != "" }) // only its title is copied
 		}
-		if err := errors.Join(in.Append(ctx, name, 0, records), in.PutNotes(ctx, name, names)); err != nil {
+		if err := errors.Join(in.Append(ctx, name, 0, records), kv.Write(ctx, in, name, names...)); err != nil {
 			return nil, err
 		}
 	}

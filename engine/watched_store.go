@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -105,12 +106,12 @@ func (e *Engine) storeLists(ctx context.Context, district, by string, lists []li
 			}
 			id := n.id()
 			id.Dossiers, id.Digest = len(n.Dossiers), stored.Digest()
-			notes = append(notes, store.Note{Kind: register.ListKind, Name: id.Digest, Value: stored.Pack()})
+			notes = append(notes, kv.List.Item(id.Digest, stored.Pack()))
 			if old := current[id.Key()]; old != id.Digest {
 				records, replaced = append(records, register.Evidence(register.ListKind, id.Key(), id)), append(replaced, old)
 			}
 		}
-		return records, e.store.PutNotes(ctx, district, notes)
+		return records, kv.Write(ctx, e.store, district, notes...)
 	})
 	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
 		return err
@@ -121,7 +122,7 @@ func (e *Engine) storeLists(ctx context.Context, district, by string, lists []li
 // pruneApplicants removes from the stored lists of a district the applicants that are not shown any
 // more: those that were erased, and those of lists that were replaced.
 func (e *Engine) pruneApplicants(ctx context.Context, district string) error {
-	notes, err := e.store.Notes(ctx, register.ListKind, district)
+	notes, err := kv.List.Items(ctx, e.store, district)
 	if err != nil {
 		return wrap(err)
 	}
@@ -150,7 +151,7 @@ func (e *Engine) pruneApplicants(ctx context.Context, district string) error {
 	if len(changed) == 0 {
 		return nil
 	}
-	return wrap(e.store.PutNotes(ctx, district, changed))
+	return wrap(kv.Write(ctx, e.store, district, changed...))
 }
 
 // List returns a list of an official system as it was loaded, also if it has been replaced since. It has
@@ -167,7 +168,7 @@ func (c *Client) List(ctx context.Context, digest string) (doc view.StoredList, 
 	}
 	logs, err := q.logs(ctx, ward)
 	for _, log := range logs {
-		notes, err := q.store.Notes(ctx, register.ListKind, log)
+		notes, err := kv.List.Items(ctx, q.store, log)
 		if err != nil {
 			return doc, wrap(err)
 		}
@@ -209,7 +210,7 @@ const maxCachedDossiers = 1_000_000
 // loadLists returns the lists that are in force today in a district, sorted by their keys. A list may
 // arrive late, so these count for any instant. They are shared and must not be changed.
 func (c *call) loadLists(ctx context.Context, district string) ([]listNote, error) {
-	notes, err := c.store.Notes(ctx, register.ListKind, district)
+	notes, err := kv.List.Items(ctx, c.store, district)
 	if err != nil || len(notes) == 0 {
 		return nil, wrap(err)
 	}

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -61,7 +61,7 @@ func (c *Client) AddWebhook(ctx context.Context, w Webhook) (doc view.Webhook, e
 		err = q.recordWebhook(ctx, hook, false)
 	}
 	if err == nil {
-		err = q.store.PutNotes(ctx, hook.district, []store.Note{jsonNote(webhookKind, hook.id, hook)})
+		err = kv.Webhook.Put(ctx, q.store, hook.district, hook.id, hook)
 	}
 	if err != nil {
 		return doc, wrap(err)
@@ -209,7 +209,7 @@ func (c *Client) RemoveWebhook(ctx context.Context, id string) error {
 	if err := q.recordWebhook(ctx, hook, true); err != nil {
 		return err
 	}
-	if err := q.store.PutNotes(ctx, hook.district, []store.Note{{Kind: webhookKind, Name: id}}); err != nil {
+	if err := kv.Webhook.Delete(ctx, q.store, hook.district, id); err != nil {
 		return wrap(err)
 	}
 	for _, log := range hook.Logs {

@@ -3,23 +3,18 @@ package engine
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-const (
-	// webhookKind is the kind of the note that holds a webhook, under its id. No audit copy has it.
-	webhookKind = "webhook"
-	// webhookPrefix begins the name of a webhook's subscription.
-	webhookPrefix = "webhook:"
-)
+// webhookPrefix begins the name of a webhook's subscription.
+const webhookPrefix = "webhook:"
 
 // WebhookSender posts to webhooks. Package adapters/webhook has one.
 type WebhookSender interface {
@@ -46,12 +41,13 @@ func (w *storedWebhook) subscription() string { return webhookPrefix + w.id }
 
 // storedWebhooks returns the webhooks that a district has added, or all for "". Its errors are those of notesOf.
 func (e *Engine) storedWebhooks(ctx context.Context, district string) (all []storedWebhook, err error) {
-	notes, err := e.notesOf(ctx, webhookKind, district)
+	notes, err := e.notesOf(ctx, kv.Webhook, district)
 	for _, note := range notes {
-		hook := storedWebhook{id: note.Name, district: note.District}
-		if err := json.Unmarshal(note.Value, &hook); err != nil {
-			return nil, note.Unreadable(err)
+		hook, err := kv.Decode[storedWebhook](note)
+		if err != nil {
+			return nil, err
 		}
+		hook.id, hook.district = note.Name, note.District
 		all = append(all, hook)
 	}
 	return all, err
@@ -108,9 +104,6 @@ func (e *Engine) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 }
 
 func (e *Engine) isRemoved(ctx context.Context, hook *storedWebhook) (bool, error) {
-	_, err := e.store.Note(ctx, webhookKind, hook.district, hook.id)
-	if errors.Is(err, store.ErrNotFound) {
-		return true, nil
-	}
-	return false, wrap(err)
+	isStored, err := kv.Webhook.Has(ctx, e.store, hook.district, hook.id)
+	return !isStored && err == nil, wrap(err)
 }

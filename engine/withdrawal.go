@@ -6,15 +6,12 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// withdrawalKind is the kind of the notes that bar a version to all wards, named NAME@VERSION. No
-// register can say that of a ward which never had the version. They concern the whole store.
-const withdrawalKind = "withdrawal"
-
-// withdrawals is the set of the names of the notes of withdrawalKind.
+// withdrawals is the set of the names of the items of [kv.Withdrawal].
 type withdrawals map[string]bool
 
 func withdrawalName(procedure string, version int) string {
@@ -32,8 +29,8 @@ func (w withdrawals) without(procedure string, versions []int) []int {
 
 // withdrawals returns the versions that were withdrawn from all wards. Its errors are those of [node.Ask].
 func (e *Engine) withdrawals(ctx context.Context) (withdrawals, error) {
-	notes, err := node.Ask(ctx, e.node.Directory, wholeStore, func(ctx context.Context, _ []string) ([]store.Note, error) {
-		return e.store.Notes(ctx, withdrawalKind, wholeStore)
+	notes, err := node.Ask(ctx, e.node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Note, error) {
+		return kv.Withdrawal.Items(ctx, e.store, kv.WholeStore)
 	})
 	all := withdrawals{}
 	for _, n := range notes {
@@ -58,11 +55,12 @@ func (r *rollout) recordWithdrawal(ctx context.Context) error {
 	if !r.isForAll || r.Version == 0 {
 		return nil
 	}
-	note := store.Note{Kind: withdrawalKind, Name: withdrawalName(r.Procedure, r.Version)}
-	if r.Withdraw {
-		note.Value = []byte{1}
-	} else if !r.withdrawn[note.Name] {
-		return nil
+	name := withdrawalName(r.Procedure, r.Version)
+	switch {
+	case r.Withdraw:
+		return wrap(kv.Withdrawal.PutBytes(ctx, r.store, kv.WholeStore, name, []byte{1}))
+	case r.withdrawn[name]:
+		return wrap(kv.Withdrawal.Delete(ctx, r.store, kv.WholeStore, name))
 	}
-	return wrap(r.store.PutNotes(ctx, wholeStore, []store.Note{note}))
+	return nil
 }

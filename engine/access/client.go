@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -66,7 +66,7 @@ func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (v
 			Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
-	secret, g, err := c.access.issue(ctx, tokenKind, g, life)
+	secret, g, err := c.access.issue(ctx, kv.Token, g, life)
 	if err != nil {
 		return view.Token{}, err
 	}
@@ -123,7 +123,7 @@ func (c *Client) tokens(ctx context.Context, op engine.Operation, district strin
 	if err := client.Can(ctx, op, ""); err != nil {
 		return nil, err
 	}
-	all, err := c.access.listGrants(ctx, tokenKind, district)
+	all, err := c.access.listGrants(ctx, kv.Token, district)
 	for _, g := range all {
 		needed := op
 		if g.Service != nil { // it is nobody's own
@@ -145,7 +145,7 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 	if err != nil {
 		return err
 	}
-	return c.access.notes.PutNotes(ctx, g.district, []store.Note{{Kind: tokenKind, Name: g.name}})
+	return kv.Token.Delete(ctx, c.access.notes, g.district, g.name)
 }
 
 // ApproveToken lets a suspended token work again, until it expires as before. Every token is suspended
@@ -161,7 +161,7 @@ func (c *Client) ApproveToken(ctx context.Context, district, id string) error {
 		return err
 	}
 	g.Epoch = roster.Epoch
-	return c.access.writeNote(ctx, tokenKind, g.district, g.name, g)
+	return kv.Token.Put(ctx, c.access.notes, g.district, g.name, g)
 }
 
 // token returns the token with an id, if the caller may perform op on it.
@@ -188,9 +188,9 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 	if err := c.engine.Within(district).Can(ctx, engine.OpPasswordReset, officer); err != nil {
 		return view.Invitation{}, err
 	}
-	secret, g, err := c.access.issue(ctx, invitationKind, grant{district: district, Officer: officer, By: c.who}, invitationLife)
+	secret, g, err := c.access.issue(ctx, kv.Invitation, grant{district: district, Officer: officer, By: c.who}, invitationLife)
 	if err == nil {
-		err = c.access.deleteGrants(ctx, invitationKind, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
+		err = c.access.deleteGrants(ctx, kv.Invitation, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
 	}
 	if err != nil {
 		return view.Invitation{}, err

@@ -8,7 +8,6 @@ import (
 	"encoding/base32"
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"regexp"
 	"strings"
@@ -16,18 +15,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-)
-
-// The kinds of notes in the store. A grant is stored under the hash of its secret, and an
-// account under the officer's id.
-const (
-	tokenKind      = "token"
-	sessionKind    = "session"
-	seenKind       = "seen" // a session's last activity, under the same hash; also used TOTP codes
-	invitationKind = "invitation"
-	accountKind    = "password"
 )
 
 // grant is the stored form of a token, a session or an invitation.
@@ -61,41 +51,37 @@ func (g *grant) hasHolder(roster engine.Roster) bool {
 	return roster.HasServedSince(g.Officer, g.Created)
 }
 
-// listGrants returns the grants of a kind in the ward of a district, including expired ones.
-func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant, error) {
+// listGrants returns the grants of a table in the ward of a district, including expired ones.
+func (a *Access) listGrants(ctx context.Context, table kv.Table, district string) ([]grant, error) {
 	districts, err := a.wardDistricts(ctx, district)
 	if err != nil {
 		return nil, err
 	}
-	var notes []store.Note
+	var all []grant
 	for _, d := range districts {
-		own, err := a.notes.Notes(ctx, kind, d)
+		stored, err := kv.All[grant](ctx, a.notes, table, d)
 		if err != nil {
-			return nil, err
+			return nil, explainUnreadable(err)
 		}
-		notes = append(notes, own...)
-	}
-	all := make([]grant, len(notes))
-	for i, n := range notes {
-		if err := json.Unmarshal(n.Value, &all[i]); err != nil {
-			return nil, errUnreadable(&n, err)
+		for _, item := range stored {
+			item.Value.district, item.Value.name = item.District, item.Name
+			all = append(all, item.Value)
 		}
-		all[i].district, all[i].name = n.District, n.Name
 	}
 	return all, nil
 }
 
 // issue stores g under the hash of a new secret, and returns the secret. A grant for a
 // district that was continued goes to the continuing one. issue also deletes the ward's expired
-// grants of that kind. The register records a token or an invitation first.
-func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Duration) (secret string, _ grant, err error) {
+// grants in that table. The register records a token or an invitation first.
+func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.Duration) (secret string, _ grant, err error) {
 	var random [32]byte
 	rand.Read(random[:]) // never fails
-	return a.issueWith(ctx, kind, g, life, random)
+	return a.issueWith(ctx, table, g, life, random)
 }
 
 // issueWith is issue with the random part of the secret.
-func (a *Access) issueWith(ctx context.Context, kind string, g grant, life time.Duration, random [32]byte) (secret string, _ grant, err error) {
+func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life time.Duration, random [32]byte) (secret string, _ grant, err error) {
 	districts, err := a.wardDistricts(ctx, g.district)
 	if err != nil {
 		return "", g, err
@@ -118,62 +104,53 @@ func (a *Access) issueWith(ctx context.Context, kind string, g grant, life time.
 			Noun:    engine.NounOfficer,
 		}
 	}
-	secret = secretOf(kind, district, random)
+	secret = secretOf(table, district, random)
 	g.name, g.Epoch = hash(secret), roster.Epoch
 	isReset := false
-	if kind == invitationKind {
+	if table == kv.Invitation {
 		_, err := a.loadAccount(ctx, g.identity())
 		if isReset = err == nil; !isReset && !errors.Is(err, engine.ErrUnauthenticated) {
 			return "", g, err
 		}
 	}
-	if kind != sessionKind {
+	if table != kv.Session {
 		err = a.engine.RecordCredential(ctx, engine.Credential{
-			IsInvitation: kind == invitationKind, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
+			IsInvitation: table == kv.Invitation, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}
 	if err == nil {
-		g, err = a.saveGrant(ctx, kind, g, life)
+		g, err = a.saveGrant(ctx, table, g, life)
 	}
 	if err != nil {
 		return "", g, err
 	}
-	return secret, g, a.deleteGrants(ctx, kind, district, func(old *grant) bool { return !g.Created.Before(old.Expires) })
+	return secret, g, a.deleteGrants(ctx, table, district, func(old *grant) bool { return !g.Created.Before(old.Expires) })
 }
 
 // saveGrant stores g, valid for life from now.
-func (a *Access) saveGrant(ctx context.Context, kind string, g grant, life time.Duration) (grant, error) {
+func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, life time.Duration) (grant, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return g, err
 	}
 	g.Created, g.Expires = now, now.Add(life)
-	return g, a.writeNote(ctx, kind, g.district, g.name, g)
+	return g, table.Put(ctx, a.notes, g.district, g.name, g)
 }
 
-// writeNote stores v as JSON.
-func (a *Access) writeNote(ctx context.Context, kind, district, name string, v any) error {
-	value, err := json.Marshal(v)
+// deleteGrants deletes the matching grants of a table in the ward of a district.
+func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district string, match func(*grant) bool) error {
+	all, err := a.listGrants(ctx, table, district)
 	if err != nil {
 		return err
 	}
-	return a.notes.PutNotes(ctx, district, []store.Note{{Kind: kind, Name: name, Value: value}})
-}
-
-// deleteGrants deletes the matching grants of a kind in the ward of a district.
-func (a *Access) deleteGrants(ctx context.Context, kind, district string, match func(*grant) bool) error {
-	all, err := a.listGrants(ctx, kind, district)
-	if err != nil {
-		return err
-	}
-	gone := map[string][]store.Note{}
+	gone := map[string][]string{}
 	for _, g := range all {
 		if match(&g) {
-			gone[g.district] = append(gone[g.district], store.Note{Kind: kind, Name: g.name})
+			gone[g.district] = append(gone[g.district], g.name)
 		}
 	}
-	for district, notes := range gone {
-		if err := a.notes.PutNotes(ctx, district, notes); err != nil {
+	for district, names := range gone {
+		if err := table.Delete(ctx, a.notes, district, names...); err != nil {
 			return err
 		}
 	}
@@ -182,8 +159,8 @@ func (a *Access) deleteGrants(ctx context.Context, kind, district string, match 
 
 // secretOf returns the district, a dot and 256 random bits. An invitation is typed from paper and lasts three
 // days, so it has 100 bits, in five groups of letters and digits that do not look alike.
-func secretOf(kind, district string, random [32]byte) string {
-	if kind != invitationKind {
+func secretOf(table kv.Table, district string, random [32]byte) string {
+	if table != kv.Invitation {
 		return district + "." + base64.RawURLEncoding.EncodeToString(random[:])
 	}
 	typed := base32.NewEncoding("23456789abcdefghijkmnpqrstuvwxyz").EncodeToString(random[:])
@@ -196,19 +173,19 @@ var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
 // missing, expired or of an earlier epoch, or its officer has been without a post since it was issued.
 // So a grant does not revive when a merger gives its officer's id to someone else.
-func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, error) {
+func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
-	g, err := a.loadGrant(ctx, kind, district, hash(secret))
+	g, err := a.loadGrant(ctx, table, district, hash(secret))
 	if err != nil {
 		return grant{}, err
 	}
 	roster, err := a.roster(ctx, district)
 	switch {
 	case err != nil:
-	case !g.hasHolder(roster), g.Epoch != roster.Epoch && kind != tokenKind:
+	case !g.hasHolder(roster), g.Epoch != roster.Epoch && table != kv.Token:
 		err = errUnauthenticated()
 	case g.Epoch != roster.Epoch:
 		err = &engine.Error{
@@ -222,11 +199,12 @@ func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, 
 }
 
 // loadGrant returns a grant by name, or ErrUnauthenticated if it is missing or expired.
-func (a *Access) loadGrant(ctx context.Context, kind, district, name string) (grant, error) {
-	g := grant{district: district, name: name}
-	if err := a.readNote(ctx, kind, district, name, &g); err != nil {
+func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name string) (grant, error) {
+	g, err := load[grant](ctx, a, table, district, name)
+	if err != nil {
 		return grant{}, err
 	}
+	g.district, g.name = district, name
 	now, err := a.engine.Now(ctx)
 	if err == nil && !now.Before(g.Expires) {
 		err = errUnauthenticated()
@@ -237,19 +215,16 @@ func (a *Access) loadGrant(ctx context.Context, kind, district, name string) (gr
 	return g, nil
 }
 
-// readNote decodes a note into v, or returns ErrUnauthenticated if it is missing.
-func (a *Access) readNote(ctx context.Context, kind, district, name string, v any) error {
-	value, err := a.notes.Note(ctx, kind, district, name)
-	if errors.Is(err, engine.ErrNotFound) {
-		return errUnauthenticated()
+// load returns the value of an item, or ErrUnauthenticated if it is missing.
+func load[T any](ctx context.Context, a *Access, table kv.Table, district, name string) (v T, err error) {
+	value, err := table.Bytes(ctx, a.notes, district, name)
+	if value == nil {
+		return v, cmp.Or(err, errUnauthenticated())
 	}
-	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(value, v); err != nil {
-		return errUnreadable(&store.Note{District: district, Kind: kind}, err)
-	}
-	return nil
+	item := table.Item("", value) // without the name, which an error must not reveal
+	item.District = district
+	v, err = kv.Decode[T](item)
+	return v, explainUnreadable(err)
 }
 
 func hash(secret string) string {
@@ -257,11 +232,17 @@ func hash(secret string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func errUnreadable(n *store.Note, err error) error {
+// explainUnreadable turns the error for an item that cannot be decoded into an error of the engine.
+// It returns any other error as it is.
+func explainUnreadable(err error) error {
+	corrupt, ok := err.(*store.CorruptError) // the engine has already wrapped those of the store
+	if !ok {
+		return err
+	}
 	return &engine.Error{
 		Kind:    engine.ErrCorrupt,
-		Message: text("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "the sign-in data of «"+n.District+"» cannot be read"),
-		Err:     n.Unreadable(err),
+		Message: text("dữ liệu đăng nhập ở «"+corrupt.District+"» không đọc được", "the sign-in data of «"+corrupt.District+"» cannot be read"),
+		Err:     err,
 	}
 }
 
@@ -276,7 +257,7 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine
 	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
 		// Activity is a separate note, so that a write racing with a sign-out cannot
 		// revive the session.
-		_, err = a.saveGrant(ctx, seenKind, seen, a.config.Idle)
+		_, err = a.saveGrant(ctx, kv.Seen, seen, a.config.Idle)
 	}
 	if err != nil {
 		return engine.Identity{}, err
@@ -293,9 +274,9 @@ func (a *Access) PeekSession(ctx context.Context, secret string) (engine.Identit
 
 // loadSession returns the officer of a live session, and its last activity.
 func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Identity, seen grant, err error) {
-	g, err := a.authenticate(ctx, sessionKind, secret)
+	g, err := a.authenticate(ctx, kv.Session, secret)
 	if err == nil {
-		seen, err = a.loadGrant(ctx, seenKind, g.district, g.name)
+		seen, err = a.loadGrant(ctx, kv.Seen, g.district, g.name)
 	}
 	if err == nil {
 		err = a.checkFactor(ctx, &g)
@@ -326,12 +307,12 @@ func (a *Access) StartSession(ctx context.Context, district, officer string) (se
 }
 
 func (a *Access) startSession(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who engine.Identity, err error) {
-	secret, g, err := a.issue(ctx, sessionKind, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
+	secret, g, err := a.issue(ctx, kv.Session, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
 	if err == nil {
-		_, err = a.saveGrant(ctx, seenKind, g, a.config.Idle)
+		_, err = a.saveGrant(ctx, kv.Seen, g, a.config.Idle)
 	}
 	if err == nil {
-		err = a.deleteGrants(ctx, seenKind, district, func(old *grant) bool { return g.Created.After(old.Expires) })
+		err = a.deleteGrants(ctx, kv.Seen, district, func(old *grant) bool { return g.Created.After(old.Expires) })
 	}
 	if err != nil {
 		return "", who, err
@@ -341,20 +322,20 @@ func (a *Access) startSession(ctx context.Context, district, officer string, pas
 
 // SignOut ends a session. It is not an error if the session has already ended.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
-	g, err := a.authenticate(ctx, sessionKind, secret)
+	g, err := a.authenticate(ctx, kv.Session, secret)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return a.deleteGrants(ctx, sessionKind, g.district, func(old *grant) bool { return old.name == g.name })
+	return a.deleteGrants(ctx, kv.Session, g.district, func(old *grant) bool { return old.name == g.name })
 }
 
 // AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated. For
 // a service, the caller adds whom it acts for; the engine checks whether it may.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
-	g, err := a.authenticate(ctx, tokenKind, secret)
+	g, err := a.authenticate(ctx, kv.Token, secret)
 	if err == nil {
 		err = a.checkToken(ctx, &g)
 	}

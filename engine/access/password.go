@@ -20,6 +20,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/kv"
 )
 
 // account is the stored form of an officer's credentials.
@@ -49,7 +50,7 @@ func (a *Access) PasswordInfo(ctx context.Context, who engine.Identity) (Passwor
 // loadAccount returns an officer's account. It returns ErrUnauthenticated if they have none, or
 // have been without a post since they set the password: their id may now be someone else's.
 func (a *Access) loadAccount(ctx context.Context, who engine.Identity) (acc account, err error) {
-	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil {
+	if acc, err = load[account](ctx, a, kv.Account, who.District, who.Officer); err != nil {
 		return account{}, err
 	}
 	if serving, err := a.hasServedSince(ctx, who.District, who.Officer, acc.Since); !serving {
@@ -199,13 +200,13 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 		return "right password, wrong code", nil
 	}
 	used := grant{Officer: who.Officer, district: who.District, name: hash(who.Officer + " " + strconv.FormatInt(step, 10))}
-	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); err == nil {
+	if _, err := a.loadGrant(ctx, kv.Seen, who.District, used.name); err == nil {
 		return "right password, used code", nil
 	} else if !errors.Is(err, engine.ErrUnauthenticated) {
 		return "", err
 	}
 	a.limiter.forgetCodes(source)
-	_, err = a.saveGrant(ctx, seenKind, used, 4*factorStep)
+	_, err = a.saveGrant(ctx, kv.Seen, used, 4*factorStep)
 	return "", err
 }
 
@@ -250,7 +251,7 @@ type Invitation struct {
 // Each visitor is offered a second factor of their own. seed is the Seed that this visitor got
 // before, or "" for a new one.
 func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitation, error) {
-	g, err := a.authenticate(ctx, invitationKind, secret)
+	g, err := a.authenticate(ctx, kv.Invitation, secret)
 	if err != nil {
 		return Invitation{}, err
 	}
@@ -306,7 +307,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	}
 	had, err := a.hadPassword(ctx, in.Identity)
 	if err == nil {
-		err = a.deleteGrants(ctx, tokenKind, in.District, func(g *grant) bool {
+		err = a.deleteGrants(ctx, kv.Token, in.District, func(g *grant) bool {
 			return g.Officer == in.Officer && (had || g.district != in.District)
 		})
 	}
@@ -320,7 +321,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, error) {
 	districts, err := a.wardDistricts(ctx, who.District)
 	for _, d := range districts {
-		if err := a.readNote(ctx, accountKind, d, who.Officer, new(account)); !errors.Is(err, engine.ErrUnauthenticated) {
+		if _, err := load[account](ctx, a, kv.Account, d, who.Officer); !errors.Is(err, engine.ErrUnauthenticated) {
 			return err == nil, err
 		}
 	}
@@ -387,13 +388,13 @@ func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password 
 		return err
 	}
 	theirs := func(g *grant) bool { return g.Officer == who.Officer }
-	if err := a.deleteGrants(ctx, invitationKind, who.District, theirs); err != nil {
+	if err := a.deleteGrants(ctx, kv.Invitation, who.District, theirs); err != nil {
 		return err
 	}
-	if err := a.writeNote(ctx, accountKind, who.District, who.Officer, acc); err != nil {
+	if err := kv.Account.Put(ctx, a.notes, who.District, who.Officer, acc); err != nil {
 		return err
 	}
-	return a.deleteGrants(ctx, sessionKind, who.District, theirs)
+	return a.deleteGrants(ctx, kv.Session, who.District, theirs)
 }
 
 // The second factor is a TOTP code (RFC 6238), which an authenticator app computes from a

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -94,7 +95,7 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 func (c *Client) checkName(ctx context.Context, district, name string) error {
 	taken := &engine.Error{Kind: engine.ErrConflict, Hint: text("chọn tên khác", "choose another name")}
 	if c.who.Officer == "" {
-		all, err := c.access.listGrants(ctx, tokenKind, district)
+		all, err := c.access.listGrants(ctx, kv.Token, district)
 		if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == name && g.By.Officer != "" }) {
 			taken.Message = text("một quản trị viên đã cấp khóa cho dịch vụ mang tên ấy, và khóa chưa bị thu hồi",
 				"an administrator has issued a token to a service of that name, and it is not revoked")

@@ -10,16 +10,11 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// The notes of the set-up: its links, and the claims of those who are finishing it. No district
-// exists yet, so they are kept under a name of their own.
-const (
-	setupKind     = "setup"
-	claimKind     = "setup-claim"
-	setupDistrict = "setup"
-)
+// setupDistrict is where the links and claims of the set-up are stored, because no district exists yet.
+const setupDistrict = "setup"
 
 // A set-up must finish within setupTimeout. The claim of one that was killed lapses after claimLife.
 const (
@@ -34,17 +29,17 @@ func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 		return "", err
 	}
 	secret = rand.Text()
-	g, err := a.saveGrant(ctx, setupKind, grant{district: setupDistrict, name: hash(secret)}, invitationLife)
+	g, err := a.saveGrant(ctx, kv.Setup, grant{district: setupDistrict, name: hash(secret)}, invitationLife)
 	if err != nil {
 		return "", err
 	}
-	return secret, a.deleteGrants(ctx, setupKind, setupDistrict, func(old *grant) bool { return !g.Created.Before(old.Expires) })
+	return secret, a.deleteGrants(ctx, kv.Setup, setupDistrict, func(old *grant) bool { return !g.Created.Before(old.Expires) })
 }
 
 // AuthenticateSetup returns the operator's client for the holder of a set-up link, to read the catalogue and
 // try district files. It returns ErrUnauthenticated for an unknown or expired link, and once there is a district.
 func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Client, error) {
-	_, err := a.loadGrant(ctx, setupKind, setupDistrict, hash(link))
+	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
 	isEmpty := false
 	if err == nil {
 		isEmpty, err = a.engine.IsEmpty(ctx)
@@ -104,10 +99,10 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 		return "", err
 	}
 	g := grant{district: who.District, Officer: who.Officer, By: who}
-	if invitation, _, err = a.issueWith(ctx, invitationKind, g, invitationLife, setupRandom(s.Link, s.Attempt)); err != nil {
+	if invitation, _, err = a.issueWith(ctx, kv.Invitation, g, invitationLife, setupRandom(s.Link, s.Attempt)); err != nil {
 		return "", err
 	}
-	_ = a.deleteGrants(ctx, setupKind, setupDistrict, func(*grant) bool { return true }) // they no longer work in any case
+	_ = a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true }) // they no longer work in any case
 	return invitation, nil
 }
 
@@ -118,8 +113,8 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 	if len(wards) != 1 {
 		return ""
 	}
-	secret := secretOf(invitationKind, slices.Collect(maps.Keys(wards))[0], setupRandom(link, attempt))
-	if _, err := a.authenticate(ctx, invitationKind, secret); err != nil {
+	secret := secretOf(kv.Invitation, slices.Collect(maps.Keys(wards))[0], setupRandom(link, attempt))
+	if _, err := a.authenticate(ctx, kv.Invitation, secret); err != nil {
 		return ""
 	}
 	return secret
@@ -130,12 +125,12 @@ func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(li
 // claimSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
 // claim before it reads the others', so of two at least one sees the other and gives way.
 func (a *Access) claimSetup(ctx context.Context) (release func(), err error) {
-	own, err := a.saveGrant(ctx, claimKind, grant{district: setupDistrict, name: rand.Text()}, claimLife)
-	release = func() { _ = a.notes.PutNotes(ctx, setupDistrict, []store.Note{{Kind: claimKind, Name: own.name}}) } // or it lapses
+	own, err := a.saveGrant(ctx, kv.SetupClaim, grant{district: setupDistrict, name: rand.Text()}, claimLife)
+	release = func() { _ = kv.SetupClaim.Delete(ctx, a.notes, setupDistrict, own.name) } // or it lapses
 	if err != nil {
 		return release, err
 	}
-	all, err := a.listGrants(ctx, claimKind, setupDistrict)
+	all, err := a.listGrants(ctx, kv.SetupClaim, setupDistrict)
 	if slices.ContainsFunc(all, func(g grant) bool { return g.name != own.name && own.Created.Before(g.Expires) }) {
 		err = &engine.Error{Kind: engine.ErrConflict, Message: text(
 			"việc thiết lập đang được hoàn tất ở nơi khác; chờ hai phút rồi thử lại", "the set-up is being finished elsewhere; wait two minutes, then try again")}

@@ -53,6 +53,29 @@ type Mute int // Mute is exported
 const Dumb = 1
 func (Mute) Say() {} // Say is exported
 `,
+	"cmd/motcua/planted/items.go": `package planted
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/store"
+)
+
+type writer interface {
+	PutNotes(context.Context, string, []store.Note) error
+}
+
+func items(ctx context.Context, s store.Store, m *memory.Store, w writer) {
+	_ = s.PutNotes(ctx, "ward", nil) // may not call PutNotes
+	_ = m.PutNotes // may not call PutNotes
+	_ = w.PutNotes(ctx, "ward", nil) // may not call PutNotes
+	_, _ = s.Note(ctx, "secret", "ward", "") // may not call Note
+	_, _ = s.Notes(ctx, "secret", "ward") // may not call Notes
+	_ = store.Note{Kind: "secret"} // without a table
+	_ = []store.Note{{Kind: "secret"}} // without a table
+}
+`,
 	"adapters/memory/planted/planted.go": `package planted
 
 import (
@@ -152,7 +175,7 @@ func TestEveryRoomKeepsItsRules(t *testing.T) {
 }
 
 func TestRulesNameWhatExists(t *testing.T) {
-	names := slices.Concat(slices.Concat(layers...), pure, doors)
+	names := slices.Concat(slices.Concat(layers...), pure, doors, itemStores)
 	for _, b := range bans {
 		names = slices.Concat(names, b.in, b.except)
 	}

@@ -76,6 +76,9 @@ func check(p *packages.Package) (faults []string) {
 				b.check(p.TypesInfo, tree, fault)
 			}
 		}
+		if !in(file, itemStores) {
+			checkItems(p.TypesInfo, tree, fault)
+		}
 		if isPure(file) {
 			checkPurity(p.TypesInfo, tree, fault)
 		}
@@ -116,6 +119,26 @@ func qualifiedName(o types.Object) string {
 		return ""
 	}
 	return o.Pkg().Name() + "." + o.Name()
+}
+
+// checkItems reports code that bypasses package kv. It recognises a store by its method PutNotes, so it
+// also finds calls through a concrete store or through an interface of the caller's own.
+func checkItems(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+	ast.Inspect(tree, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			if s := info.Selections[n]; s != nil && slices.Contains([]string{"PutNotes", "Note", "Notes"}, n.Sel.Name) {
+				if put, _, _ := types.LookupFieldOrMethod(s.Recv(), true, nil, "PutNotes"); put != nil {
+					fault(n, "may not call %s: items are read and written through package kv", n.Sel.Name)
+				}
+			}
+		case *ast.CompositeLit:
+			if t := info.TypeOf(n); t != nil && len(n.Elts) > 0 && t.String() == module+"engine/store.Note" {
+				fault(n, "makes an item without a table: declare one in package kv")
+			}
+		}
+		return true
+	})
 }
 
 // checkComments reports exported names without a comment.

@@ -17,7 +17,7 @@ var layers = [][]string{
 	{"engine/internal/history"},
 	{"engine/finding"},
 	{"engine/procedure/source", "engine/internal/register", "engine/store", "engine/seal"},
-	{"engine/internal/record", "engine/watch"},
+	{"engine/internal/kv", "engine/internal/record", "engine/watch"},
 	{"engine/internal/node", "engine/view", "procedures"},
 	{"engine/internal/describe", "engine/internal/replay"},
 	{"engine"},
@@ -92,6 +92,14 @@ type ban struct {
 	rule          string
 	in, except    []string
 	imports, uses []string
+}
+
+// itemStores lists the packages and files that may call a store's methods for items, or write an item
+// as a literal: package kv, and whatever implements or tests those methods. All other code names a table
+// of package kv, so every stored item has a rule for backup and for erasure.
+var itemStores = []string{
+	"engine/internal/kv", "engine/store", "engine/notes.go",
+	"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore",
 }
 
 // pure lists the packages and files whose results depend only on their arguments.

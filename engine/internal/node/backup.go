@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -22,10 +23,6 @@ import (
 
 // copyPage is how many changes or summaries are copied at a time.
 const copyPage = 512
-
-// NameKind is the kind of the notes that hold display names: each officer's under the
-// officer's id, and the district's title under the empty name.
-const NameKind = "name"
 
 // Backup copies the named districts, or the whole store, into an empty one: logs and registers up
 // to where they end at one instant, and everything stored with them. It blocks no writer and holds
@@ -89,8 +86,8 @@ type copier struct {
 	logs      map[string]*copiedLog
 	// erased are the Erased entries copied so far.
 	erased []message
-	// notes are read before the logs, because readers write notes before their cursors.
-	notes   []store.Note
+	// items are read before the logs, because readers write items before their cursors.
+	items   kv.Snapshot
 	missing map[casefile.Commitment]bool // papers without a file
 	// isCalledOff is true if a ward returns as it left, without what was done elsewhere.
 	isCalledOff bool
@@ -134,10 +131,7 @@ func (c *copier) readStart(ctx context.Context) error {
 			l.caseOf(row.Case).seqAtStart = row.Seq
 		}
 	}
-	c.notes, err = c.Store.Notes(ctx, "", "")
-	c.notes = slices.DeleteFunc(c.notes, func(n store.Note) bool {
-		return n.Kind == restoreKind || c.districts != nil && !slices.Contains(c.districts, n.District)
-	})
+	c.items, err = kv.ReadSnapshot(ctx, c.Store, c.districts, c.options.ForAudit)
 	return err
 }
 
@@ -495,14 +489,8 @@ func (c *copier) finish(ctx context.Context) error {
 			}
 		}
 	}
-	for _, note := range c.notes {
-		isImpersonal := note.Kind == deferredChildKind || note.Kind == NameKind && note.Name == ""
-		if c.options.ForAudit && !isImpersonal || note.Kind == PaperMarkKind || note.Kind == register.ListKind {
-			continue
-		}
-		if err := c.to.Store.PutNotes(ctx, note.District, []store.Note{note}); err != nil {
-			return err
-		}
+	if err := c.items.CopyTo(ctx, c.to.Store); err != nil {
+		return err
 	}
 	c.result.ForAudit, c.result.Missing = c.options.ForAudit, int64(len(c.missing))
 	for _, name := range c.names() {
@@ -528,7 +516,7 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 // copyLists copies the lists of official systems, for an audit without their applicants. Unlike other
 // notes they are read after the register, because a list is stored before its record.
 func (c *copier) copyLists(ctx context.Context, district string) error {
-	notes, err := c.Store.Notes(ctx, register.ListKind, district)
+	notes, err := kv.List.Items(ctx, c.Store, district)
 	if err != nil || len(notes) == 0 {
 		return err
 	}
@@ -536,7 +524,7 @@ func (c *copier) copyLists(ctx context.Context, district string) error {
 		list, _ := register.UnpackList(notes[i].Value) // the audit reports one that cannot be read
 		notes[i].Value = register.StoredList{Public: list.Public}.Pack()
 	}
-	return c.to.Store.PutNotes(ctx, district, notes)
+	return kv.Write(ctx, c.to.Store, district, notes...)
 }
 
 // copySummaries copies the summaries that match the last copied entry of their case, and

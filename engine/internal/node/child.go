@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -230,11 +230,7 @@ func (n *Node) ifReached(ctx context.Context, district string, at time.Time) (ti
 	return time.Time{}, nil
 }
 
-// deferredChildKind is the kind of the notes that remember children whose district does
-// not run their procedure yet. A note is kept in that district, under the child's id.
-const deferredChildKind = "child"
-
-// deferredChild is the value of such a note: the entry that requested the child.
+// deferredChild is the value of an item of [kv.Child]: the entry that requested the child.
 type deferredChild struct {
 	District string    `json:"district"`
 	Case     uuid.UUID `json:"case"`
@@ -243,11 +239,7 @@ type deferredChild struct {
 
 // deferChild remembers a child that cannot be opened yet.
 func (n *Node) deferChild(ctx context.Context, m *message, req *casefile.ChildRequest) error {
-	value, err := json.Marshal(deferredChild{m.from.District, m.from.Case, m.entry.Seq})
-	if err != nil {
-		return err
-	}
-	err = n.Store.PutNotes(ctx, req.District, []store.Note{{Kind: deferredChildKind, Name: req.ID, Value: value}})
+	err := kv.Child.Put(ctx, n.Store, req.District, req.ID, deferredChild{m.from.District, m.from.Case, m.entry.Seq})
 	if errors.Is(err, store.ErrReadOnly) { // a projection keeps no notes
 		return nil
 	}
@@ -285,7 +277,7 @@ func (n *Node) retryChildren(ctx context.Context, w *districtWorker, now time.Ti
 // openDeferredChildren opens the deferred children that a district can take now, and
 // removes their notes.
 func (n *Node) openDeferredChildren(ctx context.Context, district string) error {
-	notes, err := n.Store.Notes(ctx, deferredChildKind, district)
+	notes, err := kv.Child.Items(ctx, n.Store, district)
 	if err != nil {
 		return err
 	}
@@ -299,9 +291,9 @@ func (n *Node) openDeferredChildren(ctx context.Context, district string) error 
 }
 
 func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
-	var d deferredChild
-	if err := json.Unmarshal(note.Value, &d); err != nil {
-		return note.Unreadable(err)
+	d, err := kv.Decode[deferredChild](note)
+	if err != nil {
+		return err
 	}
 	m := message{from: store.Key{District: d.District, Case: d.Case}}
 	for rec, err := range n.Store.Journal(ctx, d.District, d.Case, d.Seq-1) {
@@ -322,6 +314,5 @@ func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
 			return err
 		}
 	}
-	note.Value = nil
-	return n.Store.PutNotes(ctx, note.District, []store.Note{note})
+	return kv.Child.Delete(ctx, n.Store, note.District, note.Name)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,16 +13,13 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
 const (
-	// restoreKind is the kind of the note by which a backup knows that it is one. It concerns the
-	// whole store, and holds the register.Epoch that every district must begin. If its cause is Left,
-	// the backup is a ward on its way, which stays closed until it is restored.
-	restoreKind = "restore"
-	// restoreNoteWait is how long a start waits for that note from a server. Its host may be down.
+	// restoreNoteWait is how long a start waits for the item of [kv.Restore] from a server. Its host may be down.
 	restoreNoteWait = 2 * time.Second
 	// pollsPerComparison is how seldom the ends of all logs are compared with what the node has seen.
 	pollsPerComparison = 10
@@ -89,28 +85,22 @@ func (n *Node) reconnect(ctx context.Context, s store.Store, r store.Rewind) err
 	return n.beginEpochs(ctx, s, e)
 }
 
-// readRestoreNote returns the epoch that a backup must begin, or ErrNotFound.
-func (n *Node) readRestoreNote(ctx context.Context, wait time.Duration) (e register.Epoch, err error) {
+// readRestoreNote returns the epoch that a backup must begin, or ErrNotFound. If its cause is
+// Left, the backup is a ward on its way, which stays closed until it is restored.
+func (n *Node) readRestoreNote(ctx context.Context, wait time.Duration) (register.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	note := store.Note{District: trustDistrict, Kind: restoreKind}
-	if note.Value, err = n.Store.Note(ctx, note.Kind, note.District, ""); err != nil {
-		return e, err
+	e, found, err := kv.Get[register.Epoch](ctx, n.Store, kv.Restore, kv.WholeStore, "")
+	if err == nil && !found {
+		err = store.ErrNotFound
 	}
-	if err := json.Unmarshal(note.Value, &e); err != nil {
-		return e, note.Unreadable(err)
-	}
-	return e, nil
+	return e, err
 }
 
 // writeRestoreNote makes the next writer of a store begin an epoch in every district.
 func writeRestoreNote(ctx context.Context, s store.Notes, e register.Epoch) error {
 	e.Occasion = randomID()
-	value, err := json.Marshal(e)
-	if err != nil {
-		return err
-	}
-	return s.PutNotes(ctx, trustDistrict, []store.Note{{Kind: restoreKind, Value: value}})
+	return kv.Restore.Put(ctx, s, kv.WholeStore, "", e)
 }
 
 // finishRestore begins the epochs of a backup that has not been written to yet. If it is
@@ -161,7 +151,7 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 		}
 	})
 	if err = errs.join(); err == nil && !isHeld && names == nil {
-		err = s.PutNotes(ctx, trustDistrict, []store.Note{{Kind: restoreKind}})
+		err = kv.Restore.Delete(ctx, s, kv.WholeStore, "")
 	}
 	if err == nil {
 		n.lineage.isOwed.Store(isHeld)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -25,7 +26,7 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 	if err := n.removePapers(ctx, n.Papers, k.Case, e); err != nil {
 		return err
 	}
-	if err := n.eraseDrafts(ctx, k); err != nil {
+	if err := kv.EraseCase(ctx, n.Store, k); err != nil && !errors.Is(err, store.ErrReadOnly) { // a projection shows no drafts
 		return err
 	}
 	if err := n.eraseOwn(ctx, k, e); err != nil {
@@ -54,10 +55,7 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 	return nil
 }
 
-// DraftKind is the kind of the notes that hold forms which an officer has not sent yet.
-const DraftKind = "draft"
-
-// DraftName returns the name of such a note.
+// DraftName returns the name of an item of [kv.Draft].
 func DraftName(id uuid.UUID, officer, event string) string {
 	return id.String() + "/" + Segment(officer) + "/" + event
 }
@@ -65,24 +63,6 @@ func DraftName(id uuid.UUID, officer, event string) string {
 // Segment writes an officer's id for a name whose parts are joined by slashes, so that no officer
 // can spell a name of another. An id has no space.
 func Segment(officer string) string { return strings.ReplaceAll(officer, "/", " ") }
-
-// eraseDrafts removes all drafts of a case, because any of them may quote what is erased.
-func (n *Node) eraseDrafts(ctx context.Context, k store.Key) error {
-	all, err := n.Store.Notes(ctx, DraftKind, k.District)
-	var gone []store.Note
-	for _, note := range all {
-		if strings.HasPrefix(note.Name, k.Case.String()) {
-			gone = append(gone, store.Note{Kind: DraftKind, Name: note.Name})
-		}
-	}
-	if len(gone) == 0 {
-		return err
-	}
-	if err := n.Store.PutNotes(ctx, k.District, gone); !errors.Is(err, store.ErrReadOnly) { // a projection shows no drafts
-		return err
-	}
-	return nil
-}
 
 // eraseOwn removes the erased private values of the case itself.
 func (n *Node) eraseOwn(ctx context.Context, k store.Key, e *casefile.Entry) error {

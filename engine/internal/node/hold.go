@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -24,14 +25,7 @@ const (
 	holdRecheck = time.Second
 )
 
-// The note of the last trusted instant. It concerns the whole store, so its district is a name
-// that no district can have.
-const (
-	trustKind     = "clock"
-	trustDistrict = "*"
-)
-
-// trustNote is the value of that note.
+// trustNote is the value of the item of [kv.Clock].
 type trustNote struct {
 	At time.Time `json:"at"`
 	// LeaptTo is what the clock showed when a running node stopped believing it. It keeps a restart,
@@ -176,20 +170,21 @@ func (n *Node) readTrust(ctx context.Context) (note trustNote, last store.Distri
 		return trustNote{}, last, err
 	}
 	read := func(ctx context.Context, _ []string) ([]byte, error) {
-		return n.Store.Note(ctx, trustKind, trustDistrict, "")
+		return kv.Clock.Bytes(ctx, n.Store, kv.WholeStore, "")
 	}
 	var r reply[[]byte]
 	if len(missing) == 0 {
 		r.value, r.err = read(ctx, nil)
-	} else if r = readPatiently(ctx, trustDistrict, read); errors.Is(r.err, store.ErrUnavailable) {
-		r.err = store.ErrNotFound // it is kept on a host that is down, so the entries must do
+	} else if r = readPatiently(ctx, kv.WholeStore, read); errors.Is(r.err, store.ErrUnavailable) {
+		r = reply[[]byte]{} // it is kept on a host that is down, so the entries must do
 	}
-	if r.err == nil {
+	if r.err != nil {
+		return note, last, r.err
+	}
+	if r.value != nil {
 		if err := json.Unmarshal(r.value, &note); err != nil {
 			return note, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
 		}
-	} else if !errors.Is(r.err, store.ErrNotFound) {
-		return note, last, r.err
 	}
 	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(note.At) {
 		note = trustNote{At: last.Last}
@@ -217,11 +212,7 @@ func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustNote, las
 }
 
 func (n *Node) writeTrust(ctx context.Context, note trustNote) error {
-	value, err := json.Marshal(note)
-	if err != nil {
-		return err
-	}
-	return n.Store.PutNotes(ctx, trustDistrict, []store.Note{{Kind: trustKind, Value: value}})
+	return kv.Clock.Put(ctx, n.Store, kv.WholeStore, "", note)
 }
 
 // Trust ends a hold, here and in every node of the store, because somebody has confirmed that

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"runtime"
 	"slices"
 	"sync"
 	"unique"
 
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -50,7 +50,7 @@ func (n *Node) readAllOutlines(ctx context.Context, districts []store.District) 
 		return
 	}
 	notes, _ := Ask(ctx, n.Directory, "", func(ctx context.Context, _ []string) ([]store.Note, error) {
-		return n.Store.Notes(ctx, register.OutlineNote, "")
+		return kv.Outline.Items(ctx, n.Store, "")
 	})
 	var decoding sync.WaitGroup
 	for some := range slices.Chunk(notes, 1+len(notes)/runtime.GOMAXPROCS(0)) {
@@ -71,8 +71,8 @@ func (n *Node) outline(ctx context.Context, d store.District) (*register.Outline
 		return o, nil
 	}
 	era := n.Districts.currentEra()
-	value, err := n.Store.Note(ctx, register.OutlineNote, d.Name, "")
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	value, err := kv.Outline.Bytes(ctx, n.Store, d.Name, "")
+	if err != nil {
 		return nil, err
 	}
 	o := decodeOutline(value, d)
@@ -103,18 +103,17 @@ func decodeOutline(value []byte, d store.District) *register.Outline {
 // saveOutline stores the outline of a register, unless it is there. A failure only costs time, because
 // the register is then read in its place.
 func (n *Node) saveOutline(ctx context.Context, state *register.State) {
-	old, _ := n.Store.Note(ctx, register.OutlineNote, state.District, "")
+	old, _ := kv.Outline.Bytes(ctx, n.Store, state.District, "")
 	if o := decodeOutline(old, store.District{Name: state.District, Register: state.Position}); o != nil && o.Logins != nil {
 		return
 	}
-	notes, err := n.Store.Notes(ctx, NameKind, state.District)
+	notes, err := kv.Name.Items(ctx, n.Store, state.District)
 	if err != nil {
 		return
 	}
 	names := map[string]register.Name{}
 	for _, note := range notes {
-		var name register.Name
-		if note.Name != "" && json.Unmarshal(note.Value, &name) == nil {
+		if name, err := kv.Decode[register.Name](note); err == nil && note.Name != "" {
 			names[note.Name] = name
 		}
 	}
@@ -125,7 +124,7 @@ func (n *Node) saveOutline(ctx context.Context, state *register.State) {
 		return
 	}
 	if ok, _ := n.isStored(ctx, state); ok { // other records will take the positions of those that are lost
-		_ = n.Store.PutNotes(ctx, state.District, []store.Note{{Kind: register.OutlineNote, Value: value}})
+		_ = kv.Outline.PutBytes(ctx, n.Store, state.District, "", value)
 	}
 }
 

@@ -21,10 +21,6 @@ const (
 	paperSweepInterval = time.Hour
 )
 
-// PaperMarkKind is the kind of the notes that name a paper by which engines recognise their shared
-// papers. A backup leaves them out, because it has papers of its own.
-const PaperMarkKind = "papers"
-
 // PaperName returns the name under which the paper with a commitment is stored.
 func PaperName(commitment casefile.Commitment) string { return hex.EncodeToString(commitment[:]) }
 

@@ -13,13 +13,11 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/backoff"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
 
 const (
-	// ParkedKind is the kind of the notes about parked cases. A note's name is the subscription, the case
-	// and the session that wrote it, with spaces between. The subscription alone names its latest request to retry.
-	ParkedKind = "parked"
 	// A parked case waits firstBackOff, and twice as long after each further failure, up to maxBackOff.
 	firstBackOff = 5 * time.Second
 	maxBackOff   = time.Hour
@@ -51,7 +49,7 @@ type Parked struct {
 	isQueued bool
 }
 
-// DecodeParked returns the parked cases that sorted notes of ParkedKind hold. Of several notes about a case, the
+// DecodeParked returns the parked cases that sorted items of [kv.Parked] hold. Of several notes about a case, the
 // one with the earliest entry counts. If a retry was requested after the last attempt, Next is Since.
 func DecodeParked(notes []store.Note) (all []Parked, err error) {
 	type key struct{ district, subscription string }
@@ -91,7 +89,7 @@ func DecodeParked(notes []store.Note) (all []Parked, err error) {
 func (p *Parked) erasures(except string) (all []store.Note) {
 	for _, name := range p.notes {
 		if name != except {
-			all = append(all, store.Note{Kind: ParkedKind, Name: name})
+			all = append(all, kv.Parked.Deletion(name))
 		}
 	}
 	return all
@@ -100,22 +98,22 @@ func (p *Parked) erasures(except string) (all []store.Note) {
 // RequestRetry makes the parked cases of a subscription in a district due. It leaves their notes alone,
 // because only the holder of the claim may write them.
 func (n *Node) RequestRetry(ctx context.Context, district, subscription string) error {
-	return n.Store.PutNotes(ctx, district, []store.Note{{Kind: ParkedKind, Name: subscription, Value: []byte(randomID())}})
+	return kv.Parked.PutBytes(ctx, n.Store, district, subscription, []byte(randomID()))
 }
 
 // ForgetParked erases the notes of a subscription that has ended in a district.
 func (n *Node) ForgetParked(ctx context.Context, district, subscription string) error {
-	notes, err := n.Store.Notes(ctx, ParkedKind, district)
+	notes, err := kv.Parked.Items(ctx, n.Store, district)
 	if err != nil {
 		return err
 	}
-	var erasures []store.Note
+	var names []string
 	for _, note := range notes {
 		if name, _, _ := strings.Cut(note.Name, " "); name == subscription {
-			erasures = append(erasures, store.Note{Kind: ParkedKind, Name: note.Name})
+			names = append(names, note.Name)
 		}
 	}
-	return n.Store.PutNotes(ctx, district, erasures)
+	return kv.Parked.Delete(ctx, n.Store, district, names...)
 }
 
 // NoteParked tells the node's subscribers of cases that any node has parked.
@@ -133,7 +131,7 @@ func (n *Node) NoteParked(all []Parked) {
 
 // loadParked reads the parked cases of a session.
 func (p *session) loadParked(ctx context.Context) error {
-	notes, err := p.store.Notes(ctx, ParkedKind, p.district)
+	notes, err := kv.Parked.Items(ctx, p.store, p.district)
 	if err != nil {
 		return err
 	}
@@ -175,8 +173,8 @@ func (p *session) findDue(ctx context.Context) error {
 	if err != nil || !p.isRetryDue(now, true) {
 		return err
 	}
-	request, err := p.store.Note(ctx, ParkedKind, p.district, p.sub.Name)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	request, err := kv.Parked.Bytes(ctx, p.store, p.district, p.sub.Name)
+	if err != nil {
 		p.retryBy(now)
 		return err
 	}
@@ -223,7 +221,7 @@ func (p *session) retry(ctx context.Context, row Parked) error {
 			return err
 		}
 	}
-	if err := p.store.PutNotes(ctx, p.district, row.erasures("")); err != nil {
+	if err := kv.Write(ctx, p.store, p.district, row.erasures("")...); err != nil {
 		return err
 	}
 	p.mu.Lock()
@@ -290,7 +288,7 @@ func (p *session) putParked(ctx context.Context, row Parked) error {
 		return err
 	}
 	name := p.noteName(row.Case)
-	if err := p.store.PutNotes(ctx, p.district, append(row.erasures(name), store.Note{Kind: ParkedKind, Name: name, Value: value})); err != nil {
+	if err := kv.Write(ctx, p.store, p.district, append(row.erasures(name), kv.Parked.Item(name, value))...); err != nil {
 		return err
 	}
 	row.notes = []string{name}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -274,17 +275,9 @@ func (c *copier) resume(ctx context.Context, has store.District, state *register
 		l.caseOf(row.Case).seq, l.caseOf(row.Case).at = row.Seq, row.At
 		c.result.Cases++
 	}
-	notes, err := c.to.Store.Notes(ctx, "", "")
-	if err != nil {
-		return err
-	}
 	// What the ward has deleted meanwhile, such as a token or a name, must not return. Children that
 	// others have asked of it still wait.
-	notes = slices.DeleteFunc(notes, func(n store.Note) bool { return n.District != has.Name || n.Kind == deferredChildKind })
-	for i := range notes {
-		notes[i].Value = nil
-	}
-	if err := c.to.Store.PutNotes(ctx, has.Name, notes); err != nil {
+	if err := kv.Clear(ctx, c.to.Store, has.Name, kv.Child); err != nil {
 		return err
 	}
 	return l.sum.read(ctx, c.Store, has)

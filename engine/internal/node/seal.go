@@ -2,21 +2,17 @@ package node
 
 import (
 	"context"
-	"errors"
 
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// sealKind is the kind of the note in which an audit copy has its seal, because it lacks the secret
-// to sign one.
-const sealKind = "seal"
 
 // Trees are the trees over a district's log and register, up to given sizes. They serve one call.
 type Trees struct {
@@ -67,8 +63,8 @@ func (t *Trees) Seal(ctx context.Context, isAuditCopy bool) (seal.Seal, error) {
 		}
 		return t.Sign(secret)
 	}
-	text, err := t.log.store.Note(ctx, sealKind, t.District, "")
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	text, err := kv.Seal.Bytes(ctx, t.log.store, t.District, "")
+	if err != nil {
 		return seal.Seal{}, err
 	}
 	if s, err := seal.Parse(string(text)); err == nil && s.Checkpoint == t.Checkpoint {
@@ -107,8 +103,8 @@ func (t *Trees) ProveRecord(position int64) (seal.Hashes, error) {
 // sealCopy gives an audit copy the seal of a district as far as it was copied. A copy of an audit
 // copy keeps the seal that it has.
 func (c *copier) sealCopy(ctx context.Context, d store.District) error {
-	text, err := c.Store.Note(ctx, sealKind, d.Name, "")
-	if errors.Is(err, store.ErrNotFound) {
+	text, err := kv.Seal.Bytes(ctx, c.Store, d.Name, "")
+	if err == nil && text == nil {
 		var t *Trees
 		if t, err = ReadTrees(ctx, c.Store, d); err != nil {
 			return err
@@ -120,5 +116,5 @@ func (c *copier) sealCopy(ctx context.Context, d store.District) error {
 	if err != nil {
 		return err
 	}
-	return c.to.Store.PutNotes(ctx, d.Name, []store.Note{{Kind: sealKind, Value: text}})
+	return kv.Seal.PutBytes(ctx, c.to.Store, d.Name, "", text)
 }

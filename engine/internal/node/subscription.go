@@ -10,16 +10,12 @@ import (
 	"sync/atomic"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
 
-const (
-	// subscriptionPrefix begins the name of a subscription's cursor in a district's log.
-	subscriptionPrefix = "on:"
-	// subscribedKind is the kind of the note, under a subscription's name, which says that it has its
-	// cursors. It concerns the whole store. A district without a cursor is read from its beginning.
-	subscribedKind = "subscribed"
-)
+// subscriptionPrefix begins the name of a subscription's cursor in a district's log.
+const subscriptionPrefix = "on:"
 
 // Subscription is a named reader of the logs of districts, which hands their entries to a function:
 // at least once, and in order within a case. A case whose entry fails is parked; see [Parked].
@@ -112,16 +108,9 @@ func (n *Node) ChangeSubscriptions(change func(map[string]*Subscription)) {
 }
 
 // BeginSubscription makes a new subscription of all districts skip what their logs hold so far. It does
-// nothing if the store knows the name.
+// nothing if the store knows the name. A district without a cursor is read from its beginning.
 func (n *Node) BeginSubscription(ctx context.Context, name string) error {
-	isNew := func() (bool, error) {
-		_, err := n.Store.Note(ctx, subscribedKind, trustDistrict, name)
-		if errors.Is(err, store.ErrNotFound) {
-			return true, nil
-		}
-		return false, err
-	}
-	if ok, err := isNew(); !ok {
+	if isKnown, err := kv.Subscribed.Has(ctx, n.Store, kv.WholeStore, name); isKnown || err != nil {
 		return err
 	}
 	ends, err := n.Logs(ctx)
@@ -129,13 +118,13 @@ func (n *Node) BeginSubscription(ctx context.Context, name string) error {
 		return err
 	}
 	// If it is still new, no other node has promised an entry before these ends.
-	if ok, err := isNew(); !ok {
+	if isKnown, err := kv.Subscribed.Has(ctx, n.Store, kv.WholeStore, name); isKnown || err != nil {
 		return err
 	}
 	if err := n.SkipTo(ctx, name, ends); err != nil {
 		return err
 	}
-	return n.Store.PutNotes(ctx, trustDistrict, []store.Note{{Kind: subscribedKind, Name: name, Value: []byte{1}}})
+	return kv.Subscribed.PutBytes(ctx, n.Store, kv.WholeStore, name, []byte{1})
 }
 
 // Handled returns the position of a log up to which no node hands entries to a subscription again, parked

@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"context"
-	"errors"
 	"math/bits"
 	"slices"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -18,16 +18,12 @@ import (
 
 // The tree over a log is cut into blocks of blockSize entries. Hashes inside a block are computed
 // from the log when they are needed. Those above are kept, so that a seal reads one block and a
-// proof two, however long the log is.
+// proof two, however long the log is. A block's item in [kv.Tree] holds the hash of its last entry,
+// and then the root of each subtree that ends with the block, from the lowest.
 const (
 	blockHeight = 12
 	blockSize   = 1 << blockHeight
 )
-
-// blockKind is the kind of the notes that keep those hashes, each named by the index of a complete
-// block. A note holds the hash of the block's last entry, and then the root of each subtree that
-// ends with the block, from the lowest. The notes can all be deleted at any time. An audit reads none.
-const blockKind = "tree"
 
 // logTree reads the hashes of the tree over the first entries of a log. It serves one call.
 type logTree struct {
@@ -67,8 +63,8 @@ func (t *logTree) isKept(block int64) (bool, error) {
 
 // readNote returns the stored note of a block, or nil if there is none of the right length.
 func (t *logTree) readNote(block int64) ([]byte, error) {
-	note, err := t.store.Note(t.ctx, blockKind, t.district, strconv.FormatInt(block, 10))
-	if errors.Is(err, store.ErrNotFound) || err == nil && len(note) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
+	note, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
+	if err == nil && len(note) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
 		return nil, nil
 	}
 	return note, err
@@ -172,7 +168,7 @@ func (n *Node) keepTree(ctx context.Context, w *districtWorker) error {
 	for block := t.kept; block < end/blockSize; block++ {
 		note, err := t.note(block)
 		if err == nil {
-			err = n.Store.PutNotes(ctx, w.district, []store.Note{{Kind: blockKind, Name: strconv.FormatInt(block, 10), Value: note}})
+			err = kv.Tree.PutBytes(ctx, n.Store, w.district, strconv.FormatInt(block, 10), note)
 		}
 		if err != nil {
 			return err

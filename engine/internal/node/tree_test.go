@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -120,7 +121,7 @@ func TestTreeAgreesWithAnotherLibrary(t *testing.T) {
 		t.Errorf("a seal with its proof has read %d entries", s.read)
 	}
 
-	check(s.PutNotes(t.Context(), "ward", []store.Note{{Kind: blockKind, Name: "7"}, {Kind: blockKind, Name: "3", Value: []byte("damaged")}}))
+	check(s.PutNotes(t.Context(), "ward", []store.Note{{Kind: kv.Tree.Kind(), Name: "7"}, {Kind: kv.Tree.Kind(), Name: "3", Value: []byte("damaged")}}))
 	compare(size, 1, 3*blockSize)
 
 	s.fork = 9*blockSize - 2 // after a restore, the notes of the lost blocks are not believed

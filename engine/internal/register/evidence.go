@@ -29,7 +29,7 @@ func isEvidence(kind string) bool {
 	return kind == ListKind || kind == ListErasureKind || kind == TokenKind || kind == InvitationKind || kind == WebhookKind
 }
 
-// List identifies a list of an official system. The list itself is a note of ListKind, named by its digest.
+// List identifies a list of an official system. The list itself is an item of the table kv.List, named by its digest.
 type List struct {
 	System   string        `json:"system"`
 	Day      calendar.Date `json:"day"`

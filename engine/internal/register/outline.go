@@ -13,10 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// OutlineNote is the kind of the note that holds the JSON of a district's [Outline]. An audit compares
-// it with the register, so an outline with other content needs another kind.
-const OutlineNote = "outline"
-
 // Outline is what a question about all districts needs of one register. The registers of a country
 // would take seconds to read, and too much memory to keep. It must not be changed.
 type Outline struct {

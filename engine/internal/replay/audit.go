@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -46,8 +47,8 @@ type Source interface {
 	// Names returns the notes with the names of a district's officers. isCurrent is false if the
 	// register has grown since the audit began, so that they may be newer.
 	Names(district string) (notes []store.Note, isCurrent bool, err error)
-	// Note returns the value of a district's note, or nil.
-	Note(kind, district, name string) ([]byte, error)
+	// Note returns the value of a district's item, or nil.
+	Note(table kv.Table, district, name string) ([]byte, error)
 	// IsLive reports whether others may write while the audit runs.
 	IsLive() bool
 	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries

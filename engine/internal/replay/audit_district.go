@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -231,7 +232,7 @@ func (a *audit) auditNames() error {
 // auditOutline compares the stored outline with the register, unless queries ignore it because it is
 // unreadable or of another position.
 func (a *audit) auditOutline() error {
-	value, err := a.Note(register.OutlineNote, a.district.Name, "")
+	value, err := a.Note(kv.Outline, a.district.Name, "")
 	var got register.Outline
 	if err != nil || json.Unmarshal(value, &got) != nil || got.Position != a.state.Position {
 		return a.attribute(err, "", 0)

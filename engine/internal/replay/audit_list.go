@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -18,7 +19,7 @@ func (a *audit) auditLists() error {
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it
 			continue
 		}
-		value, err := a.Note(register.ListKind, a.district.Name, l.Digest)
+		value, err := a.Note(kv.List, a.district.Name, l.Digest)
 		if err != nil {
 			return a.attribute(err, "", 0)
 		}

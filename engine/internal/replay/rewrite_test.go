@@ -13,7 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -194,9 +194,9 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // an officer gets a colleague's name, or none
 		w := h.then(t)
-		name, err := w.store.Note(t.Context(), node.NameKind, "ward", "an")
+		name, err := w.store.Note(t.Context(), kv.Name.Kind(), "ward", "an")
 		must(t, err)
-		must(t, w.store.PutNotes(t.Context(), "ward", []store.Note{{Kind: node.NameKind, Name: "binh", Value: name[:len(name)*r.IntN(2)]}}))
+		must(t, w.store.PutNotes(t.Context(), "ward", []store.Note{{Kind: kv.Name.Kind(), Name: "binh", Value: name[:len(name)*r.IntN(2)]}}))
 		return w.store
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { return virtualClock{h.then(t).store} },

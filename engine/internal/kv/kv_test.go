@@ -1,0 +1,155 @@
+package kv
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// releasedKinds are the kinds that version 0.1.0 stores. Existing databases have items of each.
+var releasedKinds = strings.Fields(`alert child clock draft invitation keys list name news notice-choice outline
+	overlay papers parked password plan restore revision seal seen sent session setup setup-claim subscribed
+	subscriptions-changed token told tree voided ward webhook withdrawal`)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// filled returns a store in which the districts a and b have an item of each name, in each released
+// kind and in a kind of no table.
+func filled(t *testing.T, names ...string) store.Notes {
+	s := memory.New(memory.Config{})
+	for _, kind := range append(slices.Clone(releasedKinds), "undeclared") {
+		for _, name := range names {
+			item := []store.Note{{Kind: kind, Name: name, Value: []byte("1")}}
+			must(t, errors.Join(s.PutNotes(t.Context(), "a", item), s.PutNotes(t.Context(), "b", item)))
+		}
+	}
+	return s
+}
+
+// keys returns DISTRICT/KIND/NAME for each item of a store.
+func keys(t *testing.T, s store.Notes) (all []string) {
+	items, err := s.Notes(t.Context(), "", "")
+	must(t, err)
+	for _, item := range items {
+		all = append(all, item.District+"/"+item.Kind+"/"+item.Name)
+	}
+	return all
+}
+
+// lacking returns those of before that the store does not have, joined by spaces.
+func lacking(t *testing.T, s store.Notes, before []string) string {
+	left := keys(t, s)
+	return strings.Join(slices.DeleteFunc(slices.Clone(before), func(key string) bool { return slices.Contains(left, key) }), " ")
+}
+
+func TestEveryReleasedKindHasATable(t *testing.T) {
+	for _, kind := range releasedKinds {
+		if _, ok := tableOf(kind); !ok {
+			t.Errorf("no table has the kind %q", kind)
+		}
+	}
+}
+
+func TestATableNeedsBothRulesAndAKindOfItsOwn(t *testing.T) {
+	for _, faulty := range []Table{{"new", 0, Nobody}, {"new", Never, 0}, {"plan", Never, Nobody}} {
+		func() {
+			defer func() {
+				if recover() == nil {
+					t.Errorf("%+v was declared", faulty)
+				}
+			}()
+			declare(faulty.kind, faulty.copy, faulty.holds)
+		}()
+	}
+}
+
+func TestWriteRefusesAnItemWithoutATable(t *testing.T) {
+	s := memory.New(memory.Config{})
+	err := Write(t.Context(), s, "a", Name.JSON("an", "An"), store.Note{Kind: "undeclared", Value: []byte("1")})
+	if left := keys(t, s); !errors.Is(err, store.ErrInvalid) || len(left) > 0 {
+		t.Errorf("stored %v: %v", left, err)
+	}
+}
+
+func TestAnUnreadableItemIsCorrupt(t *testing.T) {
+	ctx, s := t.Context(), memory.New(memory.Config{})
+	must(t, Sent.PutBytes(ctx, s, "a", "case", []byte("{")))
+	_, found, getErr := Get[int](ctx, s, Sent, "a", "case")
+	_, allErr := All[int](ctx, s, Sent, "")
+	for _, err := range []error{getErr, allErr} {
+		if corrupt, ok := errors.AsType[*store.CorruptError](err); found || !ok || corrupt.District != "a" || !strings.Contains(err.Error(), "sent case") {
+			t.Errorf("found is %v: %v", found, err)
+		}
+	}
+}
+
+func TestWhatEachCopyContains(t *testing.T) {
+	s := filled(t, "", "x")
+	copyOf := func(districts []string, forAudit bool) store.Notes {
+		snapshot, err := ReadSnapshot(t.Context(), s, districts, forAudit)
+		to := memory.New(memory.Config{})
+		must(t, errors.Join(err, snapshot.CopyTo(t.Context(), to)))
+		return to
+	}
+	const omitted = "a/list/ a/list/x a/papers/ a/papers/x a/restore/ a/restore/x"
+	whole := copyOf(nil, false)
+	if got := lacking(t, whole, keys(t, s)); got != omitted+" "+strings.ReplaceAll(omitted, "a/", "b/") {
+		t.Errorf("a backup lacks %s", got)
+	}
+	ofA := slices.DeleteFunc(keys(t, whole), func(key string) bool { return !strings.HasPrefix(key, "a/") })
+	if got := keys(t, copyOf([]string{"a"}, false)); !slices.Equal(got, ofA) {
+		t.Errorf("a district's backup has %v", got)
+	}
+	if got := strings.Join(keys(t, copyOf([]string{"a"}, true)), " "); got != "a/child/ a/child/x a/name/" {
+		t.Errorf("an audit copy has %s", got)
+	}
+}
+
+func TestClearKeepsOneTableAndOtherDistricts(t *testing.T) {
+	s := filled(t, "x")
+	want := slices.DeleteFunc(keys(t, s), func(key string) bool { return strings.HasPrefix(key, "a/") && key != "a/child/x" })
+	must(t, Clear(t.Context(), s, "a", Child))
+	if got := keys(t, s); !slices.Equal(got, want) {
+		t.Errorf("left: %v", got)
+	}
+}
+
+func TestForgetOfficerFollowsTheRules(t *testing.T) {
+	ctx, s := t.Context(), filled(t, "", "an", "binh")
+	before, inPlan := keys(t, s), false
+	erasers := map[Table]Eraser{Plan: func() (bool, error) { return inPlan, nil }}
+	if _, err := ForgetOfficer(ctx, s, []string{"a"}, "an", nil); !errors.Is(err, store.ErrInvalid) {
+		t.Error("without an eraser:", err)
+	}
+	for _, inPlan = range []bool{false, true} {
+		if found, err := ForgetOfficer(ctx, s, []string{"a"}, "nobody", erasers); err != nil || found != inPlan || lacking(t, s, before) != "" {
+			t.Errorf("an officer without a name: found is %v, deleted %q, %v", found, lacking(t, s, before), err)
+		}
+	}
+	inPlan = false
+	found, err := ForgetOfficer(ctx, s, []string{"a"}, "an", erasers)
+	if got := lacking(t, s, before); err != nil || !found || got != "a/notice-choice/an a/outline/" {
+		t.Errorf("found is %v, deleted %q, %v", found, got, err)
+	}
+}
+
+func TestEraseCaseDeletesOnlyItsDrafts(t *testing.T) {
+	id := uuid.New()
+	s := filled(t, id.String()+"/an/sign", uuid.NewString()+"/an/sign")
+	before := keys(t, s)
+	must(t, EraseCase(t.Context(), s, store.Key{District: "a", Case: id}))
+	if got := lacking(t, s, before); got != "a/draft/"+id.String()+"/an/sign" {
+		t.Errorf("deleted %q", got)
+	}
+}

@@ -1,0 +1,134 @@
+package kv
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+// WholeStore stands for the district of the items that concern all districts. No district can have this name.
+const WholeStore = "*"
+
+// Table is one kind of stored item, with its rules for backup and erasure. Only this package can
+// declare one. Tables are comparable.
+type Table struct {
+	kind  string
+	copy  Copy
+	holds Holds
+}
+
+// tables are all declared tables, in the order of their declarations.
+var tables []Table
+
+// declare adds a table to the list. It panics if the kind is taken or a rule is missing.
+func declare(kind string, copyRule Copy, holds Holds) Table {
+	if _, isTaken := tableOf(kind); isTaken || copyRule == 0 || holds == 0 {
+		panic("kv: table " + kind + " is declared twice or lacks a rule")
+	}
+	t := Table{kind, copyRule, holds}
+	tables = append(tables, t)
+	return t
+}
+
+// tableOf returns the table of a kind, and whether there is one.
+func tableOf(kind string) (Table, bool) {
+	if i := slices.IndexFunc(tables, func(t Table) bool { return t.kind == kind }); i >= 0 {
+		return tables[i], true
+	}
+	return Table{}, false
+}
+
+// Kind returns the text that the store keeps as the kind of the table's items.
+func (t Table) Kind() string { return t.kind }
+
+// Item returns an item for [Write]. An empty value makes it a deletion.
+func (t Table) Item(name string, value []byte) store.Note {
+	return store.Note{Kind: t.kind, Name: name, Value: value}
+}
+
+// JSON returns an item for [Write] whose value is the JSON of v. The caller must know that v can be
+// encoded, as strings, numbers and the engine's own times can. Otherwise it must use [Table.Put].
+func (t Table) JSON(name string, v any) store.Note {
+	value, _ := json.Marshal(v)
+	return t.Item(name, value)
+}
+
+// Deletion returns an item that makes [Write] delete the stored item of that name.
+func (t Table) Deletion(name string) store.Note { return t.Item(name, nil) }
+
+// Put stores the JSON of v under a name, and replaces any earlier value.
+func (t Table) Put(ctx context.Context, s store.Notes, district, name string, v any) error {
+	value, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return t.PutBytes(ctx, s, district, name, value)
+}
+
+// PutBytes stores a value as it is. An empty value deletes the item.
+func (t Table) PutBytes(ctx context.Context, s store.Notes, district, name string, value []byte) error {
+	return Write(ctx, s, district, t.Item(name, value))
+}
+
+// Delete atomically deletes the named items of a district. A missing item is not an error.
+func (t Table) Delete(ctx context.Context, s store.Notes, district string, names ...string) error {
+	deletions := make([]store.Note, len(names))
+	for i, name := range names {
+		deletions[i] = t.Deletion(name)
+	}
+	return Write(ctx, s, district, deletions...)
+}
+
+// Bytes returns the value of an item as it is stored, or nil if there is no such item.
+func (t Table) Bytes(ctx context.Context, s store.Notes, district, name string) ([]byte, error) {
+	value, err := s.Note(ctx, t.kind, district, name)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	}
+	return value, nil
+}
+
+// Has reports whether a district has an item of that name.
+func (t Table) Has(ctx context.Context, s store.Notes, district, name string) (bool, error) {
+	value, err := t.Bytes(ctx, s, district, name)
+	return value != nil, err
+}
+
+// Items returns the table's items in a district, or in all districts for "", without decoding them.
+// They are sorted by district and name.
+func (t Table) Items(ctx context.Context, s store.Notes, district string) ([]store.Note, error) {
+	return s.Notes(ctx, t.kind, district)
+}
+
+// Write atomically stores and deletes items of one district. The items may belong to different tables.
+// If one belongs to no table, Write stores nothing and returns store.ErrInvalid.
+func Write(ctx context.Context, s store.Notes, district string, items ...store.Note) error {
+	for _, item := range items {
+		if _, ok := tableOf(item.Kind); !ok {
+			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
+		}
+	}
+	return s.PutNotes(ctx, district, items)
+}
+
+// Changed returns those of items for [Write] that differ from what a district has stored.
+func Changed(ctx context.Context, s store.Notes, district string, items ...store.Note) (changed []store.Note, err error) {
+	for _, item := range items {
+		old, err := Table{kind: item.Kind}.Bytes(ctx, s, district, item.Name)
+		if err != nil {
+			return nil, err
+		}
+		if !bytes.Equal(old, item.Value) {
+			changed = append(changed, item)
+		}
+	}
+	return changed, nil
+}

@@ -1,0 +1,114 @@
+package kv
+
+// The first argument of each declaration is stored with every item, so it must never change.
+
+// The tables that describe a district.
+var (
+	// Name holds each officer's display name and login under the officer's id, and the district's
+	// title under the empty name. The register commits to each name, so the engine erases a name
+	// only after the register has recorded the erasure.
+	Name = declare("name", UnnamedToAudit, ErasedByOwner)
+	// Ward holds the title of a district that no other district continues, under the empty name. It
+	// lets the engine list all wards without reading their registers.
+	Ward = declare("ward", ToBackup, Nobody)
+	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
+	// name. An audit compares it with the register, so an outline with other content needs a new table.
+	Outline = declare("outline", ToBackup, DerivedFromNames)
+	// Overlay holds how a district's file described its calendar, under the empty name. The register
+	// has only the resulting calendar.
+	Overlay = declare("overlay", ToBackup, Nobody)
+	// Plan holds the district files and adoptions that are scheduled for a date. Each name begins with that date.
+	Plan = declare("plan", ToBackup, OfficerInValue)
+	// Revision holds the digest of each district file that an engine was opened with, under the file's
+	// revision number. A "?" follows the digest until the file has been loaded completely.
+	Revision = declare("revision", ToBackup, Nobody)
+	// List holds the lists of official systems, each under its digest. The engine erases an applicant
+	// from them when the register records the erasure. The digest covers what a list calls its
+	// officers, so those names cannot be erased.
+	List = declare("list", RedactedToAudit, ErasedByOwner)
+)
+
+// The tables about the cases and the log of a district.
+var (
+	// Draft holds the forms that officers have filled in but not sent, under CASE/OFFICER/EVENT.
+	Draft = declare("draft", ToBackup, CaseByPrefix)
+	// Child holds the requests for child cases whose procedure the district does not run yet, under
+	// the id of the child.
+	Child = declare("child", ToAudit, Nobody)
+	// Voided holds the time at which a case was recently voided, under the id of the case. It saves the
+	// check for duplicates from reading every case of a common name.
+	Voided = declare("voided", ToBackup, Nobody)
+	// Keys has one item, under the empty name, if any case of the district was opened with a key.
+	Keys = declare("keys", ToBackup, Nobody)
+	// Tree holds the hashes of each complete block of the district log, under the index of the block.
+	// Its items are a cache: they can be deleted at any time, and an audit reads none of them.
+	Tree = declare("tree", ToBackup, Nobody)
+	// Seal holds the seal of an audit copy, under the empty name, because such a copy lacks the secret
+	// to sign one. The backup writes it.
+	Seal = declare("seal", ToBackup, Nobody)
+)
+
+// The tables of subscriptions and webhooks.
+var (
+	// Parked holds the cases that a subscription has failed to handle, under "SUBSCRIPTION CASE SESSION".
+	// The name of the subscription alone holds its latest request to retry.
+	Parked = declare("parked", ToBackup, Nobody)
+	// Webhook holds each webhook with its secret, under the id of the webhook.
+	Webhook = declare("webhook", ToBackup, Nobody)
+)
+
+// The tables of notifications.
+var (
+	// Choice holds an officer's notification settings and telephone number, under the officer's id.
+	Choice = declare("notice-choice", ToBackup, OfficerByName)
+	// News holds references to the journal entries that somebody may have to be told about.
+	News = declare("news", ToBackup, Nobody)
+	// Told holds which cases an officer has been told about, under the officer's id.
+	Told = declare("told", ToBackup, Nobody)
+	// Sent holds when an applicant was last notified, under the id of the case.
+	Sent = declare("sent", ToBackup, Nobody)
+	// Alert holds the security alerts that wait to be sent, each with the officer's former address and
+	// login, but no name. An alert is deleted once it is sent or has expired. Forgetting the officer
+	// does not delete it, because an administrator could otherwise hide the takeover of an account.
+	Alert = declare("alert", ToBackup, ErasedByOwner)
+)
+
+// The tables of package access. Their values refer to officers only by id.
+var (
+	// Account holds an officer's password hash and second factor, under the officer's id. It stays
+	// when the officer's name is erased, because the officer may still have a post.
+	Account = declare("password", ToBackup, Nobody)
+	// Token holds the bearer tokens, each under the hash of its secret.
+	Token = declare("token", ToBackup, Nobody)
+	// Invitation holds the invitations to set a password, each under the hash of its secret.
+	Invitation = declare("invitation", ToBackup, Nobody)
+	// Session holds the sessions of browsers, each under the hash of its secret.
+	Session = declare("session", ToBackup, Nobody)
+	// Seen holds the last activity of each session under the same hash, and the TOTP codes that were used.
+	Seen = declare("seen", ToBackup, Nobody)
+	// Setup holds the links that can create the first district, each under the hash of its secret.
+	Setup = declare("setup", ToBackup, Nobody)
+	// SetupClaim holds the claims of the nodes that are creating the first district.
+	SetupClaim = declare("setup-claim", ToBackup, Nobody)
+)
+
+// The tables that concern the whole store. Their items are kept under [WholeStore], so a backup
+// of single districts contains none of them.
+var (
+	// Clock holds the last trusted time, under the empty name.
+	Clock = declare("clock", ToBackup, Nobody)
+	// Restore marks a store as a backup, and holds the epoch that each district must begin, under the
+	// empty name. Every backup writes its own.
+	Restore = declare("restore", Never, Nobody)
+	// PaperMark names the files by which engines recognise that they share one store of papers. A
+	// backup has papers of its own.
+	PaperMark = declare("papers", Never, Nobody)
+	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all wards.
+	// No register can record that for a ward which never had the version.
+	Withdrawal = declare("withdrawal", ToBackup, Nobody)
+	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
+	Subscribed = declare("subscribed", ToBackup, Nobody)
+	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines
+	// should read the webhooks and the parked cases again.
+	SubscriptionsChanged = declare("subscriptions-changed", ToBackup, Nobody)
+)

@@ -1,0 +1,52 @@
+package kv
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Decoded is an item whose value has been decoded from JSON.
+type Decoded[T any] struct {
+	District, Name string
+	Value          T
+}
+
+// Get returns the decoded value of an item. If there is no such item, it returns the zero value,
+// and found is false.
+func Get[T any](ctx context.Context, s store.Notes, t Table, district, name string) (v T, found bool, err error) {
+	value, err := t.Bytes(ctx, s, district, name)
+	if value == nil {
+		return v, false, err
+	}
+	v, err = Decode[T](store.Note{District: district, Kind: t.kind, Name: name, Value: value})
+	return v, err == nil, err
+}
+
+// All returns the decoded items of a table in a district, or in all districts for "". They are sorted
+// by district and name. It fails if any of them cannot be decoded.
+func All[T any](ctx context.Context, s store.Notes, t Table, district string) ([]Decoded[T], error) {
+	items, err := t.Items(ctx, s, district)
+	if err != nil {
+		return nil, err
+	}
+	all := make([]Decoded[T], len(items))
+	for i, item := range items {
+		v, err := Decode[T](item)
+		if err != nil {
+			return nil, err
+		}
+		all[i] = Decoded[T]{item.District, item.Name, v}
+	}
+	return all, nil
+}
+
+// Decode returns the value of an item. If that is not the JSON of a T, the error is a
+// *store.CorruptError that names the item.
+func Decode[T any](item store.Note) (v T, err error) {
+	if err := json.Unmarshal(item.Value, &v); err != nil {
+		return v, item.Unreadable(err)
+	}
+	return v, nil
+}
