@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -112,9 +113,7 @@ func (b *borough) see(doc any, err error) (text string) {
 		b.Fatal(err)
 	}
 	data, err := json.MarshalIndent(doc, "", " ")
-	if d, ok := doc.(interface{ Text(i18n.Lang) string }); ok {
-		text = d.Text(i18n.EN)
-	}
+	text, _ = render.TextOf(doc, i18n.EN) // some responses have only JSON
 	fmt.Fprintf(&b.shown, "%s\n%s\n%v\n", data, text, err)
 	return text
 }

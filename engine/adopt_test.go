@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -135,7 +136,7 @@ func wantText(t testing.TB, text string, parts ...string) {
 func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")
-	wantText(t, p.adopt(engine.Adoption{Version: 2}).Text(i18n.EN), "in force from now: a, b, c", "Open cases that stay under version 1: 1")
+	wantText(t, render.Text(p.adopt(engine.Adoption{Version: 2}), i18n.EN), "in force from now: a, b, c", "Open cases that stay under version 1: 1")
 	p.file("a")
 	p.file("b")
 	for file, warning := range map[string]string{
@@ -152,7 +153,7 @@ func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 	p.load(commune("d")) // a new ward gets what the others run, not the highest
 	p.expect("a2 b2 c2 d2")
 	must(t, p.Settle(t.Context()))
-	wantText(t, p.coverage().Text(i18n.EN), "Open cases: Letter: 1 under version 1, 2 under version 2")
+	wantText(t, render.Text(p.coverage(), i18n.EN), "Open cases: Letter: 1 under version 1, 2 under version 2")
 	p.checkAudit()
 }
 
@@ -237,7 +238,7 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 		_, err := p.Within("a").Adopt(t.Context(), engine.Adoption{Procedure: "letter", On: on})
 		wantText(t, fmt.Sprint(err), why)
 	}
-	wantText(t, p.adopt(engine.Adoption{Districts: []string{"a"}}).Text(i18n.EN), "in force from 09/03/2026")
+	wantText(t, render.Text(p.adopt(engine.Adoption{Districts: []string{"a"}}), i18n.EN), "in force from 09/03/2026")
 
 	// No file holds the version up, not even after one that drops the procedure. A vacant desk does not, either.
 	refuse := func(file string, o engine.LoadOptions) {
@@ -263,12 +264,12 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}})
 	p.adopt(engine.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
 	p.file("a")
-	wantText(t, p.adopt(engine.Adoption{Version: 3, Withdraw: true}).Text(i18n.EN),
+	wantText(t, render.Text(p.adopt(engine.Adoption{Version: 3, Withdraw: true}), i18n.EN),
 		"back to version 1 from now: a", "no longer scheduled: b", "Open cases that stay under version 3: 1")
 	p.load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
-	wantText(t, p.coverage().Text(i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
+	wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
 
 	p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b"}})
 	wantText(t, strings.Join(p.load(commune("b")).Warnings, ""), "«letter» was withdrawn")
@@ -336,13 +337,13 @@ func TestAdoptACalendar(t *testing.T) {
 	england, _ := procedures.Calendar("england")
 	wantText(t, fmt.Sprint(errOf(p.Within("a").Adopt(t.Context(), engine.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(engine.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
-	wantText(t, p.adopt(engine.Adoption{Calendar: next, Districts: []string{"a"}}).Text(i18n.EN), "Dues of open cases that have moved: 1")
-	wantText(t, p.coverage().Text(i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
+	wantText(t, render.Text(p.adopt(engine.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Dues of open cases that have moved: 1")
+	wantText(t, render.Text(p.coverage(), i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
 	if l := p.load(own); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("the file undoes it: %+v", l)
 	}
 	p.skipTo(1)
-	wantText(t, p.adopt(engine.Adoption{Calendar: next}).Text(i18n.EN), "in force already: a, b", "in force from now: c")
+	wantText(t, render.Text(p.adopt(engine.Adoption{Calendar: next}), i18n.EN), "in force already: a, b", "in force from now: c")
 	for ward, isOpen := range map[string]bool{"a": false, "b": true, "c": true} {
 		if cal, err := p.Within(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
 			t.Errorf("%s: %v", ward, err)
@@ -366,7 +367,7 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
 	doc, err := adopt("0") // it sorts before the edition that ships
 	must(t, err)
-	wantText(t, doc.Text(i18n.EN), "a, b, c, province: the calendar covers only 01/01/2026 to 31/12/2026")
+	wantText(t, render.Text(doc, i18n.EN), "a, b, c, province: the calendar covers only 01/01/2026 to 31/12/2026")
 	if l := p.load(commune("a")); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("an unedited file: %+v", l)
 	}
@@ -416,7 +417,7 @@ func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 		}
 	}
 	a := engine.Adoption{Version: 4, Roles: map[string]string{"chair": "boss"}, DryRun: true}
-	wantText(t, p.adopt(a).Text(i18n.EN), "a, c: «Signatory» goes at once to chi", "b: «Signatory» is filled already, and stays with an")
+	wantText(t, render.Text(p.adopt(a), i18n.EN), "a, c: «Signatory» goes at once to chi", "b: «Signatory» is filled already, and stays with an")
 	expectChair("a", "[desk] [boss]")
 	a.DryRun = false
 	p.adopt(a)
@@ -484,7 +485,7 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 			p.adopt(*before)
 		}
 		p.adopt(engine.Adoption{Version: 3, Withdraw: true})
-		wantText(t, p.coverage().Text(i18n.EN), "Withdrawn: Letter, version 3")
+		wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3")
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"})
 		if _, err := quan.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%s: %v", name, err)
@@ -521,10 +522,10 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.skipTo(1)
 	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong", Apply: true})
 	if must(t, err); doc.Migrated != 2 {
-		t.Error(doc.Text(i18n.EN))
+		t.Error(render.Text(doc, i18n.EN))
 	}
 	must(t, p.Settle(t.Context()))
-	wantText(t, p.coverage().Text(i18n.EN), "2 under version 3")
+	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 3")
 	p.checkAudit()
 	p.backup(engine.BackupOptions{District: "m"})
 }
@@ -539,9 +540,9 @@ func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
 	if err := moved.Advance(t.Context(), monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) {
 		t.Fatal(err)
 	}
-	wantText(t, moved.coverage().Text(i18n.EN), "due, but not recorded yet\n  a: version 2 of «letter» has to wait until it is published here")
+	wantText(t, render.Text(moved.coverage(), i18n.EN), "due, but not recorded yet\n  a: version 2 of «letter» has to wait until it is published here")
 	moved.publish(letterFile(2, "boss"))
-	wantText(t, moved.coverage().Text(i18n.EN), "The districts are ready")
+	wantText(t, render.Text(moved.coverage(), i18n.EN), "The districts are ready")
 	moved.load(commune("a"))
 	moved.expect("a2")
 }
@@ -566,9 +567,13 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			must(t, p.Settle(t.Context()))
 		}
 		van := p.As(engine.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
-		note := func(doc interface{ Text(i18n.Lang) string }, err error) {
+		note := func(doc any, err error) {
 			must(t, err)
-			told += doc.Text(i18n.EN)
+			text, ok := render.TextOf(doc, i18n.EN)
+			if !ok {
+				t.Fatalf("%T has no text", doc)
+			}
+			told += text
 		}
 		load := func(text string, o engine.LoadOptions) {
 			doc, err := van.LoadDistrict(t.Context(), districtFile(text), o)
@@ -592,7 +597,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
 	must(t, p.Settle(t.Context()))
-	wantText(t, p.coverage().Text(i18n.EN), "2 under version 1, 2 under version 3")
+	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 1, 2 under version 3")
 }
 
 // stormCalendar returns a second edition of the calendar, which closes the day 3 after monday.
@@ -649,7 +654,7 @@ func TestAWardDoesNotChooseItsVersion(t *testing.T) {
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"}).In(i18n.EN)
 		doc, err := quan.LoadDistrict(t.Context(), districtFile(edited(commune("a"), "[letter]", procedures)), engine.LoadOptions{On: on})
 		must(t, err)
-		return doc.Text(i18n.EN)
+		return render.Text(doc, i18n.EN)
 	}
 	wantText(t, load("{letter: {version: 3}}", 0), "version 3 of «letter» is not used")
 	load("{letter: {version: 3}}", dayAfter(1))

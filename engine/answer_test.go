@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -131,7 +132,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 	}
 	report, err := c.Report(t.Context(), view.ReportQuery{All: true, Top: 9})
 	must(t, err)
-	for _, text := range []string{doc.Text(i18n.EN), report.Text(i18n.EN)} {
+	for _, text := range []string{render.Text(doc, i18n.EN), render.Text(report, i18n.EN)} {
 		if strings.Count(text, "awaiting an answer") != 1 {
 			t.Errorf("not asked once:\n%s", text)
 		}

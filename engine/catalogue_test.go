@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -141,15 +142,15 @@ func BenchmarkProvince(b *testing.B) {
 func BenchmarkCatalogue(b *testing.B) {
 	config := engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar}
 	catalogueOf(b, config, 2000, 400, 120)
-	for name, ask := range map[string]func(*engine.Client) (view.Document, error){
-		"list":     func(c *engine.Client) (view.Document, error) { return c.Procedures(b.Context()) },
-		"coverage": func(c *engine.Client) (view.Document, error) { return c.Coverage(b.Context()) },
+	for name, ask := range map[string]func(*engine.Client) (any, error){
+		"list":     func(c *engine.Client) (any, error) { return c.Procedures(b.Context()) },
+		"coverage": func(c *engine.Client) (any, error) { return c.Coverage(b.Context()) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				doc, err := ask(openCity(b, config).Within(""))
 				must(b, err)
-				doc.Text(i18n.VI)
+				render.TextOf(doc, i18n.VI)
 			}
 		})
 	}

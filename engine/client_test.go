@@ -19,6 +19,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -467,8 +468,9 @@ type reply struct {
 func (r *reply) text() string {
 	var b strings.Builder
 	dump(&b, "document", reflect.ValueOf(r.doc))
-	if doc, ok := r.doc.(interface{ Text(i18n.Lang) string }); ok && r.err == nil {
-		b.WriteString(doc.Text(i18n.EN))
+	if r.err == nil {
+		text, _ := render.TextOf(r.doc, i18n.EN) // some responses have only JSON
+		b.WriteString(text)
 	}
 	dump(&b, "error", reflect.ValueOf(r.err))
 	fmt.Fprintln(&b, r.err)

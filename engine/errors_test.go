@@ -4,11 +4,9 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"io/fs"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,7 +18,7 @@ var commandLine = regexp.MustCompile(`(^|[^a-z])--[a-z]|motcua (init|serve|demo|
 	`\b(case (open|do|show|list|due|erase|watch)|district (load|show|list|history|erase)|procedure (lint|publish|show|list|new)|token (new|list|revoke))\b`)
 
 // The engine does not know through which door it is asked, so no text of it names a command or a
-// flag. Of package view, whose Text methods are for a terminal, only the errors are checked.
+// flag.
 func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 	texts, files := 0, token.NewFileSet()
 	check := func(n ast.Node) bool {
@@ -43,23 +41,12 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		for _, decl := range tree.Decls {
-			if tree.Name.Name != "view" || returnsError(decl) {
-				ast.Inspect(decl, check)
-			}
-		}
+		ast.Inspect(tree, check)
 		return nil
 	}))
 	if texts < 3000 {
 		t.Errorf("only %d texts were read", texts)
 	}
-}
-
-func returnsError(decl ast.Decl) bool {
-	f, ok := decl.(*ast.FuncDecl)
-	return ok && f.Type.Results != nil && slices.ContainsFunc(f.Type.Results.List, func(result *ast.Field) bool {
-		return types.ExprString(result.Type) == "error"
-	})
 }
 
 func TestACommandOrAFlagIsNoticed(t *testing.T) {

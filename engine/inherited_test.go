@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -33,8 +34,8 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	must(t, err)
 	detail := c.caseOf("ward", id)
 	want := "received " + view.FormatTime(late, detail.Zone) + ", already late at Desk (binh)"
-	for _, doc := range []interface{ Text(i18n.Lang) string }{answer, list, mine, city, detail} {
-		if text := doc.Text(i18n.EN); !strings.Contains(text, want) {
+	for _, doc := range []any{answer, list, mine, city, detail} {
+		if text, _ := render.TextOf(doc, i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("%T does not say %q:\n%s", doc, want, text)
 		}
 	}
@@ -43,7 +44,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	}
 	report, err := c.Report(t.Context(), view.ReportQuery{Top: 3})
 	must(t, err)
-	if text := report.Text(i18n.EN); !strings.Contains(text, "1 of 1 received already late; the delay arose at Desk") {
+	if text := render.Text(report, i18n.EN); !strings.Contains(text, "1 of 1 received already late; the delay arose at Desk") {
 		t.Errorf("the report does not say where:\n%s", text)
 	}
 	_, err = c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Values: map[string]string{engine.Reason: "x"}})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -91,7 +92,7 @@ func TestTheLookBackAgreesWithRunningTheDraft(t *testing.T) {
 		b.workAtRandom(seed, 150)
 		forth, back := lookBack(t, a.Client, is), lookBack(t, b.Client, was)
 		if !slices.Equal(counts(forth, would), counts(back, were)) || !slices.Equal(counts(back, would), counts(forth, were)) {
-			t.Errorf("seed %d:\n%s\n%s", seed, forth.Text("en"), back.Text("en"))
+			t.Errorf("seed %d:\n%s\n%s", seed, render.Text(forth, "en"), render.Text(back, "en"))
 		}
 		if slices.Equal(counts(forth, would), counts(forth, were)) {
 			t.Errorf("seed %d: the draft changes nothing, so nothing was shown", seed)
@@ -113,8 +114,8 @@ func TestTheLookBackSaysWhatItCannotKnow(t *testing.T) {
 		"1 of 1 case would have been late, against 1", "«Seal» would have taken in the cases of version 1", "without the step «Sign» of version 1",
 		"«Limit» starts, pauses or stops at other steps than in version 1", "open cases (1)",
 	} {
-		if !strings.Contains(doc.Text("en"), want) {
-			t.Errorf("no %q in\n%s", want, doc.Text("en"))
+		if !strings.Contains(render.Text(doc, "en"), want) {
+			t.Errorf("no %q in\n%s", want, render.Text(doc, "en"))
 		}
 	}
 }

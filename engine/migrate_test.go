@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -132,7 +133,7 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		}
 		c.amend(2, x.amendment)
 		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, x.days).Add(time.Minute)))
-		if text := c.migrate(1, 2, false).Text("en"); !strings.Contains(text, x.want) {
+		if text := render.Text(c.migrate(1, 2, false), "en"); !strings.Contains(text, x.want) {
 			t.Errorf("%s, after %q: no %q in\n%s", x.amendment, x.moves, x.want, text)
 		}
 	}
@@ -160,8 +161,8 @@ func TestNoCaseMigratesToAChangedCondition(t *testing.T) {
 		must(t, errOf(c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
 		c.load(wardOn(2))
 		must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
-		if doc := c.migrate(1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(doc.Text("en"), "changes its condition") {
-			t.Errorf("from %q to %q:\n%s", x.was, x.is, doc.Text("en"))
+		if doc := c.migrate(1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(render.Text(doc, "en"), "changes its condition") {
+			t.Errorf("from %q to %q:\n%s", x.was, x.is, render.Text(doc, "en"))
 		}
 	}
 }
@@ -210,7 +211,7 @@ func (c *city) migrateAndCheck(from, to int) view.Migration {
 	}
 	doc := c.migrate(from, to, true)
 	if plan.DryRun = false; !reflect.DeepEqual(plan, doc) {
-		t.Errorf("the dry run said\n%s\nbut\n%s", plan.Text("en"), doc.Text("en"))
+		t.Errorf("the dry run said\n%s\nbut\n%s", render.Text(plan, "en"), render.Text(doc, "en"))
 	}
 	for _, f := range rows {
 		if after := c.unmigrated(f.ID, int(f.Seq)); !reflect.DeepEqual(before[f.ID], after) {
@@ -222,7 +223,7 @@ func (c *city) migrateAndCheck(from, to int) view.Migration {
 		}
 	}
 	if again := c.migrate(from, to, true); again.Migrated > 0 || again.Stayed != doc.Stayed {
-		t.Errorf("a repeat:\n%s", again.Text("en"))
+		t.Errorf("a repeat:\n%s", render.Text(again, "en"))
 	}
 	return doc
 }
@@ -369,7 +370,7 @@ func TestTheAuditSurvivesARewording(t *testing.T) {
 		must(t, err)
 	}
 	if v, err := engine.AuditStore(t.Context(), c.store, nil); err != nil || !v.OK {
-		t.Error(v.Text("en"), err)
+		t.Error(render.Text(v, "en"), err)
 	}
 }
 
@@ -410,8 +411,8 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	audit, err := c.Audit(t.Context(), "")
-	if must(t, err); !strings.Contains(audit.Text("en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
-		t.Error(audit.Text("en"))
+	if must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
+		t.Error(render.Text(audit, "en"))
 	}
 }
 
@@ -545,7 +546,7 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 		must(t, errOf(ward.Adopt(t.Context(), engine.Adoption{Procedure: "short", Version: 2})))
 		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps", Apply: true})
 		must(t, err)
-		if wantText(t, doc.Text("en"), want); !p.row("a", id).Clock("legal").Due.Equal(due) {
+		if wantText(t, render.Text(doc, "en"), want); !p.row("a", id).Clock("legal").Due.Equal(due) {
 			t.Error("the due has moved")
 		}
 		must(t, errOf(ward.Do(t.Context(), id, engine.Command{Event: "work", Actor: "an"})))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -176,11 +177,11 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	t.Helper()
 	ctx, start := t.Context(), time.Now()
-	check := func(doc view.Document, missing view.Missing, wards int, err error) {
+	check := func(doc any, missing view.Missing, wards int, err error) {
 		t.Helper()
 		if err != nil || len(missing) != 1 || missing[0].District != "police" || wards < 2 {
 			t.Errorf("%T: %d wards, lacks %v, %v", doc, wards, missing, err)
-		} else if text := doc.Text(i18n.EN); !strings.Contains(text, "Incomplete: the data of police cannot be read") {
+		} else if text, _ := render.TextOf(doc, i18n.EN); !strings.Contains(text, "Incomplete: the data of police cannot be read") {
 			t.Errorf("%T: %s", doc, text)
 		}
 		if took := time.Since(start); took > time.Second {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -394,8 +395,8 @@ func TestAClerkSeesWhetherTheApplicantWasTold(t *testing.T) {
 	c := newToldCity(t, files["permit"], nil)
 	want := func(id, text string) {
 		t.Helper()
-		if v := c.caseOf("ward", id); (v.ApplicantNotice == nil) != (text == "") || !strings.Contains(v.Text(i18n.EN), text) {
-			t.Errorf("want %q in %s", text, v.Text(i18n.EN))
+		if v := c.caseOf("ward", id); (v.ApplicantNotice == nil) != (text == "") || !strings.Contains(render.Text(v, i18n.EN), text) {
+			t.Errorf("want %q in %s", text, render.Text(v, i18n.EN))
 		}
 	}
 	id, unreachable := c.file(citizen), c.file("")

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -249,7 +250,7 @@ func TestAnOverviewHasNoCensus(t *testing.T) {
 	c.do(ids.idle, "consult", "an", monday.Add(2*time.Hour))
 	must(t, c.Settle(t.Context()))
 	doc := overviewOf(t, c.as("ward", "an"))
-	if text := doc.Text("en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 1 going in circles.") {
+	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 1 going in circles.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}
 }
@@ -285,7 +286,7 @@ func TestOverviewOfALongLog(t *testing.T) {
 	if doc.Cases != cases || doc.Total().Overdue != cases || len(doc.Overdue) != 10 || doc.Behind != 1 || counter.journals > 10 {
 		t.Errorf("%+v, %d listed as overdue, %d entries behind, %d journals read", doc.Total(), len(doc.Overdue), doc.Behind, counter.journals)
 	}
-	if text := doc.Text("en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
+	if text := render.Text(doc, "en"); !strings.Contains(text, "Not counted yet: the latest 1 entry.") || !strings.Contains(text, "and 1090 more") {
 		t.Error(text)
 	}
 }

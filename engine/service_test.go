@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -121,7 +122,7 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	if must(t, err); len(doc.Values) != 1 || doc.Values["size"] != "3" || doc.Progress == nil || len(doc.Next) != 2 || doc.Next[0].Event != "withdraw" {
 		t.Errorf("their case: %+v", doc)
 	}
-	if text := doc.Text(i18n.EN); strings.Contains(text, "not claimed") {
+	if text := render.Text(doc, i18n.EN); strings.Contains(text, "not claimed") {
 		t.Errorf("Binh has it, but they read:\n%s", text)
 	}
 	if _, err := pat.Options(t.Context(), opened.Case, engine.Opening{Command: engine.Command{Event: "pass"}}); refusal(err) != "not_yours" {
@@ -245,7 +246,7 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 		if must(t, err); doc.Progress.Why != why || public.Why != why || len(doc.Documents) != 2 {
 			t.Errorf("%s: they read %q, by the receipt %q, and have %+v", decision, doc.Progress.Why, public.Why, doc.Documents)
 		}
-		if text := doc.Text(i18n.EN); !strings.Contains(text, why) || strings.Contains(text, "between us") {
+		if text := render.Text(doc, i18n.EN); !strings.Contains(text, why) || strings.Contains(text, "between us") {
 			t.Errorf("%s, in words:\n%s", decision, text)
 		}
 		letter, err := pat.Paper(ctx, opened.Case, "letter")

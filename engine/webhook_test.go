@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -100,7 +101,7 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 
 		history, err := cli.DistrictHistory(ctx)
 		must(t, err)
-		if text := history.Text(i18n.EN); strings.Count(text, "portal.example") != 2 {
+		if text := render.Text(history, i18n.EN); strings.Count(text, "portal.example") != 2 {
 			t.Errorf("the history:\n%s", text)
 		}
 		notes, err := cli.store.Notes(ctx, "", "")

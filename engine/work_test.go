@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -146,7 +147,7 @@ func TestAdvanceStopsAtEachTimer(t *testing.T) {
 	must(t, c.Advance(ctx, monday.AddDate(0, 1, 0)))
 	journal := c.journal("ward", id)
 	if i := slices.IndexFunc(journal, func(e casefile.Entry) bool { return e.Event == "found" }); i < 0 || journal[i].At.Sub(due) > time.Millisecond {
-		t.Errorf("the step was due at %s: %s", due, c.caseOf("ward", id).Text(i18n.EN))
+		t.Errorf("the step was due at %s: %s", due, render.Text(c.caseOf("ward", id), i18n.EN))
 	}
 	c.checkAudit()
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
@@ -336,6 +337,6 @@ func dateRange(from, to calendar.Date) string {
 func (a *administration) downloadDistrict() error {
 	a.w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
 	a.w.Header().Set("Content-Disposition", `attachment; filename="`+a.district.District+`.yaml"`)
-	_, _ = a.w.Write([]byte(a.exported.Text(a.lang))) // a failed write means that the client has gone
+	_, _ = a.w.Write([]byte(render.Text(a.exported, a.lang))) // a failed write means that the client has gone
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -98,6 +99,6 @@ func (a *administration) printInvitations(officers ...string) error {
 }
 
 func newInvitationSlip(v view.Invitation, p organisation.Person) (invitationSlip, error) {
-	code, err := view.QRCode(v.Address)
+	code, err := render.QRCode(v.Address)
 	return invitationSlip{Name: cmp.Or(p.Name, v.Officer), Login: cmp.Or(p.Login, v.Officer), Address: v.Address, QRCode: template.HTML(code)}, err
 }

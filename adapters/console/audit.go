@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -110,7 +111,7 @@ func (req *request) auditedDistrict() (string, error) {
 }
 
 func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
-	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: view.ShortFingerprint(verdict.Fingerprint)}
+	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: render.ShortFingerprint(verdict.Fingerprint)}
 	result.Verdict, result.Limit, _ = strings.Cut(verdict.Verdict.In(req.lang), ". ")
 	for _, f := range verdict.Findings {
 		if f.Check != view.CheckRestore { // the page lists epochs by themselves

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,7 +33,7 @@ func (req *request) showInspection() error {
 	if params.Get("format") == "csv" {
 		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 		req.w.Header().Set("Content-Disposition", `attachment; filename="`+doc.District+`.csv"`)
-		return doc.WriteCSV(req.w, req.lang)
+		return render.InspectionCSV(req.w, doc, req.lang)
 	}
 	params.Set("format", "csv")
 	p := inspectionPage{layout: req.newLayout(doc.Title, "/audit"), Heading: doc.Heading().In(req.lang), TableURL: buildURL(req.r.URL.Path, params)}

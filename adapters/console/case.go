@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -166,14 +167,14 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 			who = cmp.Or(h.OfficerName, *h.Officer)
 		}
 		if micros(h.Worked) >= time.Minute {
-			unit.Officers = append(unit.Officers, who+"\u00a0"+view.FormatHours(micros(h.Worked)))
+			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(micros(h.Worked)))
 		}
 		unit.worked, unit.waited = unit.worked+micros(h.Worked), unit.waited+micros(h.Waited)
-		unit.Worked = view.FormatHours(unit.worked)
+		unit.Worked = render.FormatHours(unit.worked)
 	}
 	for i := range list {
 		if unit := &list[i]; unit.waited >= time.Minute {
-			unit.Officers = append(unit.Officers, req.say("chờ %s", "waited %s", view.FormatHours(unit.waited)))
+			unit.Officers = append(unit.Officers, req.say("chờ %s", "waited %s", render.FormatHours(unit.waited)))
 		}
 	}
 	return list
@@ -265,8 +266,8 @@ func (req *request) drawThread(p *casePage, t *view.Timeline, cal *calendar.Cale
 	default:
 		t.Label = req.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "Timeline of case %s, inferred from daily lists", p.Number)
 	}
-	p.WideThread = template.HTML(view.DrawTimeline(t, cal, view.WideTimeline, req.lang)) // package view escapes its text
-	p.NarrowThread = template.HTML(view.DrawTimeline(t, cal, view.PhoneTimeline, req.lang))
+	p.WideThread = template.HTML(render.Timeline(t, cal, render.WideTimeline, req.lang)) // package render escapes its text
+	p.NarrowThread = template.HTML(render.Timeline(t, cal, render.PhoneTimeline, req.lang))
 }
 
 func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {

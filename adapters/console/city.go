@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -118,7 +119,7 @@ func (req *request) downloadCity() error {
 	doc, err := req.overview(params.Get("district"), params.Get("period"))
 	var file bytes.Buffer
 	if err == nil {
-		err = doc.WriteExcel(&file, req.lang)
+		err = render.Workbook(&file, doc, req.lang)
 	}
 	if err != nil {
 		return err
@@ -167,7 +168,7 @@ func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...
 		Late:    b.figure(p.Late(), district, append(filters, "late", "")...),
 	}
 	if p.Settled >= minForRate {
-		row.Rate = view.FormatPoints(1000*p.OnTime/p.Settled, b.lang) + "%" // rounded down, so 100% means all
+		row.Rate = render.FormatPoints(1000*p.OnTime/p.Settled, b.lang) + "%" // rounded down, so 100% means all
 	}
 	return row
 }

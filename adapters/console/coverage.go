@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -65,7 +66,7 @@ func (req *request) renderCoverage(status int, notice *banner) error {
 	if req.r.URL.Query().Get("format") == "csv" {
 		req.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 		req.w.Header().Set("Content-Disposition", `attachment; filename="coverage.csv"`)
-		return doc.WriteCSV(req.w, req.lang)
+		return render.CoverageCSV(req.w, doc, req.lang)
 	}
 	req.missing = doc.Missing
 	c := coverage{request: req, doc: &doc, mayAdopt: req.can(engine.OpProcedureAdopt, "")}
@@ -241,7 +242,7 @@ func (c *coverage) changes(procedure string, version int) []string {
 		return nil
 	}
 	diff := view.NewProcedureDiff(from, to, c.lang)
-	lines := strings.Split(strings.TrimSpace(diff.Text(c.lang)), "\n")[1:] // after the heading
+	lines := strings.Split(strings.TrimSpace(render.Text(diff, c.lang)), "\n")[1:] // after the heading
 	return lines[:min(len(lines), len(diff.Differences), maxChanges)]
 }
 

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -267,7 +268,7 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 		if len(doc.Unknown) > 0 {
 			since.Notes = append(since.Notes, req.say("Không thể biết: ", "What this cannot know: ")+strings.Join(doc.Unknown, " "))
 		}
-		since.Notes = append(since.Notes, doc.Missing.Text(req.lang))
+		since.Notes = append(since.Notes, render.Text(doc.Missing, req.lang))
 		since.IsWorse = doc.WouldBeLate > doc.WereLate
 	}
 	return since, nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -100,11 +101,11 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 // "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
-		Title: title, Demo: req.Demo, ClockBar: req.newClockBar(), Scenario: req.currentHint(), Missing: req.missing.Text(req.lang),
+		Title: title, Demo: req.Demo, ClockBar: req.newClockBar(), Scenario: req.currentHint(), Missing: render.Text(req.missing, req.lang),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
 	if req.hold != nil {
-		l.Hold, l.MayConfirmClock = req.hold.Text(req.lang), req.can(engine.OpClockConfirm, "")
+		l.Hold, l.MayConfirmClock = render.Text(*req.hold, req.lang), req.can(engine.OpClockConfirm, "")
 	}
 	l.Epoch = req.epochNotice()
 	if req.cal != nil { // else this is the error page of load

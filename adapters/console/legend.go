@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -48,7 +49,7 @@ func (req *request) showLegend() error {
 		if s.late {
 			t.Segments[0].Due = at(0, 11, 0)
 		}
-		drawing := view.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)
+		drawing := render.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)
 		p.Lines = append(p.Lines, legendLine{template.HTML(drawing), s.text.In(req.lang)})
 	}
 	due := at(3, 17, 0)
@@ -79,7 +80,7 @@ func (req *request) showLegend() error {
 		t.Entries = append(t.Entries, view.TimelineEntry{Lane: lane, At: s.From, Number: int64(i + 1)})
 	}
 	t.Entries = append(t.Entries, view.TimelineEntry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
-	p.WideThread = template.HTML(view.DrawTimeline(&t, cal, view.WideTimeline, req.lang))
-	p.NarrowThread = template.HTML(view.DrawTimeline(&t, cal, view.PhoneTimeline, req.lang))
+	p.WideThread = template.HTML(render.Timeline(&t, cal, render.WideTimeline, req.lang))
+	p.NarrowThread = template.HTML(render.Timeline(&t, cal, render.PhoneTimeline, req.lang))
 	return req.render(http.StatusOK, "legend.html", p)
 }

@@ -72,7 +72,7 @@ func (req *request) loadLists(p *listsPage) error {
 	}
 	for i, l := range doc.Lists {
 		if isNews := l.Effect != view.ListAdded || i == len(doc.Lists)-1; len(l.Warnings) > 0 || isNews && !p.IsDoubted {
-			p.Notice.Lines = append(append(p.Notice.Lines, l.Text(req.lang)), l.Warnings...)
+			p.Notice.Lines = append(append(p.Notice.Lines, l.Message().In(req.lang)), l.Warnings...)
 		}
 	}
 	for _, note := range up.Notes {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -32,7 +33,7 @@ func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
 
 // newMorningPage builds the digest. If a server shows it, dossiers link to their pages.
 func newMorningPage(m view.Morning, l i18n.Lang, isServed bool) morningPage {
-	b := &morningBuilder{m: m, lang: l, axis: view.ListAxis(m.Calendar, m.Days, m.AsOf), isServed: isServed}
+	b := &morningBuilder{m: m, lang: l, axis: render.ListAxis(m.Calendar, m.Days, m.AsOf), isServed: isServed}
 	return b.build()
 }
 
@@ -40,7 +41,7 @@ func newMorningPage(m view.Morning, l i18n.Lang, isServed bool) morningPage {
 type morningBuilder struct {
 	m        view.Morning
 	lang     i18n.Lang
-	axis     *view.TimelineAxis
+	axis     *render.TimelineAxis
 	isServed bool
 	hasGaps  bool // some thread covers days without a list
 }
@@ -143,7 +144,7 @@ func (b *morningBuilder) build() morningPage {
 		Lists: len(m.Days), First: b.date(m.Days[0]),
 		Late: len(m.Overdue) > 0, AxisHeader: template.HTML(b.axis.Header(b.lang)),
 		Overdue: len(m.Overdue), DueSoon: len(m.FinishToday) + len(m.FinishNext),
-		Message: m.Message(b.lang), Index: b.index(),
+		Message: render.ChatMessage(m, b.lang), Index: b.index(),
 		Doubts: m.DoubtTexts(b.lang, sheetRows), IsListDoubted: m.DoubtsList(), IsServed: b.isServed,
 	}
 	if latest := m.Days[len(m.Days)-1]; latest != today {
@@ -260,15 +261,15 @@ func (b *morningBuilder) addWaiting(page *morningPage) {
 func (b *morningBuilder) index() progressIndex {
 	x := b.m.Index
 	index := progressIndex{
-		Points: view.FormatPoints(x.Tenths(), b.lang), Total: x.Total,
-		AtStake: view.FormatPoints(x.Cost(len(b.m.FinishToday)+len(b.m.FinishNext)), b.lang),
+		Points: render.FormatPoints(x.Tenths(), b.lang), Total: x.Total,
+		AtStake: render.FormatPoints(x.Cost(len(b.m.FinishToday)+len(b.m.FinishNext)), b.lang),
 	}
 	for _, c := range []struct {
 		kind  string
 		codes []string
 	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"gone", x.LateGone}, {"second", x.Second}} {
 		if len(c.codes) > 0 {
-			index.Costs = append(index.Costs, indexCost{c.kind, view.FormatPoints(x.Cost(len(c.codes)), b.lang), c.codes})
+			index.Costs = append(index.Costs, indexCost{c.kind, render.FormatPoints(x.Cost(len(c.codes)), b.lang), c.codes})
 		}
 	}
 	return index
@@ -329,7 +330,7 @@ func (b *morningBuilder) drawThread(code string) template.HTML {
 	t, hasGaps := view.ListTimeline(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)
 	b.hasGaps = b.hasGaps || hasGaps
 	t.Label = say(b.lang, "Đường đi hồ sơ ", "Timeline of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
-	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package view escapes its text
+	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package render escapes its text
 }
 
 func laneTitles(lanes []view.TimelineLane) string {

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -111,7 +112,7 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 		p.Notice = &banner{Text: req.say("Lựa chọn đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
 			"The answers are not those of the preview, so nothing was recorded. Check them and confirm.")}
 	}
-	for line := range strings.Lines(doc.Text(req.lang)) {
+	for line := range strings.Lines(render.Text(doc, req.lang)) {
 		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))
 	}
 	p.Outcome = p.Outcome[1:] // the first line names the version

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -73,7 +74,7 @@ func newSlipPage(slip *view.Slip, site string) (p slipPage, err error) {
 	if slip.Code == "" || site == "" {
 		return p, nil
 	}
-	code, err := view.QRCode(lookupURL(site, slip.Case, slip.Code))
+	code, err := render.QRCode(lookupURL(site, slip.Case, slip.Code))
 	p.QRCode = template.HTML(code)
 	return p, err
 }

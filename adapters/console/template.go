@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 var (
@@ -163,7 +163,7 @@ var unicodeRanges = [...][2]string{
 
 // styleSheet returns the complete style sheet. urlOf gives the URL of a font file.
 func styleSheet(urlOf func(file string) string) string {
-	return uprightFaces(urlOf) + view.TimelineStyle + style
+	return uprightFaces(urlOf) + render.TimelineStyle + style
 }
 
 func uprightFaces(urlOf func(file string) string) string {

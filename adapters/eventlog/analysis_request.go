@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
@@ -140,7 +140,7 @@ func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string
 		return "", i18n.NewError("hồ sơ %q không có sự kiện nào có cả thời điểm và đơn vị",
 			"case %q has no event with both a time and a unit", *r.Only)
 	}
-	return view.DrawTimeline(&path, r.Calendar, view.WideTimeline, lang), nil
+	return render.Timeline(&path, r.Calendar, render.WideTimeline, lang), nil
 }
 
 // isDefault reports whether a rule is org:group and the user did not ask for it, so that the log may lack it.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // AnalysisPage presents the figures of a log as text.
@@ -23,13 +23,13 @@ type AnalysisPage struct {
 
 // figuresPrinter writes figures in one language.
 type figuresPrinter struct {
-	view.Printer
+	*render.Printer
 	AnalysisPage
 }
 
 // Text describes the whole log, then each perspective.
 func (p AnalysisPage) Text(lang i18n.Lang) string {
-	f, t := p.Figures, &figuresPrinter{Printer: view.Printer{Lang: lang}, AnalysisPage: p}
+	f, t := p.Figures, &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
 	t.log()
 	t.repetition()
 	for _, u := range f.Units {
@@ -50,7 +50,7 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 
 func (t *figuresPrinter) log() {
 	f := t.Figures
-	t.Line("%s: %s, %s", f.Log, t.Cases(f.Cases), t.Count(f.Events, "sự kiện", "event", "events"))
+	t.Line("%s: %s, %s", f.Log, t.Printer.Cases(f.Cases), t.Count(f.Events, "sự kiện", "event", "events"))
 	note := func(n int, vi, en string) {
 		if n > 0 {
 			t.Line("  %s: %d", t.Say(vi, en), n)
@@ -71,7 +71,7 @@ func (t *figuresPrinter) log() {
 		"events outside the calendar's years, with unknown working time (choose another --calendar)")
 	if f.Ties > 0 {
 		t.Line("  %s: %d (%s); %s", t.Say("sự kiện cùng thời điểm với sự kiện trước", "events with the same time as the previous one"), f.Ties,
-			t.Cases(f.CasesWithTies), t.Say("thứ tự trong tệp là chứng cứ duy nhất", "only the file shows their order"))
+			t.Printer.Cases(f.CasesWithTies), t.Say("thứ tự trong tệp là chứng cứ duy nhất", "only the file shows their order"))
 	}
 	if f.OutOfOrder > 0 {
 		order := t.Say("đã xếp theo thời điểm", "sorted by time")
@@ -86,7 +86,7 @@ func (t *figuresPrinter) log() {
 	t.summary(t.Say("Lúc nằm chờ lâu nhất, ngày", "Longest wait in a case, days"), f.Idle, 1)
 	if d := f.Due; d != nil {
 		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "Past the deadline"),
-			d.Attribute, t.Cases(d.Cases), t.Say("có hạn, trễ", "with a deadline, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
+			d.Attribute, t.Printer.Cases(d.Cases), t.Say("có hạn, trễ", "with a deadline, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
 	}
 }
 
@@ -114,7 +114,7 @@ func (t *figuresPrinter) number(f float64) string {
 func (t *figuresPrinter) repetition() {
 	f := t.Figures
 	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "Repeated activities"),
-		t.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
+		t.Printer.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
 	for _, x := range f.ImmediateSelfLoop {
 		loops[x.Activity] = x.Cases
@@ -149,7 +149,9 @@ func (t *figuresPrinter) perspective(what string, u *Perspective) {
 	for _, n := range u.PerCase {
 		cases += n
 	}
-	of := func(n int) string { return fmt.Sprintf("%s (%s)", t.Cases(n), t.Percent(int64(n), int64(cases))) }
+	of := func(n int) string {
+		return fmt.Sprintf("%s (%s)", t.Printer.Cases(n), t.Percent(int64(n), int64(cases)))
+	}
 	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
 	if u.Missing > 0 {
 		policy := map[MissingPolicy]string{

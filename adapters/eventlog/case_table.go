@@ -5,7 +5,7 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/adapters/render"
 )
 
 const caseTableHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
@@ -18,7 +18,7 @@ type CaseTable struct{ groups []rowGroup }
 type rowGroup struct {
 	rule  string
 	spool *os.File
-	rows  *view.CSV
+	rows  *render.CSV
 }
 
 // NewCaseTable returns an empty table for the rules of AnalysisOptions.Units. The caller must close it.
@@ -30,7 +30,7 @@ func NewCaseTable(rules []UnitRule) (*CaseTable, error) {
 			t.Close()
 			return nil, err
 		}
-		t.groups = append(t.groups, rowGroup{rule.Name, spool, view.NewCSV(spool)})
+		t.groups = append(t.groups, rowGroup{rule.Name, spool, render.NewCSV(spool)})
 	}
 	return t, nil
 }

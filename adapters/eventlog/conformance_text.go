@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Conformance reports how well the cases of a foreign log fit a procedure. OutsideCalendar,
@@ -129,7 +129,7 @@ var deviationTexts = map[DeviationKind]i18n.Text{
 
 // Text lists the deviations, then the time spent by state and by holder.
 func (r Conformance) Text(lang i18n.Lang) string {
-	p := view.Printer{Lang: lang}
+	p := render.NewPrinter(lang)
 	p.Line(p.Say("%s phiên bản %d, lịch %s, giờ địa phương %s", "%s version %d, calendar %s, local time %s"),
 		r.Procedure, r.Version, r.Calendar, r.Offset)
 	p.Line("%s, %s", p.Cases(r.Cases), p.Count(r.Events, "sự kiện", "event", "events"))
@@ -137,15 +137,15 @@ func (r Conformance) Text(lang i18n.Lang) string {
 	if r.Unchecked > 0 {
 		p.Line("%s %s", p.Say("không đối chiếu được:", "not checked:"), p.Cases(r.Unchecked))
 	}
-	r.writeDeviations(&p)
-	r.writeSkipped(&p)
-	r.writeStates(&p)
-	r.writeLimits(&p)
-	r.writeHolders(&p)
+	r.writeDeviations(p)
+	r.writeSkipped(p)
+	r.writeStates(p)
+	r.writeLimits(p)
+	r.writeHolders(p)
 	return p.String()
 }
 
-func (r *Conformance) writeDeviations(p *view.Printer) {
+func (r *Conformance) writeDeviations(p *render.Printer) {
 	if len(r.Deviations) == 0 {
 		p.Line("\n%s", p.Say("Không có chỗ lệch.", "No deviations."))
 		return
@@ -161,7 +161,7 @@ func (r *Conformance) writeDeviations(p *view.Printer) {
 	}
 }
 
-func (r *Conformance) writeSkipped(p *view.Printer) {
+func (r *Conformance) writeSkipped(p *render.Printer) {
 	for _, u := range r.Unmapped {
 		p.Line("%s «%s» %d (%s)", p.Say("Chưa ánh xạ:", "Unmapped:"), u.Activity, u.Count, u.FirstCase)
 	}
@@ -177,7 +177,7 @@ func (r *Conformance) writeSkipped(p *view.Printer) {
 	line("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
 }
 
-func (r *Conformance) writeStates(p *view.Printer) {
+func (r *Conformance) writeStates(p *render.Printer) {
 	p.Line("\n%s", p.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:",
 		"Time in each state, up to the last event of each case:"))
 	width := 0
@@ -196,7 +196,7 @@ func (r *Conformance) writeStates(p *view.Printer) {
 	}
 }
 
-func (r *Conformance) writeLimits(p *view.Printer) {
+func (r *Conformance) writeLimits(p *render.Printer) {
 	first := r.OverLimit.FirstCase
 	p.Line("\n%s %d%s", p.Say("Hồ sơ quá thời hạn:", "Cases over a time limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
 	for _, c := range r.OverLimit.Clocks {
@@ -204,7 +204,7 @@ func (r *Conformance) writeLimits(p *view.Printer) {
 	}
 }
 
-func (r *Conformance) writeHolders(p *view.Printer) {
+func (r *Conformance) writeHolders(p *render.Printer) {
 	whole := int64(0)
 	for _, h := range r.Holders {
 		whole += h.Open

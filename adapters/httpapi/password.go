@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
@@ -90,7 +91,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		s.writeError(w, r, err)
 		return
 	}
-	qr, err := view.QRCode(invitation.FactorURL)
+	qr, err := render.QRCode(invitation.FactorURL)
 	if err != nil {
 		s.writeError(w, r, err)
 		return

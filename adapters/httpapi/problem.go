@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -129,12 +130,11 @@ const maxFaults = 100
 // text/plain, and huma's validation errors into a Problem.
 func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 	c, inCall := ctx.Context().Value(callKey{}).(*call)
-	if doc, ok := v.(view.Document); ok && inCall {
-		if mediaType, err := s.api.Negotiate(ctx.Header("Accept")); err != nil || mediaType != "text/plain" {
-			return v, err
+	if mediaType, err := s.api.Negotiate(ctx.Header("Accept")); inCall && err == nil && mediaType == "text/plain" {
+		if text, ok := render.TextOf(v, c.lang); ok {
+			ctx.SetHeader("Content-Type", "text/plain; charset=utf-8")
+			return text, nil
 		}
-		ctx.SetHeader("Content-Type", "text/plain; charset=utf-8")
-		return doc.Text(c.lang), nil
 	}
 	if invalid, ok := v.(*huma.ErrorModel); ok && inCall {
 		v = c.validationProblem(invalid)

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // simulation runs a city in memory.
@@ -78,8 +78,8 @@ func TestSimulatedMisconductIsFound(t *testing.T) {
 		}
 	}
 	if seeds >= 3 {
-		table := view.Printer{Lang: i18n.EN}
-		printScores(&table, sum.card.scores)
+		table := render.NewPrinter(i18n.EN)
+		printScores(table, sum.card.scores)
 		t.Log(table.String())
 		checkAbuseOfCorrections(t, &sum)
 		checkNoneSaysTheSame(t, &sum)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -31,7 +32,7 @@ func auditCasesCmd(a *app) *cobra.Command {
 			case err != nil:
 				return err
 			case format == "csv":
-				return doc.WriteCSV(a.Out, a.Lang)
+				return render.InspectionCSV(a.Out, doc, a.Lang)
 			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -70,9 +71,9 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 }
 
 func TestAnAlarmStandsApartFromAdvice(t *testing.T) {
-	got := view.Database{DB: "db", Warnings: []view.ServerSetting{
+	got := render.Text(view.Database{DB: "db", Warnings: []view.ServerSetting{
 		{Message: i18n.Text{EN: "a small log"}}, {Message: i18n.Text{EN: "a dead worker"}, IsAlarm: true},
-	}}.Text(i18n.EN)
+	}}, i18n.EN)
 	if want := "db has its tables, real time, but NEEDS ATTENTION NOW:\n  a dead worker\nRecommended server settings:\n  a small log\n"; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}

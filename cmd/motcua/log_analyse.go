@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/eventlog"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // logAnalyse is `motcua log analyse`. Flags that need no parsing are bound to the request directly.
@@ -132,7 +132,7 @@ func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
 	}
 	svg, err := l.DrawThread(page, l.Lang)
 	if err == nil {
-		_, err = fmt.Fprint(l.Out, view.StandaloneTimeline(svg, console.Fonts()))
+		_, err = fmt.Fprint(l.Out, render.StandaloneTimeline(svg, console.Fonts()))
 	}
 	return err
 }

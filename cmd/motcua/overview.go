@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -32,7 +33,7 @@ To see the cases behind a figure, use case list with --settled, --overdue or --c
 			case err != nil:
 				return err
 			case format == "xlsx":
-				return doc.WriteExcel(a.Out, a.Lang)
+				return render.Workbook(a.Out, doc, a.Lang)
 			}
 			return a.Print(doc)
 		}),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
@@ -96,8 +97,8 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 	}
 	defer s.warnUnsettled(doc.AsOf.Unsettled)
 	if r.format == "csv" {
-		fmt.Fprint(a.Err, doc.AsOf.Missing.Text(a.Lang))
-		err = doc.WriteCSV(a.Out)
+		fmt.Fprint(a.Err, render.Text(doc.AsOf.Missing, a.Lang))
+		err = render.ReportCSV(a.Out, doc)
 	} else {
 		err = a.Print(doc)
 		adviseOnReport(s, &doc)
@@ -126,7 +127,7 @@ func adviseOnReport(s *session, doc *view.Report) {
 	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return d.Indicators == nil }) {
 		s.advise("Với địa phương chưa có bộ chỉ số, dùng --indicators standard.", "For a district without indicators, use --indicators standard.")
 	}
-	if doc.IsAbridged() {
+	if render.IsAbridged(*doc) {
 		s.advise("--top N để xem thêm dòng; --all để xem mọi dấu hiệu.", "--top N shows more lines, and --all shows every finding.")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -83,7 +84,7 @@ func (a *app) newSession(ctx context.Context, st store.Store, papers store.Paper
 // warnOfEpoch tells the user that the database has gone back in time, unless they have said so themselves.
 func (a *app) warnOfEpoch(e view.Epoch) {
 	if e.IsLoss() && !e.IsDeclared() {
-		fmt.Fprint(a.Err, "motcua: "+e.Text(a.Lang))
+		fmt.Fprint(a.Err, "motcua: "+render.Text(e, a.Lang))
 	}
 }
 
@@ -148,7 +149,7 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 		return nil, err
 	}
 	if health.Hold != nil {
-		fmt.Fprint(a.Err, health.Hold.Text(a.Lang))
+		fmt.Fprint(a.Err, render.Text(*health.Hold, a.Lang))
 	}
 	s.isPast = asOf != "" || !health.Backup.At.IsZero()
 	return s, nil
@@ -180,7 +181,7 @@ func (s *session) close() {
 }
 
 // printAsOf prints a document. For a query about the past, the text begins with the instant.
-func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
+func (s *session) printAsOf(doc any, at view.AsOf) error {
 	defer s.warnUnsettled(at.Unsettled)
 	if s.isPast && !s.app.JSON {
 		if err := s.app.Print(at); err != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -54,7 +55,7 @@ func (t *today) run(c *cobra.Command, names []string) error {
 	case t.format == "html":
 		return console.RenderMorning(t.Out, m, t.Lang)
 	case t.format == "message":
-		_, err = io.WriteString(t.Out, view.NewMorning(m).Message(t.Lang))
+		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewMorning(m), t.Lang))
 		return err
 	}
 	return t.Print(view.NewMorning(m))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
@@ -146,7 +147,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 			}
 			text := a.Say("Đã thu hồi khóa "+ids[0]+".\n", "Token "+ids[0]+" is revoked.\n")
 			if len(left.Tokens) > 0 {
-				text += left.Text(a.Lang)
+				text += render.Text(left, a.Lang)
 			}
 			return a.PrintEither(left, text)
 		}),

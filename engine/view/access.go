@@ -56,32 +56,6 @@ func (s *Service) Describe(lang i18n.Lang) string {
 		textIf(len(s.Tasks) > 0, p.Say("; tác vụ ", "; tasks ")+strings.Join(s.Tasks, ", "))
 }
 
-// Text returns only the secret, so that a script can use the output as it is.
-func (t Token) Text(i18n.Lang) string { return t.Secret + "\n" }
-
-// Text returns a table with one row per token.
-func (v Tokens) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	if len(v.Tokens) == 0 {
-		p.Line("%s", p.Say("Chưa có khóa truy cập nào.", "There are no tokens."))
-		return p.String()
-	}
-	rows := Table{{
-		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Issued"), p.Say("Dùng đến", "Valid until"),
-	}}
-	for _, t := range v.Tokens {
-		until := FormatTime(t.Until, t.Zone) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
-		rows.Row(t.ID, textIf(t.Service != nil, p.Say("dịch vụ ", "service "))+t.Name, t.DistrictTitle, FormatTime(t.Made, t.Zone), until)
-	}
-	p.Table("", len(rows[0]), rows...)
-	for _, t := range v.Tokens {
-		if t.Service != nil {
-			p.Line("%s (%s): %s", t.Name, t.ID, t.Service.Describe(lang))
-		}
-	}
-	return p.String()
-}
-
 // Invitation lets an officer set a password.
 type Invitation struct {
 	District string    `json:"district"` // the id of the officer's district
@@ -89,9 +63,6 @@ type Invitation struct {
 	Until    time.Time `json:"until"`    // when the link expires
 	Address  string    `json:"address"`  // the link to give to the officer; it contains a secret
 }
-
-// Text returns only the link, so that it can be forwarded as it is.
-func (v Invitation) Text(i18n.Lang) string { return v.Address + "\n" }
 
 // Rights is the table of permissions, with one row per operation of the server.
 type Rights struct {
@@ -107,32 +78,4 @@ type Right struct {
 	Head          string `json:"head"`
 	Auditor       string `json:"auditor"`
 	Administrator string `json:"administrator"`
-}
-
-// reachLabels holds the label of each reach of a right.
-var reachLabels = map[string]i18n.Text{
-	"none":       {VI: "–", EN: "–"},
-	"own":        {VI: "của mình", EN: "their own"},
-	"units":      {VI: "của đơn vị mình", EN: "their units'"},
-	"district":   {VI: "cả địa phương", EN: "the whole district"},
-	"districts":  {VI: "của mọi địa phương", EN: "every district"},
-	"procedure":  {VI: "theo quy trình", EN: "per the procedure"},
-	"everywhere": {VI: "có", EN: "yes"},
-}
-
-// Text returns the table, with a note on where rights apply.
-func (v Rights) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	label := func(reach string) string { return reachLabels[reach].In(lang) }
-	rows := Table{{
-		"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of unit"), p.keyword("auditor"), p.keyword("administrator"),
-	}}
-	for _, r := range v.Rights {
-		rows.Row(r.Title, label(r.Officer), label(r.Head), label(r.Auditor), label(r.Administrator))
-	}
-	p.Table("", len(rows[0]), rows...)
-	p.Line("")
-	p.Line("%s", p.Say("Mỗi người chỉ có quyền ở địa phương nơi mình giữ vị trí, và mất quyền khi thôi giữ. Người kiểm tra và quản trị viên là các vai trò auditor, administrator trong tệp địa phương; có thể giao cho đơn vị của nơi khác.",
-		"Rights apply in the district where a person holds a post, and end with that post. Auditors and administrators are the roles auditor and administrator in the district file, which may assign them to a unit of another district."))
-	return p.String()
 }

@@ -27,25 +27,6 @@ func ExpiryWarning(m *procedure.Machine, on calendar.Date) i18n.Text {
 		m.Version, FormatDate(m.Legal.To))
 }
 
-// Text confirms the command and summarises the case.
-func (a Answer) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	head := p.Say("Đã ghi", "Recorded")
-	if a.Replayed {
-		head = p.Say("Đã ghi từ trước", "Already recorded")
-	}
-	if a.Watched != nil { // it has no journal
-		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Notice))
-		return p.String()
-	}
-	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
-	p.Table("", 2, a.summaryRows(&p)...)
-	if a.Notice != nil {
-		p.Line("%s.", *a.Notice)
-	}
-	return p.String()
-}
-
 // Refusal is the result of a command that was refused.
 type Refusal struct {
 	Error RefusalDetail `json:"error"`
@@ -69,9 +50,6 @@ type ReceivedPaper struct {
 	Type     string `json:"type"`     // the media type, judged by the content
 	Size     int64  `json:"size"`     // the length of the file in bytes
 }
-
-// Text returns only the id.
-func (r ReceivedPaper) Text(i18n.Lang) string { return r.Document + "\n" }
 
 // WithAlternatives appends a line to the message of a refusal that lists what the user can type instead:
 // the units to choose from, the missing inputs, or the moves that are possible now.

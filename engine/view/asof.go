@@ -1,11 +1,9 @@
 package view
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // AsOf states the basis of a document: an instant, and the positions up to which the district
@@ -27,23 +25,4 @@ type AsOf struct {
 
 	// Zone is the local time in which the text shows instants.
 	Zone calendar.Zone `json:"-"`
-}
-
-// Text returns one line, and a second one for an audit copy.
-func (a AsOf) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	total := int64(0) // logs only grow, so the sum of their positions identifies the state
-	for _, position := range a.Positions {
-		total += position
-	}
-	logs := fmt.Sprintf(p.Say("nhật ký đến mục %d", "log up to entry %d"), total)
-	if n := len(a.Positions); n != 1 {
-		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, total)
-	}
-	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At, a.Zone), logs)
-	if a.ForAudit {
-		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.",
-			"Audit copy: personal values, reasons, notes and documents are left out."))
-	}
-	return p.String()
 }

@@ -95,11 +95,6 @@ func (c *Case) IsHolderLate() bool {
 	return c.Overdue && (c.Inherited == nil || c.Inherited.HolderLate)
 }
 
-// overdueNote returns the suffix for the due of an overdue case, with where the delay arose.
-func (c *Case) overdueNote(p *Printer, separator string) string {
-	return textIf(c.Overdue, separator+p.Say("QUÁ HẠN", "OVERDUE")) + textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
-}
-
 // Holder is the unit, role and officer that hold a case. For a watched dossier they are as its
 // list names them.
 type Holder struct {
@@ -131,13 +126,6 @@ func (c *Case) LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
 	return LongDue(cal, due)
 }
 
-func (c *Case) holderCell() string {
-	if c.Holder == nil {
-		return "-"
-	}
-	return c.Holder.label()
-}
-
 // DueAt returns the date to work to at an instant, or the zero time. The district's own target
 // counts only until it passes, because missing it makes nobody late.
 func (c *Case) DueAt(now time.Time) time.Time {
@@ -153,75 +141,17 @@ func (c *Case) IsLateAt(now time.Time) bool {
 	return !due.IsZero() && due.Before(now)
 }
 
-// label returns the officer with their unit, or the unit alone.
-func (h *Holder) label() string {
-	return holderLabel(cmp.Or(h.UnitTitle, h.Unit), h.officerLabel())
-}
-
-// officerLabel returns the officer's name, their id if the name is unknown, or "".
-func (h *Holder) officerLabel() string { return cmp.Or(h.OfficerName, deref(h.Officer)) }
-
-// absenceNote returns a suffix if the role is vacant or the officer is on leave.
-func (c *Case) absenceNote(p *Printer) string {
-	switch {
-	case c.Holder == nil:
-	case c.Holder.Vacant:
-		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
-	case c.Holder.Back != nil:
-		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + FormatTime(*c.Holder.Back, c.Zone)
-	}
-	return ""
-}
-
-// dueCell returns the deadline of c for a table, or the reason why it has none.
-func (p *Printer) dueCell(c *Case) string {
-	late := c.overdueNote(p, " ")
-	switch {
-	case c.Outcome != nil:
-		return "-"
-	case c.Suspended:
-		return p.Say("tạm đình chỉ", "suspended") + late
-	case c.DueText != "":
-		return c.DueText + late
-	case c.Watched != nil:
-		return deref(c.Wait)
-	}
-	return p.Say("không quy định thời hạn", "no due date") + late
-}
-
-// summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
-func (c *Case) summaryRows(p *Printer) (rows [][]string) {
-	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
-	if c.Outcome != nil {
-		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+FormatTime(*c.Ended, c.Zone))
-		return rows
-	}
-	if c.StateTitle != deref(c.Duty) {
-		row("Bước", "Step", c.StateTitle)
-	}
-	if c.Watched != nil {
-		row("Người xử lý", "Holder", c.holderCell())
-	} else {
-		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
-		if c.Holder.Officer == nil {
-			holder += textIf(!c.Holder.IsUnnamed, p.Say(", chưa phân công", ", not claimed"))
-		} else {
-			holder = c.Holder.officerLabel() + ", " + holder
-		}
-		row("Người xử lý", "Holder", holder+c.absenceNote(p))
-		row("Việc", "Duty", deref(c.Duty))
-	}
-	row("Hạn", "Due", cmp.Or(c.DueText, deref(c.Wait))+c.overdueNote(p, " — "))
-	return rows
-}
-
-// holderLabel returns "officer (unit)", or whichever of the two is known.
-func holderLabel(unit, officer string) string {
+// Label returns "officer (unit)", or whichever of the two is known.
+func (h *Holder) Label() string {
+	unit, officer := cmp.Or(h.UnitTitle, h.Unit), h.OfficerLabel()
 	if officer == "" || unit == "" {
 		return unit + officer
 	}
 	return officer + " (" + unit + ")"
 }
+
+// OfficerLabel returns the officer's name, their id if the name is unknown, or "".
+func (h *Holder) OfficerLabel() string { return cmp.Or(h.OfficerName, deref(h.Officer)) }
 
 // Progress is what the holder of a receipt may know of a case. It names no person.
 type Progress struct {
@@ -269,9 +199,6 @@ type ReceiptCode struct {
 	Number string `json:"number" maxLength:"128"` // the case number
 	Code   string `json:"code" maxLength:"32"`    // the eight letters that the receipt has beside it
 }
-
-// Text returns the number and the code.
-func (r ReceiptCode) Text(i18n.Lang) string { return r.Number + " " + r.Code + "\n" }
 
 // Desk is the unit that deals with an applicant.
 type Desk struct {

@@ -1,9 +1,6 @@
 package view
 
 import (
-	"fmt"
-	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -77,9 +74,9 @@ func (s ScheduledAdoption) What(lang i18n.Lang) string {
 	case s.Version == 0:
 		return p.Say("thôi áp dụng", "no longer run")
 	case s.Withdraws != 0:
-		return p.Say("trở lại ", "back to ") + p.version(s.Version)
+		return p.Say("trở lại ", "back to ") + p.Version(s.Version)
 	}
-	return p.version(s.Version)
+	return p.Version(s.Version)
 }
 
 // CalendarCoverage is a base calendar with the districts that use it.
@@ -122,113 +119,4 @@ type CaseCounts struct {
 // Plus returns the sum of two counts.
 func (c CaseCounts) Plus(o CaseCounts) CaseCounts {
 	return CaseCounts{c.Cases + o.Cases, c.Late + o.Late, c.Settled + o.Settled, c.SettledLate + o.SettledLate}
-}
-
-// Text returns one row per procedure, followed by who lacks it, the differing versions and calendars, the schedule,
-// the open cases of each version, and the tightened allowances.
-func (c Coverage) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.WriteString(c.Missing.Text(lang))
-	if len(c.Districts) == 0 {
-		p.Line("%s", p.Say("Chưa nạp địa phương nào.", "No district is loaded."))
-		return p.String()
-	}
-	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
-		p.Say("địa phương", "districts"),
-		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
-	for _, x := range c.Procedures {
-		var versions []string
-		var sum CaseCounts
-		for _, d := range x.Districts {
-			versions = append(versions, fmt.Sprint(d.Version))
-			sum = sum.Plus(d.CaseCounts)
-		}
-		slices.Sort(versions)
-		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
-			fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
-			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
-	}
-	p.Table("", 3, rows...)
-	p.Line("")
-	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Identical in every district"),
-		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
-	c.writeDifferences(&p)
-	for _, s := range c.Scheduled {
-		p.Line("%s %s: %s, %s: %s%s", p.Say("Đã lên lịch cho", "Scheduled for"), FormatDate(s.On), s.Title, s.What(lang), c.places(&p, s.Districts),
-			textIf(s.IsOverdue, p.Say("; đã đến ngày mà chưa ghi được", "; due, but not recorded yet")))
-		for _, why := range s.WhyOverdue(lang) {
-			p.Line("  %s", why)
-		}
-	}
-	c.writeOpenCases(&p)
-	for _, x := range c.Procedures {
-		for _, d := range x.Districts {
-			for _, s := range d.Tightened {
-				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
-			}
-		}
-	}
-	return p.String()
-}
-
-func (c Coverage) places(p *Printer, districts []string) string {
-	titles := make([]string, len(districts))
-	for i, d := range districts {
-		titles[i] = titleOf(c.Titles, d)
-	}
-	return p.places(titles)
-}
-
-func (c Coverage) writeDifferences(p *Printer) {
-	for _, x := range c.Procedures {
-		used := slices.DeleteFunc(slices.Clone(x.Versions), func(v VersionCoverage) bool { return v.Districts == 0 })
-		if len(used) > 1 {
-			p.Line("%s %s: %s", p.Say("Khác phiên bản:", "Versions differ:"), x.Title, joinMapped(used, ", ", func(v VersionCoverage) string {
-				return fmt.Sprintf("%d (%s)", v.Version, c.places(p, x.RunBy(v.Version)))
-			}))
-		}
-		if len(used) > 0 && len(x.Lacking) > 0 {
-			p.Line("%s %s: %s", p.Say("Nơi chưa có", "Districts without"), x.Title, joinTitles(c.Titles, x.Lacking))
-		}
-		for _, v := range x.Versions {
-			if v.IsWithdrawn {
-				p.Line("%s %s, %s", p.Say("Đã thu hồi:", "Withdrawn:"), x.Title, p.version(v.Version))
-			}
-		}
-	}
-	if len(c.Calendars) > 1 {
-		p.Line("%s %s", p.Say("Khác lịch làm việc:", "Calendars differ:"), joinMapped(c.Calendars, ", ", func(x CalendarCoverage) string {
-			return fmt.Sprintf("%s (%s)", x.Calendar, c.places(p, x.Districts))
-		}))
-	}
-}
-
-func (c Coverage) writeOpenCases(p *Printer) {
-	for _, x := range c.Procedures {
-		open := slices.DeleteFunc(slices.Clone(x.Versions), func(v VersionCoverage) bool { return v.OpenCases == 0 })
-		if len(open) > 0 {
-			p.Line("%s %s: %s", p.Say("Đang giải quyết:", "Open cases:"), x.Title, joinMapped(open, ", ", func(v VersionCoverage) string {
-				return FormatCount(v.OpenCases) + p.Say(" theo ", " under ") + p.version(v.Version)
-			}))
-		}
-	}
-}
-
-// WriteCSV writes a table for Excel, with one row for each procedure in each district. The version
-// is empty where the district lacks it. A procedure that no district runs is left out.
-func (c Coverage) WriteCSV(out io.Writer, lang i18n.Lang) error {
-	if _, err := io.WriteString(out, "\ufeff"); err != nil { // without it Excel garbles Vietnamese
-		return err
-	}
-	p, w := Printer{Lang: lang}, NewCSV(out)
-	_ = w.Write(p.Say("Thủ tục", "Procedure"), p.Say("Địa phương", "District"), p.Say("Phiên bản", "Version")) // Flush reports failures
-	for _, x := range c.Procedures {
-		for _, d := range x.Districts {
-			_ = w.Write(x.Title, titleOf(c.Titles, d.District), fmt.Sprint(d.Version))
-		}
-		for i := 0; len(x.Districts) > 0 && i < len(x.Lacking); i++ {
-			_ = w.Write(x.Title, titleOf(c.Titles, x.Lacking[i]), "")
-		}
-	}
-	return w.Flush()
 }

@@ -2,13 +2,10 @@ package view
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Demo is the result of `motcua demo`: the parameters of a simulation and the city that it produced.
@@ -39,21 +36,4 @@ func (d *Demo) SetRefusals(counts map[casefile.Code]int) {
 		d.Refusals = append(d.Refusals, RefusalCount{code, n})
 	}
 	slices.SortFunc(d.Refusals, func(a, b RefusalCount) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code)) })
-}
-
-// Text describes the simulation, then the city.
-func (d Demo) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	day := func(t time.Time) string { return calendar.Vietnam.Local(t).Format("02/01/2006") }
-	p.Line(p.Say("Thành phố mẫu: %d địa phương, %d tuần, từ %s đến %s, mã khởi tạo %d.",
-		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
-		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)
-	children := ""
-	if d.Children != nil {
-		children = fmt.Sprintf(p.Say(" (%d hồ sơ thành phần)", " (%d of them child cases)"), *d.Children)
-	}
-	p.Line(p.Say("%d hồ sơ%s, %d mục nhật ký; %d lệnh được nhận, %d bị từ chối.",
-		"%d cases%s, %d journal entries; %d commands accepted, %d refused."),
-		d.Cases, children, d.Entries, d.Accepted, d.Refused)
-	return p.String() + d.City.Text(lang)
 }

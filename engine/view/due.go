@@ -51,59 +51,6 @@ type DueChange struct {
 	To    *time.Time               `json:"to"`    // the due after the entry; null if there was none
 }
 
-// Text returns the proof of each due date, day by day.
-func (v CaseDues) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%s — %s (%s)", v.Title, v.Number, v.DistrictTitle)
-	if len(v.Dues) == 0 {
-		p.Line("%s", p.Say("Không có thời hạn nào đang tính.", "No time limit is running."))
-	}
-	for i := range v.Dues {
-		v.Dues[i].write(&p, v.Zone)
-	}
-	return p.String()
-}
-
-func (d *CaseDue) write(p *Printer, at calendar.Zone) {
-	state := ""
-	switch {
-	case d.Overdue:
-		state = p.Say(" — QUÁ HẠN", " — OVERDUE")
-	case d.Paused:
-		state = p.Say(" — tạm dừng", " — paused")
-	case !d.Running:
-		state = p.Say(" — đã kết thúc", " — stopped")
-	}
-	p.Line("\n%s%s%s", d.Title, inParentheses(d.Basis, "; "), state)
-	switch {
-	case d.Proof != nil:
-		p.writeIndented("  ", d.Proof.Text(p.Lang))
-	case d.Until != nil && d.Due != nil:
-		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), FormatDue(*d.Due, at)+ProvisionalNote(d.Provisional).In(p.Lang), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
-	case d.Until != nil:
-		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due date yet: it will be the date in"), *d.Until)
-	default:
-		p.Line("  %s", deref(d.Explanation))
-	}
-	for _, k := range d.Changes {
-		what := map[casefile.TimerChangeKind]string{
-			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + deref(k.Added),
-			casefile.TimerMove:      p.Say("đổi ngày", "date changed"),
-			casefile.TimerBackdate:  p.Say("hồ sơ được nhận từ trước", "the dossier was received earlier"),
-			casefile.TimerMigrate:   p.Say("chuyển sang phiên bản khác của thủ tục", "the case migrated to another version"),
-			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
-		}[k.Kind]
-		if k.From != nil && k.To != nil {
-			what += ": " + FormatDue(*k.From, at) + " → " + FormatDue(*k.To, at)
-		}
-		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, FormatTime(k.At, at), what)
-	}
-	if d.District != nil {
-		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, shorter limit:"))
-		p.writeIndented("    ", d.District.Text(p.Lang))
-	}
-}
-
 // DueQuestion is a request to compute a due date, as a user typed it. Omitted fields are nil.
 type DueQuestion struct {
 	Rule  *string // one of [calendar.Rules]

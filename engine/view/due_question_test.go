@@ -3,6 +3,7 @@ package view_test
 import (
 	"testing"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -23,7 +24,7 @@ func FuzzDueQuestion(f *testing.F) {
 		if err == nil {
 			due, err = q.Answer(cal)
 		}
-		if err == nil && due.Text(i18n.VI) == "" || err != nil && i18n.ErrorText(err).VI == i18n.ErrorText(err).EN {
+		if err == nil && render.Text(due, i18n.VI) == "" || err != nil && i18n.ErrorText(err).VI == i18n.ErrorText(err).EN {
 			t.Errorf("%q: %+v, %v", line, due, err)
 		}
 	})

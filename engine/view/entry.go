@@ -1,12 +1,10 @@
 package view
 
 import (
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -153,30 +151,4 @@ type Event struct {
 
 	// Zone is the local time in which the text shows instants.
 	Zone calendar.Zone `json:"-"`
-}
-
-// Text returns one line: position, time, case number and description.
-func (e Event) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, FormatTime(e.Entry.At, e.Zone), e.Number, e.Entry.Message)
-	return p.String()
-}
-
-// writeJournal writes one line per entry, each followed by its reason.
-func (p *Printer) writeJournal(entries []Entry, at calendar.Zone) {
-	for i := range entries {
-		e := &entries[i]
-		p.Line("  %3d  %s  %s", e.Seq, FormatTime(e.At, at), e.Message)
-		p.writeReason(e, "         ")
-	}
-}
-
-// writeReason quotes the reason, note or answer of an entry.
-func (p *Printer) writeReason(e *Entry, indent string) {
-	for line := range strings.Lines(e.ReasonText) {
-		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
-	}
-	if e.Erased {
-		p.Line("%s%s", indent, p.Say("(nội dung đã xóa)", "(text erased)"))
-	}
 }

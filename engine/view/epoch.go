@@ -61,25 +61,9 @@ func (e Epoch) Message() i18n.Text {
 		epochCauses[register.Cause(e.Cause)], since, at)
 }
 
-// Text returns one line.
-func (e Epoch) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%s: %s.", e.District, e.Message().In(lang))
-	return p.String()
-}
-
 // Epochs lists the epochs that were just begun.
 type Epochs struct {
 	Epochs []Epoch `json:"epochs"` // one for each district
-}
-
-// Text returns a line for each.
-func (v Epochs) Text(lang i18n.Lang) string {
-	var b strings.Builder
-	for _, e := range v.Epochs {
-		b.WriteString(e.Text(lang))
-	}
-	return b.String()
 }
 
 // FeedID is a position in a district's log, with the epoch in which it was read. The zero FeedID is

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -62,7 +60,7 @@ func ItemOf(findings []Finding) *Item {
 	if len(findings) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(findings, compareGravity)
+	slices.SortStableFunc(findings, CompareGravity)
 	first := &findings[0]
 	item := &Item{
 		Title: first.Title, Severity: first.Severity, Message: first.Message, Entries: first.Entries,
@@ -85,9 +83,9 @@ func ItemOf(findings []Finding) *Item {
 	return item
 }
 
-// compareGravity orders findings by severity, then by the time lost, the gravest first.
-func compareGravity(a, b Finding) int {
-	return cmp.Or(compareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
+// CompareGravity orders findings by severity, then by the time lost, the gravest first.
+func CompareGravity(a, b Finding) int {
+	return cmp.Or(CompareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
 }
 
 // asksMoreThan reports whether f asks a unit that g does not, or awaits an answer while g has one.
@@ -108,28 +106,6 @@ func appendNew(list []string, texts ...string) []string {
 	return list
 }
 
-// writeItem writes what follows the gravest finding of an item: the other findings, the answers,
-// and whose answer is awaited.
-func (p *Printer) writeItem(item *Item, indent string, at calendar.Zone) {
-	if len(item.Also) > 0 {
-		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "with it:"), strings.Join(item.Also, "; "))
-	}
-	for _, message := range item.Further {
-		p.Line("%s%s %s", indent, p.Say("ngoài ra:", "besides:"), message)
-	}
-	for i := range item.Answers {
-		e := &item.Answers[i]
-		p.Line("%s%s, %s", indent, e.By, FormatTime(e.At, at))
-		p.writeReason(e, indent)
-		if r := e.Review; r != nil {
-			p.Line(p.Say("%s%s đã chấp nhận", "%saccepted by %s"), indent, r.By)
-		}
-	}
-	if len(item.Asked) > 0 {
-		p.Line("%s%s %s", indent, p.Say("chờ trả lời của", "awaiting an answer from"), strings.Join(item.Asked, "; "))
-	}
-}
-
 // Citations names entries by their sequence numbers: "entries 3, 7".
 func Citations(seqs []int64) i18n.Text {
 	list := joinMapped(seqs, ", ", formatSeq)
@@ -140,8 +116,6 @@ func Citations(seqs []int64) i18n.Text {
 }
 
 func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }
-
-func (p *Printer) citations(seqs []int64) string { return Citations(seqs).In(p.Lang) }
 
 // DependencyCycle is a document that nobody can obtain, because procedures require each
 // other's results.
@@ -159,4 +133,9 @@ type DependencyCycle struct {
 	Path string `json:"path"`
 	// Message describes the cycle in a sentence.
 	Message string `json:"message"`
+}
+
+// CompareSeverity orders severities from the most serious to the least.
+func CompareSeverity(a, b finding.Severity) int {
+	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
 }

@@ -24,13 +24,6 @@ func (h ClockHold) Doubt() i18n.Text {
 		FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }
 
-// Text returns one line that also says what the answers are as of.
-func (h ClockHold) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line(p.Say("Chú ý: %s. Mọi thông tin tính đến giờ tin được ấy.", "Note: %s. Everything is shown as of that trusted time."), h.Doubt().In(lang))
-	return p.String()
-}
-
 // ClockConfirmed is a gap in time that somebody has confirmed to be real.
 type ClockConfirmed struct {
 	From time.Time `json:"from"` // the last trusted instant before it
@@ -38,12 +31,4 @@ type ClockConfirmed struct {
 
 	// Zone is the local time in which the text shows instants.
 	Zone calendar.Zone `json:"-"`
-}
-
-// Text returns one line.
-func (c ClockConfirmed) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line(p.Say("Đã xác nhận đồng hồ: từ %s đến %s. Thời hạn trong khoảng ấy vẫn tính đủ.", "The clock is confirmed: from %s to %s. Time limits have run meanwhile."),
-		FormatTime(c.From, c.Zone), FormatTime(c.To, c.Zone))
-	return p.String()
 }

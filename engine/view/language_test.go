@@ -14,7 +14,7 @@ import (
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
 	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/watch",
-	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "adapters/internal/web",
+	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 

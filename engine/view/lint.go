@@ -26,8 +26,6 @@ type LintFile struct {
 
 	// Compiled is the procedure, or nil if the file has errors.
 	Compiled *Procedure `json:"-"`
-
-	faults source.Faults // for Text
 }
 
 // Fault is an error or warning, with its position in the file.
@@ -39,6 +37,11 @@ type Fault struct {
 	Code    string    `json:"code"`    // the rule that is broken
 	Warning bool      `json:"warning"` // whether it is only a warning, which does not prevent publishing
 	Text    i18n.Text `json:"text"`    // the problem and its remedy
+}
+
+// In formats the fault in one language, as "file:line:col path: code problem; remedy".
+func (f Fault) In(lang i18n.Lang) string {
+	return source.Fault{File: f.File, Line: f.Line, Col: f.Col, Fault: procedure.Fault{Code: f.Code, Path: f.Path}, Message: f.Text}.In(lang)
 }
 
 // NewLint returns the document of the faults for which files were refused, whatever their kind.
@@ -74,7 +77,7 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 }
 
 func (l *Lint) add(f LintFile, faults source.Faults) {
-	f.Faults, f.faults = []Fault{}, faults
+	f.Faults = []Fault{}
 	for _, x := range faults {
 		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text()})
 	}
@@ -89,17 +92,4 @@ func (l *Lint) AddUnreadable(file string, why i18n.Text) {
 	l.Files = append(l.Files, LintFile{File: file, Faults: []Fault{}, Error: &why})
 	l.Errors++
 	l.OK = false
-}
-
-// Text returns one fault per line, as compilers do.
-func (l Lint) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	for _, f := range l.Files {
-		for _, x := range f.faults {
-			p.Line("%s", x.In(lang))
-		}
-	}
-	p.Line("%s, %s, %s", p.Count(len(l.Files), "tệp", "file", "files"), p.Count(l.Errors, "lỗi", "error", "errors"),
-		p.Count(l.Warnings, "cảnh báo", "warning", "warnings"))
-	return p.String()
 }

@@ -73,30 +73,3 @@ func (d *LookBack) Headline(lang i18n.Lang) string {
 	}
 	return s + "."
 }
-
-// Text gives the headline, a row for each limit, the removed moves, and what cannot be known.
-func (d LookBack) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%s:\n  %s", d.Period(lang), d.Headline(lang))
-	if d.Cases == 0 {
-		return p.String() + d.Missing.Text(lang)
-	}
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("đã quá hạn", "were late"), p.Say("sẽ quá hạn", "would be late"), ""}}
-	for _, l := range slices.Concat(d.Clocks, d.Steps) {
-		if l.Cases > 0 {
-			rows.Row(truncate(l.Title, 44), strconv.Itoa(l.Cases), FormatCount(l.WereLate), FormatCount(l.WouldBeLate),
-				textIf(l.WouldBeLate > 0, p.Percent(int64(l.WouldBeLate), int64(l.Cases))))
-		}
-	}
-	if len(rows) > 1 {
-		p.Table("  ", 1, rows...)
-	}
-	for _, m := range d.RemovedMoves {
-		p.Line(p.Say("  %s đã dùng «%s» khi đang «%s»; việc này không còn.", "  %s used «%s» while «%s», which is removed."), p.Cases(m.Cases), m.Title, m.StateTitle)
-	}
-	p.Line("%s", p.Say("Không thể biết:", "What this cannot know:"))
-	for _, s := range d.Unknown {
-		p.Line("  %s", s)
-	}
-	return p.String() + d.Missing.Text(lang)
-}

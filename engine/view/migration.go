@@ -1,11 +1,6 @@
 package view
 
-import (
-	"strconv"
-	"time"
-
-	"github.com/motcua/motcua/engine/i18n"
-)
+import "time"
 
 // Migration is the result of moving the open cases of a procedure from one version to another. The
 // totals count all cases, unless IsUncounted. Cases names only those that the caller may see.
@@ -56,57 +51,4 @@ type VersionChange struct {
 	To       int    `json:"to"`           // the version from this entry on
 	Identity string `json:"identity"`     // the SHA-256, in hexadecimal, of that version's rules
 	By       string `json:"by,omitempty"` // the administrator's id, or "district:id"; omitted for the operator
-}
-
-// Text lists the cases that migrate, and then the reasons for which others stay, with their cases.
-func (d Migration) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line(p.Say("%s, phiên bản %d → phiên bản %d", "%s, version %d → version %d"), d.Title, d.From, d.To)
-	if d.IsUncounted {
-		p.Line("%s", p.Say("Thủ tục này là bảo mật: hồ sơ phù hợp vẫn được chuyển, nhưng chỉ được đếm ở nơi bạn có quyền xem báo cáo.",
-			"The procedure is confidential: cases that fit migrate, but are counted only where you may see reports."))
-	}
-	switch {
-	case d.Migrated+d.Stayed == 0 && d.IsUncounted:
-	case d.Migrated+d.Stayed == 0:
-		p.Line(p.Say("Không có hồ sơ nào đang giải quyết theo phiên bản %d.", "No open case is on version %d."), d.From)
-	case d.DryRun:
-		p.Line(p.Say("Sẽ chuyển %s; ở lại: %d.", "%s would migrate; %d would stay."), p.Cases(d.Migrated), d.Stayed)
-	default:
-		p.Line(p.Say("Đã chuyển %s; ở lại: %d.", "%s migrated; %d stayed."), p.Cases(d.Migrated), d.Stayed)
-	}
-	d.writeCases(&p, "")
-	if d.Later > 0 {
-		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the first due."), p.Cases(d.Later))
-	}
-	for _, r := range d.Reasons {
-		p.Line(p.Say("Ở lại (%s): %s", "Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
-		d.writeCases(&p, r.Reason)
-	}
-	if d.Advice != "" {
-		p.Line("%s", d.Advice)
-	}
-	if d.DryRun {
-		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))
-	}
-	return p.String() + d.Missing.Text(lang)
-}
-
-// writeCases writes the cases that stay for a reason, or those that migrate for "".
-func (d *Migration) writeCases(p *Printer, reason string) {
-	var rows Table
-	for i := range d.Cases {
-		c := &d.Cases[i]
-		if deref(c.Reason) != reason {
-			continue
-		}
-		cells := []string{c.Number + textIf(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE")), truncate(c.StateTitle, 30), truncate(c.Holder.label(), 30)}
-		for _, due := range c.Dues {
-			rows.Row(append(cells, due)...)
-			cells = make([]string, len(cells))
-		}
-	}
-	if len(rows) > 0 {
-		p.Table("  ", 4, rows...)
-	}
 }

@@ -121,7 +121,7 @@ func (m Morning) Origin(o watch.Owed) i18n.Text {
 // says what follows from them. It is empty if the list is believed.
 func (m Morning) DoubtTexts(lang i18n.Lang, limit int) []string {
 	texts := mapSlice(m.Doubts, func(d watch.Doubt) string {
-		return d.Message.In(lang) + textIf(len(d.Codes) > 0, " ("+joinCodes(d.Codes, limit, lang)+")")
+		return d.Message.In(lang) + textIf(len(d.Codes) > 0, " ("+JoinCodes(d.Codes, limit, lang)+")")
 	})
 	switch {
 	case m.DoubtsList():
@@ -156,7 +156,7 @@ func (r WorkItem) When(m Morning) i18n.Text {
 	case r.Urgency == DueToday:
 		return i18n.Text{VI: "hôm nay", EN: "today"}
 	case r.Urgency == DueTomorrow:
-		return m.nextWorkingDay()
+		return m.NextWorkingDayName()
 	case r.Days > 0:
 		return lateBy(counted(r.Days, "ngày", "day"))
 	}
@@ -190,8 +190,8 @@ func (r WorkItem) Deadline(m Morning) i18n.Text {
 	}
 }
 
-// nextWorkingDay names the next working day: "ngày mai", or "thứ hai" on a Friday.
-func (m Morning) nextWorkingDay() i18n.Text { return nearDay(m.Today(), m.NextWorkingDay()) }
+// NextWorkingDayName names the next working day: "ngày mai", or "thứ hai" on a Friday.
+func (m Morning) NextWorkingDayName() i18n.Text { return nearDay(m.Today(), m.NextWorkingDay()) }
 
 // nearDay names a day after today. After a week of holidays a weekday would be ambiguous.
 func nearDay(today, d calendar.Date) i18n.Text {
@@ -290,4 +290,59 @@ func countUnits(seen []watch.Snapshot) int {
 		names[s.Unit] = true
 	}
 	return len(names)
+}
+
+// JoinCodes lists the first limit codes and counts the rest.
+func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
+	more := len(codes) - limit
+	switch {
+	case more <= 0:
+		return strings.Join(codes, ", ")
+	case limit == 0:
+		return counted(more, "hồ sơ", "dossier").In(lang)
+	}
+	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
+}
+
+// Headline summarises the morning in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm
+// nay", "2 hạn ngày mai". The first covers late dossiers, and the others those due next.
+func (m Morning) Headline() []i18n.Text {
+	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
+	if n := len(m.Overdue); n > 0 {
+		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "dossier"))
+	}
+	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
+		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}
+	}
+	if len(m.FinishToday) > 0 {
+		parts = append(parts, m.CountToday())
+	}
+	if n := len(m.FinishNext); n > 0 {
+		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.NextWorkingDayName()))
+	}
+	if len(parts) == 1 {
+		parts = append(parts, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
+	}
+	return parts
+}
+
+// CountToday counts the dossiers to finish today. It calls them due today only if all are.
+func (m Morning) CountToday() i18n.Text {
+	if len(m.FinishToday) > len(m.DueToday) {
+		return i18n.Textf("%d phải xong hôm nay", "%d to finish today", len(m.FinishToday))
+	}
+	return i18n.Textf("%d phải xong hôm nay", "%d due today", len(m.FinishToday))
+}
+
+// Name returns the officer, or the unit if the list names no officer.
+func (w Worklist) Name() i18n.Text {
+	switch {
+	case w.IsDoubted:
+		return i18n.Text{VI: "Chưa xác nhận, cần kiểm tra trước", EN: "Unconfirmed, check first"}
+	case w.Officer != "":
+		return i18n.Verbatim(w.Officer)
+	case w.Unit != "":
+		return i18n.Verbatim(w.Unit)
+	}
+	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
 }

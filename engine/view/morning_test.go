@@ -1,11 +1,9 @@
 package view_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -34,57 +32,12 @@ func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...w
 
 func on(d calendar.Date) watch.Moment { return watch.Moment{Date: d} }
 
-func TestMorningMessage(t *testing.T) {
-	friday := calendar.DateOf(2026, time.December, 18)
-	m := read(t, friday, 8, "UBND XÃ ĐỒNG GIÓ",
-		watch.Dossier{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: on(friday - 1)},
-		watch.Dossier{Code: "H99.31-261201-0002", Unit: "Văn phòng", Officer: "Lê An", Due: on(friday - 7)},
-		watch.Dossier{Code: "H99.31-261201-0003", Unit: "Văn phòng", Officer: "Lê An", Due: on(friday)},
-		watch.Dossier{Code: "H99.31-261201-0004", Unit: "Tổ Thẩm định", Due: on(friday + 3)},
-		watch.Dossier{Code: "H99.31-261201-0005", Unit: "Tổ Thẩm định", Due: on(friday + 9)},
-	)
-	for l, want := range map[i18n.Lang]string{
-		i18n.VI: `Xã Đồng Gió, thứ sáu 18/12/2026
-2 hồ sơ trễ, 1 phải xong hôm nay, 1 hạn thứ hai.
-
-Trễ:
-- Lê An: H99.31-261201-0002 (trễ 5 ngày)
-- Văn phòng: H99.31-261201-0001 (trễ 1 ngày)
-
-Hôm nay:
-- Lê An: H99.31-261201-0003
-
-Thứ hai:
-- Tổ Thẩm định: H99.31-261201-0004
-`,
-		i18n.EN: `Xã Đồng Gió, Friday 18 Dec 2026
-2 dossiers late, 1 due today, 1 due Monday.
-
-Late:
-- Lê An: H99.31-261201-0002 (5 days late)
-- Văn phòng: H99.31-261201-0001 (1 day late)
-
-Today:
-- Lê An: H99.31-261201-0003
-
-Monday:
-- Tổ Thẩm định: H99.31-261201-0004
-`} {
-		if got := m.Message(l); got != want {
-			t.Errorf("%s:\n%s\nwant\n%s", l, got, want)
-		}
-	}
-}
-
 func TestWhenOnTheSameDay(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 17)
 	m := read(t, day, 16, "", watch.Dossier{Code: "H99.31-261201-0001", Due: watch.Moment{Date: day, Clock: 14 * 60}})
 	lists := m.Worklists()
 	if got := lists[0].Rows[0].When(m).VI; got != "trễ 2 giờ" {
 		t.Errorf("due at 14:00, at 16:00 it says %q", got)
-	}
-	if text := m.Message(i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ trễ, hôm nay không hồ sơ nào đến hạn.\n") {
-		t.Errorf("without a place it begins %q", text)
 	}
 }
 
@@ -132,24 +85,6 @@ func TestMorningChanges(t *testing.T) {
 	}
 	if c.New != 1 || c.Gone != 1 || c.Ended != 0 {
 		t.Errorf("%d new, %d gone, %d ended", c.New, c.Gone, c.Ended)
-	}
-}
-
-// The message fits into a chat, however many dossiers are late.
-func TestALongMessageCounts(t *testing.T) {
-	day := calendar.DateOf(2026, time.December, 18)
-	for n, want := range map[int]string{
-		20:  "- Lan: A-261201-0000 (trễ 1 ngày), A-261201-0001 (trễ 1 ngày), ",
-		100: "A-261201-0009 (trễ 1 ngày) và 90 khác\n",
-	} {
-		var all []watch.Dossier
-		for i := range n {
-			all = append(all, watch.Dossier{Code: fmt.Sprintf("A-261201-%04d", i), Officer: "Lan", Due: on(day - 1)})
-		}
-		text := read(t, day, 8, "", all...).Message(i18n.VI)
-		if !strings.Contains(text, want) || utf8.RuneCountInString(text) > 2000 {
-			t.Errorf("%d: %s", n, text)
-		}
 	}
 }
 

@@ -1,9 +1,5 @@
 package view
 
-import (
-	"fmt"
-)
-
 // Network describes how cases circulate at each level of an organisation.
 type Network struct {
 	Units     NetworkLevel `json:"units"`     // the handovers between units
@@ -61,56 +57,4 @@ type NetworkPair struct {
 	Back        int    `json:"back"`                // the number of handovers from B to A
 	Passed      int    `json:"passed"`              // how many handovers, in either direction, did not advance the case
 	Reciprocity int    `json:"reciprocity_percent"` // the smaller of There and Back as a percentage of the larger
-}
-
-// unitTitle returns the title of a unit, or its id.
-func (d DistrictReport) unitTitle(unit string) string {
-	for i := range d.Units {
-		if d.Units[i].Unit == unit {
-			return d.Units[i].Title
-		}
-	}
-	return unit
-}
-
-func (p *reportPrinter) network(d *DistrictReport) {
-	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HANDOVERS BETWEEN UNITS")
-	units := &d.Network.Units
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "back and forth"),
-		p.Say("họ trả", "returns sent"), p.Say("bị trả", "returns received"),
-		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "passed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
-	for _, m := range units.Members {
-		rows.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent),
-			FormatCount(m.Returned), FormatCount(m.GotBack),
-			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+p.percent(m.IdlePercent), p.bits(m.Entropy))
-	}
-	p.Table("  ", 1, rows...)
-	p.Line("")
-	rows = Table{{"", "", p.Say("đi", "out"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "passed on without progress")}}
-	shown := firstN(units.Pairs, p.Top)
-	for _, x := range shown {
-		rows.Row(truncate(d.unitTitle(x.A), 40), truncate(d.unitTitle(x.B), 40),
-			FormatCount(x.There), FormatCount(x.Back), FormatCount(x.Passed))
-	}
-	p.Table("  ", 2, rows...)
-	p.more(len(units.Pairs) - len(shown))
-	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go round in circles between"),
-			joinMapped(group, ", ", d.unitTitle))
-	}
-}
-
-// percent formats a percentage in parentheses, or returns "" for nil.
-func (p *reportPrinter) percent(f *float64) string {
-	if f == nil {
-		return ""
-	}
-	return " (" + p.decimal(*f) + "%)"
-}
-
-func (p *reportPrinter) bits(f *float64) string {
-	if f == nil {
-		return "–"
-	}
-	return p.decimal(*f)
 }

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -89,20 +88,4 @@ type NoticeSettings struct {
 	// HasMail and HasGateway report by which means this engine sends notices.
 	HasMail    bool `json:"-"`
 	HasGateway bool `json:"-"`
-}
-
-// Text returns the addresses, and each topic with whether it is chosen.
-func (s NoticeSettings) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Table("", 2,
-		[]string{"E-mail:", s.Email + textIf(s.Email == "", "-")},
-		[]string{p.Say("Điện thoại:", "Telephone:"), s.Phone + textIf(s.Phone == "", "-")},
-		[]string{p.Say("Ngôn ngữ:", "Language:"), string(s.Language)})
-	p.Table("", 3, mapSlice(OfficerTopics, func(t Topic) []string {
-		if slices.Contains(s.Topics, t) {
-			return []string{string(t), p.Say("bật", "on"), t.Title().In(lang)}
-		}
-		return []string{string(t), p.Say("tắt", "off"), t.Title().In(lang)}
-	})...)
-	return p.String()
 }

@@ -125,7 +125,7 @@ func (n *WorkNotice) writeItem(p *Printer, item NoticeItem) {
 	switch {
 	case c.Outcome != nil:
 	case item.Topic == TopicLate && c.Holder != nil:
-		sentences = append(sentences, p.Say("đang ở ", "now with ")+c.Holder.label())
+		sentences = append(sentences, p.Say("đang ở ", "now with ")+c.Holder.Label())
 	case c.Duty != nil || c.StateTitle != "":
 		sentences = append(sentences, p.Say("việc: ", "to do: ")+Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}

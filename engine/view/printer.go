@@ -4,11 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 	"unicode"
-
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -57,73 +53,8 @@ func (p *Printer) Count(n int, vi, one, many string) string {
 // Cases formats a number of cases.
 func (p *Printer) Cases(n int) string { return p.Count(n, "hồ sơ", "case", "cases") }
 
-// decimal formats f with one decimal place and the language's separator.
-func (p *Printer) decimal(f float64) string {
-	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say(",", "."), 1)
-}
-
-// Percent formats part/whole as a percentage with one decimal place, or "-" if whole is 0.
-func (p *Printer) Percent(part, whole int64) string {
-	if whole == 0 {
-		return "-"
-	}
-	return FormatPoints(int((part*2000+whole)/(2*whole)), p.Lang) + "%"
-}
-
-// Table writes rows in columns, starting each line with indent. The first left columns are
-// left-aligned; the others hold numbers and are right-aligned.
-func (p *Printer) Table(indent string, left int, rows ...[]string) {
-	w := table.NewWriter()
-	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
-	w.SuppressTrailingSpaces()
-	var columns []table.ColumnConfig
-	for _, row := range rows {
-		cells := make(table.Row, len(row))
-		for i, cell := range row {
-			cells[i] = Sanitise(cell)
-			if i >= left && i >= len(columns)+left {
-				columns = append(columns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight})
-			}
-		}
-		w.AppendRow(cells)
-	}
-	w.SetColumnConfigs(columns)
-	for line := range strings.Lines(w.Render()) {
-		p.WriteString(strings.TrimRight(indent+line, " \n") + "\n")
-	}
-}
-
-// Table holds rows of cells for [Printer.Table].
-type Table [][]string
-
-// Row appends a row.
-func (t *Table) Row(cells ...string) { *t = append(*t, cells) }
-
-// FormatCount formats n for a table, with a dot for zero.
-func FormatCount(n int) string {
-	if n == 0 {
-		return "·"
-	}
-	return fmt.Sprint(n)
-}
-
-// truncate shortens s to n columns, ending with an ellipsis.
-func truncate(s string, n int) string {
-	if text.StringWidth(s) <= n {
-		return s
-	}
-	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
-}
-
-// FormatHours formats a duration as hours and minutes: "7:05".
-func FormatHours(d time.Duration) string {
-	return fmt.Sprintf("%d:%02d", d/time.Hour, d%time.Hour/time.Minute)
-}
-
-// FormatPoints formats a number given in tenths: "18,6" in Vietnamese, "18.6" in English.
-func FormatPoints(n int, lang i18n.Lang) string {
-	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(lang), n/10, n%10)
-}
+// Version names a version of a procedure, as in "version 2".
+func (p *Printer) Version(n int) string { return fmt.Sprint(p.Say("phiên bản ", "version "), n) }
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
 var keywords = map[string]i18n.Text{
@@ -160,12 +91,3 @@ var keywords = map[string]i18n.Text{
 // Keyword returns the display text of a word that no procedure declares: an outcome, an issued
 // document, a built-in actor or role. Any other word is returned as it is.
 func Keyword(name string) i18n.Text { return cmp.Or(keywords[name], i18n.Verbatim(name)) }
-
-func (p *Printer) keyword(name string) string { return Keyword(name).In(p.Lang) }
-
-// writeIndented writes text with indent before each line.
-func (p *Printer) writeIndented(indent, text string) {
-	for line := range strings.Lines(text) {
-		p.WriteString(indent + line)
-	}
-}

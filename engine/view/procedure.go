@@ -71,8 +71,8 @@ type ProcedureField struct {
 	FromParent bool                 `json:"from_parent,omitempty"`  // whether only a parent case gives it, so that no form asks for it
 }
 
-// valueList lists values with their titles.
-func (f *ProcedureField) valueList(values []string, lang i18n.Lang) string {
+// ValueList joins values of the field with commas. A value that has a title is written as "title (value)".
+func (f *ProcedureField) ValueList(values []string, lang i18n.Lang) string {
 	return joinMapped(values, ", ", func(v string) string {
 		if t := f.Titles[v]; !t.IsZero() {
 			return t.In(lang) + " (" + v + ")"
@@ -135,7 +135,7 @@ type ChildDefinition struct {
 	With      map[string]string `json:"with,omitempty"`    // what it is given: for each of its names, one of this procedure
 	Returns   map[string]string `json:"returns,omitempty"` // what it gives back: for each field of this procedure, one of its own
 
-	when i18n.Text // When as text
+	WhenText i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
 }
 
 // Move is a transition that an event triggers.
@@ -156,9 +156,9 @@ type Move struct {
 	Branches   []Branch          `json:"branches"`               // where it leads; the first branch whose condition holds is taken
 	NoTakeBack bool              `json:"no_take_back,omitempty"` // whether the procedure forbids taking it back
 
-	// When and Extends, for Text.
-	when       i18n.Text
-	extensions []procedure.Extension
+	WhenText i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
+
+	extensions []procedure.Extension // the source of Extends
 }
 
 // Branch is the target of a move under a condition.
@@ -272,7 +272,7 @@ func newMove(m *procedure.Machine, move *procedure.Move) Move {
 	v := Move{
 		Event: move.Event, Title: move.Title, By: slices.Clone(move.By), NotBy: slices.Clone(move.NotBy), When: guardSource(move.When),
 		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues),
-		when: guardText(move.When), extensions: move.Extends, NoTakeBack: move.NoTakeBack,
+		WhenText: guardText(move.When), extensions: move.Extends, NoTakeBack: move.NoTakeBack,
 	}
 	if e := m.Event(move.Event); e != nil {
 		v.Title = e.Title

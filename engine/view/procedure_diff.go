@@ -35,9 +35,9 @@ type VersionRef struct {
 
 // The values of Difference.Change.
 const (
-	added   = "new"
-	gone    = "gone"
-	changed = "changed"
+	DifferenceNew     = "new"     // only the later version has the part
+	DifferenceGone    = "gone"    // only the earlier version has it
+	DifferenceChanged = "changed" // both have it, and one of its properties differs
 )
 
 // Difference is one change. Path is its location in the file. Was and Is are empty where there
@@ -99,7 +99,7 @@ func differences(was, is section) []Difference {
 	for i, f := range is.properties {
 		old, path := was.properties[i].value, is.path+f.key
 		if old != f.value && !slices.ContainsFunc(all, func(d Difference) bool { return d.Path == path }) {
-			all = append(all, Difference{changed, path, is.title, f.label, old, f.value})
+			all = append(all, Difference{DifferenceChanged, path, is.title, f.label, old, f.value})
 		}
 	}
 	find := func(list []section, path string) int {
@@ -109,12 +109,12 @@ func differences(was, is section) []Difference {
 		if i := find(was.children, p.path); i >= 0 {
 			all = append(all, differences(was.children[i], p)...)
 		} else {
-			all = append(all, Difference{Change: added, Path: p.path, Of: p.title, Is: p.phrase})
+			all = append(all, Difference{Change: DifferenceNew, Path: p.path, Of: p.title, Is: p.phrase})
 		}
 	}
 	for _, p := range was.children {
 		if find(is.children, p.path) < 0 {
-			all = append(all, Difference{Change: gone, Path: p.path, Of: p.title, Was: p.phrase})
+			all = append(all, Difference{Change: DifferenceGone, Path: p.path, Of: p.title, Was: p.phrase})
 		}
 	}
 	return all
@@ -131,37 +131,37 @@ func canonicalRules(m *procedure.Machine) []byte {
 // in every procedure, empty ones included. References use the titles in titled where it has
 // them, so that a changed title is reported only once.
 func outline(p, titled Procedure, lang i18n.Lang) section {
-	w := newProcedurePrinter(lang, titled, p)
+	w := NewProcedurePhrases(lang, titled, p)
 	w.useTitles = true
 	all := section{properties: []property{
-		{"title", w.Say("tên", "title"), p.Title.In(lang)},
-		{"code", w.Say("mã thủ tục", "code"), p.Code},
-		{"fee", w.Say("phí", "fee"), w.text(p.Fee)},
-		{"confidential", w.Say("bảo mật", "confidential"), textIf(p.Confidential, w.Say("có", "yes"))},
-		{"legal.basis", w.Say("căn cứ", "basis"), strings.Join(p.Legal.Basis, "; ")},
-		{"legal.source", w.Say("nguồn", "source"), p.Legal.Source},
-		{"legal.from", w.Say("áp dụng từ", "in force from"), formatOptionalDate(p.Legal.From)},
-		{"legal.to", w.Say("áp dụng đến", "in force until"), formatOptionalDate(p.Legal.To)},
-		{"legal.unverified", w.Say("chưa xác minh", "unverified"), strings.Join(p.Legal.Unverified, "; ")},
+		{"title", w.say("tên", "title"), p.Title.In(lang)},
+		{"code", w.say("mã thủ tục", "code"), p.Code},
+		{"fee", w.say("phí", "fee"), w.text(p.Fee)},
+		{"confidential", w.say("bảo mật", "confidential"), textIf(p.Confidential, w.say("có", "yes"))},
+		{"legal.basis", w.say("căn cứ", "basis"), strings.Join(p.Legal.Basis, "; ")},
+		{"legal.source", w.say("nguồn", "source"), p.Legal.Source},
+		{"legal.from", w.say("áp dụng từ", "in force from"), formatOptionalDate(p.Legal.From)},
+		{"legal.to", w.say("áp dụng đến", "in force until"), formatOptionalDate(p.Legal.To)},
+		{"legal.unverified", w.say("chưa xác minh", "unverified"), strings.Join(p.Legal.Unverified, "; ")},
 	}}
-	differs := property{"legal.differs", w.Say("khác quy định chung", "differs from the general rule"), ""}
+	differs := property{"legal.differs", w.say("khác quy định chung", "differs from the general rule"), ""}
 	for _, d := range p.Legal.Differs {
 		differs.value += d.Name + ": " + d.Title.In(lang) + " "
 	}
-	loops := property{"loop_policy", w.Say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "maximum returns between two units"), ""}
+	loops := property{"loop_policy", w.say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "maximum returns between two units"), ""}
 	if l := p.LoopPolicy; l != nil {
 		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
 	}
 	all.properties = append(all.properties, differs, loops)
 	named := func(path string, n Named, vi, en string, properties ...property) {
 		title := n.Title.In(lang)
-		phrase := w.Say(vi, en) + " «" + title + "»"
+		phrase := w.say(vi, en) + " «" + title + "»"
 		if n.Title.IsZero() {
-			title, phrase = n.Name, w.Say(vi, en)+" "+n.Name
+			title, phrase = n.Name, w.say(vi, en)+" "+n.Name
 		}
 		all.children = append(all.children, section{
 			path: path + n.Name, title: title, phrase: phrase,
-			properties: append(properties, property{".title", w.Say("tên", "title"), n.Title.In(lang)}),
+			properties: append(properties, property{".title", w.say("tên", "title"), n.Title.In(lang)}),
 		})
 	}
 	for _, r := range p.Roles {
@@ -169,22 +169,22 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	}
 	for _, f := range p.Documents {
 		named("documents.", f.Named, "giấy tờ", "the document",
-			property{".result_of", w.Say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
+			property{".result_of", w.say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
 	}
 	for _, f := range p.Data {
 		kind := procedure.Type(f.Type).Title().In(lang) +
-			textIf(len(f.Values) > 0, " "+f.valueList(slices.Sorted(slices.Values(f.Values)), lang)) +
-			textIf(f.Personal, w.Say(", cá nhân", ", personal")) + textIf(f.FromParent, w.Say(", do hồ sơ mẹ nêu", ", from the parent case"))
-		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.Say("loại", "type"), kind})
+			textIf(len(f.Values) > 0, " "+f.ValueList(slices.Sorted(slices.Values(f.Values)), lang)) +
+			textIf(f.Personal, w.say(", cá nhân", ", personal")) + textIf(f.FromParent, w.say(", do hồ sơ mẹ nêu", ", from the parent case"))
+		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.say("loại", "type"), kind})
 	}
 	for _, k := range p.Clocks {
 		named("clocks.", k.Named, "thời hạn", "the time limit",
 			property{".within", "", k.Allowance.In(lang)},
-			property{".basis", w.Say("căn cứ", "basis"), strings.Join(k.Basis, "; ")},
-			property{".starts", w.Say("bắt đầu khi vào", "starts on entering"), joinMapped(k.Starts, "; ", w.stateTitle)},
-			property{".stops", w.Say("kết thúc khi vào", "stops on entering"), joinMapped(k.Stops, "; ", w.stateTitle)},
-			property{".paused_in", w.Say("tạm dừng ở", "paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
-			property{".warn_at", w.Say("nhắc", "warnings"), strings.Join(k.WarnAt, "; ")})
+			property{".basis", w.say("căn cứ", "basis"), strings.Join(k.Basis, "; ")},
+			property{".starts", w.say("bắt đầu khi vào", "starts on entering"), joinMapped(k.Starts, "; ", w.stateTitle)},
+			property{".stops", w.say("kết thúc khi vào", "stops on entering"), joinMapped(k.Stops, "; ", w.stateTitle)},
+			property{".paused_in", w.say("tạm dừng ở", "paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
+			property{".warn_at", w.say("nhắc", "warnings"), strings.Join(k.WarnAt, "; ")})
 	}
 	all.children = append(all.children, w.outlineMove("open", p.Open, ""))
 	for _, s := range p.States {
@@ -193,32 +193,32 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	return all
 }
 
-func (w *procedurePrinter) outlineState(s State) section {
+func (w *ProcedurePhrases) outlineState(s State) section {
 	path, title := "states."+s.Name, w.stateTitle(s.Name)
-	x := section{path: path, title: title, phrase: w.Say("bước", "the step") + " «" + title + "»", properties: []property{
+	x := section{path: path, title: title, phrase: w.say("bước", "the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
-		{".owner", w.Say("người xử lý", "holder"), w.role(s.Owner)},
-		{".duty", w.Say("việc phải làm", "duty"), w.text(s.Duty)},
-		{".title", w.Say("tên", "title"), s.Title.In(w.Lang)},
-		{".waits_for", w.Say("chờ", "waits for"), w.keyword(s.WaitsFor)},
-		{".task", w.Say("tác vụ", "task"), s.Task},
-		{".outcome", w.Say("kết cục", "outcome"), w.keyword(s.Outcome)},
-		{".warn_at", w.Say("nhắc", "warnings"), strings.Join(s.WarnAt, "; ")},
-		{".forward_to", w.Say("được chuyển cho", "may hand over to"), joinMapped(s.ForwardTo, "; ", w.role)},
-		{".national_status", w.Say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), w.nationalStatus(s)},
+		{".owner", w.say("người xử lý", "holder"), w.Role(s.Owner)},
+		{".duty", w.say("việc phải làm", "duty"), w.text(s.Duty)},
+		{".title", w.say("tên", "title"), s.Title.In(w.lang)},
+		{".waits_for", w.say("chờ", "waits for"), w.keyword(s.WaitsFor)},
+		{".task", w.say("tác vụ", "task"), s.Task},
+		{".outcome", w.say("kết cục", "outcome"), w.keyword(s.Outcome)},
+		{".warn_at", w.say("nhắc", "warnings"), strings.Join(s.WarnAt, "; ")},
+		{".forward_to", w.say("được chuyển cho", "may hand over to"), joinMapped(s.ForwardTo, "; ", w.Role)},
+		{".national_status", w.say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), w.NationalStatus(s)},
 	}}
 	if s.Duty != nil && s.Title == *s.Duty {
 		x.properties[3].value = "" // a state without a title uses its duty
 	}
 	for _, c := range s.Opens {
-		phrase := w.Say("hồ sơ thành phần", "the child case") + " " + c.Name
+		phrase := w.say("hồ sơ thành phần", "the child case") + " " + c.Name
 		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
-			{".procedure", w.Say("thủ tục", "procedure"), c.Procedure},
-			{".at", w.Say("tại", "at"), w.role(c.At)},
-			{".when", w.Say("nếu", "if"), c.when.In(w.Lang)},
-			{".when", w.Say("nếu", "if"), c.When},
-			{".with", w.Say("mang theo", "passes"), formatMapping(c.With)},
-			{".returns", w.Say("trả về", "returns"), formatMapping(c.Returns)},
+			{".procedure", w.say("thủ tục", "procedure"), c.Procedure},
+			{".at", w.say("tại", "at"), w.Role(c.At)},
+			{".when", w.say("nếu", "if"), c.WhenText.In(w.lang)},
+			{".when", w.say("nếu", "if"), c.When},
+			{".with", w.say("mang theo", "passes"), formatMapping(c.With)},
+			{".returns", w.say("trả về", "returns"), formatMapping(c.Returns)},
 		}})
 	}
 	for _, m := range s.Moves {
@@ -227,14 +227,14 @@ func (w *procedurePrinter) outlineState(s State) section {
 	return x
 }
 
-func (w *procedurePrinter) outlineMove(path string, m Move, step string) section {
-	title := m.Title.In(w.Lang)
-	who := joinMapped(m.By, ", ", w.role)
+func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section {
+	title := m.Title.In(w.lang)
+	who := joinMapped(m.By, ", ", w.Role)
 	x := section{path: path, title: title}
 	if m.After != nil {
-		x.phrase = fmt.Sprintf(w.Say("«%s» tự động %s, khi đang «%s»", "«%s», automatically %s, while «%s»"), title, m.After.In(w.Lang), step)
+		x.phrase = fmt.Sprintf(w.say("«%s» tự động %s, khi đang «%s»", "«%s», automatically %s, while «%s»"), title, m.After.In(w.lang), step)
 	} else {
-		x.phrase = fmt.Sprintf(w.Say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
+		x.phrase = fmt.Sprintf(w.say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
 	}
 	if step != "" {
 		x.title = step + ", «" + title + "»"
@@ -242,35 +242,33 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 	var targets, branches []string
 	for _, b := range m.Branches {
 		branches = append(branches, strings.TrimSpace(b.When+" → "+b.To))
-		target := w.arrow(b)
+		target := w.Target(b)
 		if len(m.Branches) > 1 {
-			target = w.branchText(b)
+			target = w.Branch(b)
 		}
 		targets = append(targets, strings.TrimSpace(target))
 	}
 	x.properties = []property{
-		{".title", w.Say("tên", "title"), title},
-		{".to", w.Say("dẫn đến", "leads to"), strings.Join(targets, "; ")},
-		{".to", w.Say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
-		{".by", w.Say("người làm", "by"), who},
-		{".not_by", w.Say("không phải người đã", "not by the person who did"), joinMapped(m.NotBy, "; ", w.eventTitle)},
-		{".when", w.Say("nếu", "if"), m.when.In(w.Lang)},
-		{".when", w.Say("nếu", "if"), m.When},
-		{".needs", w.Say("cần", "needs"), joinMapped(m.Needs, "; ", w.needTitle)},
-		{".at_most", w.Say("nhiều nhất", "at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
-		{".take_back", w.Say("lấy lại", "take-back"), textIf(m.NoTakeBack, w.Say("không được", "forbidden"))},
-		{".after", w.Say("tự động", "automatic"), w.text(m.After)},
-		{".issues", w.Say("phiếu", "issues"), joinMapped(m.Issues, "; ", w.keyword)},
-		{".extends", w.Say("gia hạn", "extends"), strings.Join(w.extends(m), "; ")},
-		{".extends", w.Say("gia hạn", "extends"), formatMapping(m.Extends)},
-		{".suspends", w.Say("tạm đình chỉ", "suspends"), w.text(m.Suspends)},
+		{".title", w.say("tên", "title"), title},
+		{".to", w.say("dẫn đến", "leads to"), strings.Join(targets, "; ")},
+		{".to", w.say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
+		{".by", w.say("người làm", "by"), who},
+		{".not_by", w.say("không phải người đã", "not by the person who did"), joinMapped(m.NotBy, "; ", w.Event)},
+		{".when", w.say("nếu", "if"), m.WhenText.In(w.lang)},
+		{".when", w.say("nếu", "if"), m.When},
+		{".needs", w.say("cần", "needs"), joinMapped(m.Needs, "; ", w.Need)},
+		{".at_most", w.say("nhiều nhất", "at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
+		{".take_back", w.say("lấy lại", "take-back"), textIf(m.NoTakeBack, w.say("không được", "forbidden"))},
+		{".after", w.say("tự động", "automatic"), w.text(m.After)},
+		{".issues", w.say("phiếu", "issues"), joinMapped(m.Issues, "; ", w.keyword)},
+		{".extends", w.say("gia hạn", "extends"), strings.Join(w.Extensions(m), "; ")},
+		{".extends", w.say("gia hạn", "extends"), formatMapping(m.Extends)},
+		{".suspends", w.say("tạm đình chỉ", "suspends"), w.text(m.Suspends)},
 	}
 	return x
 }
 
-func (w *procedurePrinter) stateTitle(name string) string { return w.title(w.states, name) }
-
-func (w *procedurePrinter) text(t *i18n.Text) string { return deref(t).In(w.Lang) }
+func (w *ProcedurePhrases) text(t *i18n.Text) string { return deref(t).In(w.lang) }
 
 func formatMapping(m map[string]string) string {
 	var list []string
@@ -278,81 +276,4 @@ func formatMapping(m map[string]string) string {
 		list = append(list, k+" ← "+v)
 	}
 	return strings.Join(list, ", ")
-}
-
-// Text lists the differences, then counts the unchanged states, and ends with the look back.
-func (d ProcedureDiff) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	name := func(v VersionRef) string {
-		if v.Procedure != d.To.Procedure {
-			return fmt.Sprintf("%s %d", v.Procedure, v.Version)
-		}
-		return fmt.Sprintf(p.Say("phiên bản %d", "version %d"), v.Version)
-	}
-	if d.From == nil {
-		p.Line("%s, %s: %s", d.Title, name(d.To), p.Say("mới; chưa công bố phiên bản nào trước đó", "new; no earlier version is published"))
-		return p.String()
-	}
-	p.Line("%s, %s → %s", d.Title, name(*d.From), name(d.To))
-	for _, x := range d.Differences {
-		switch x.Change {
-		case added:
-			p.Line("  %s: %s", p.Say("mới", "new"), x.Is)
-		case gone:
-			p.Line("  %s: %s", p.Say("bỏ", "removed"), x.Was)
-		default:
-			p.Line("  %s", x.sentence(&p))
-		}
-	}
-	p.Line("  %s: %s", p.Say("giữ nguyên", "unchanged"), p.Count(d.SameSteps, "bước", "step", "steps"))
-	if d.SameRules {
-		p.Line("%s", p.Say("Hồ sơ được giải quyết như nhau.", "Cases are handled the same way."))
-	}
-	if d.LookBack != nil {
-		p.WriteString("\n" + d.LookBack.Text(lang))
-	}
-	return p.String()
-}
-
-func (x *Difference) sentence(p *Printer) string {
-	if x.Of != "" && strings.HasSuffix(x.Path, ".title") {
-		return fmt.Sprintf(p.Say("«%s» nay gọi là «%s»", "«%s» is now called «%s»"), x.Was, x.Is)
-	}
-	was, is := withoutCommon(x.Was, x.Is)
-	of := x.Of
-	if x.What != "" && of != "" {
-		of += ", " + x.What
-	} else {
-		of += x.What
-	}
-	if strings.HasSuffix(x.Path, ".not_by") { // "no longer" alone would hide that one person may now do both
-		var parts []string
-		if was != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("người đã %s nay được làm cả bước này", "the person who did %s may now do this too"), was))
-		}
-		if is != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("người đã %s không còn được làm bước này", "the person who did %s may no longer do this"), is))
-		}
-		return x.Of + ": " + strings.Join(parts, "; ")
-	}
-	switch {
-	case was == "":
-		return of + ": " + p.Say("thêm ", "also ") + is
-	case is == "":
-		return of + ": " + p.Say("không còn ", "no longer ") + was
-	}
-	return of + ": " + is + p.Say(" thay vì ", " instead of ") + was
-}
-
-// withoutCommon removes the items that two "; "-separated lists share. If they differ only in
-// order, it returns both unchanged.
-func withoutCommon(was, is string) (string, string) {
-	a, b := strings.Split(was, "; "), strings.Split(is, "; ")
-	without := func(list, other []string) string {
-		return strings.Join(slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(other, s) }), "; ")
-	}
-	if x, y := without(a, b), without(b, a); x+y != "" {
-		return x, y
-	}
-	return was, is
 }

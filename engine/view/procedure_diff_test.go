@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -56,7 +57,7 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 			d := view.NewProcedureDiff(before, after, lang)
 			if d.SameRules != (before.Identity == after.Identity) || same != (len(d.Differences) == 0) {
-				t.Fatalf("line %d %q: same %t, rules %t, told:\n%s", i+1, lines[i], same, d.SameRules, d.Text(lang))
+				t.Fatalf("line %d %q: same %t, rules %t, told:\n%s", i+1, lines[i], same, d.SameRules, render.Text(d, lang))
 			}
 		}
 		if !same {

@@ -41,19 +41,3 @@ func (r *Reassignment) Caveat(lang i18n.Lang) string {
 		EN: "No deadline moves, and the new holder is not charged with earlier delay. Any confidential case that the leader may not see stays where it is.",
 	}.In(lang)
 }
-
-// Text lists the cases that move, and then those that stay with the reasons.
-func (r Reassignment) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%s", r.Headline(lang))
-	p.Table("  ", 3, mapSlice(r.Moved, func(c ListedCase) []string { return []string{c.Number, truncate(c.Heading(), 40), p.dueCell(&c.Case)} })...)
-	if len(r.Refused) > 0 {
-		p.Line(p.Say("Không giao được %s:", "%s cannot be reassigned:"), p.Cases(len(r.Refused)))
-	}
-	p.Table("  ", 2, mapSlice(r.Refused, func(c RefusedCase) []string { return []string{c.Number, c.Refusal.Reason} })...)
-	p.Line("%s", r.Caveat(lang))
-	if r.DryRun {
-		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))
-	}
-	return p.String()
-}

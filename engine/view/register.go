@@ -61,22 +61,3 @@ type RegisterChange struct {
 	// Lines say the same for a clerk: in short phrases, and without what goes without saying. There may be none.
 	Lines []string `json:"-"`
 }
-
-// Text lists the changes, grouped by time and author.
-func (h RegisterHistory) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "register change", "register changes"))
-	for i, ch := range h.Changes {
-		if i == 0 || !ch.At.Equal(h.Changes[i-1].At) || ch.By != h.Changes[i-1].By {
-			p.Line("%s  %s", FormatTime(ch.At, h.Zone), ch.Author(lang))
-		}
-		p.Line("  %3d  %s", ch.Position, ch.Message)
-	}
-	for _, plan := range h.Plans {
-		p.Line(p.Say("Chờ đến ngày %s  %s%s", "Scheduled for %s  %s%s"), FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")"))
-		for _, change := range plan.Changes {
-			p.Line("       %s", change)
-		}
-	}
-	return p.String()
-}

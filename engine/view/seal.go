@@ -1,7 +1,6 @@
 package view
 
 import (
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -11,11 +10,6 @@ import (
 type SealedLogs struct {
 	// Districts are their ids, sorted. They include districts that another has taken over.
 	Districts []string `json:"districts"`
-}
-
-// Text returns one id on each line.
-func (l SealedLogs) Text(i18n.Lang) string {
-	return joinMapped(l.Districts, "", func(id string) string { return id + "\n" })
 }
 
 // SealSizes says how much a seal covers.
@@ -46,17 +40,9 @@ type Seal struct {
 	RegisterProof []string `json:"register_proof"`
 }
 
-// Text returns the seal as it is handed over.
-func (s Seal) Text(i18n.Lang) string { return s.Signed }
-
 // Seals are the seals of several districts.
 type Seals struct {
 	Seals []Seal `json:"seals"`
-}
-
-// Text returns the seals with an empty line between them.
-func (s Seals) Text(lang i18n.Lang) string {
-	return joinMapped(s.Seals, "\n", func(s Seal) string { return s.Text(lang) })
 }
 
 // WitnessStatus says how a seal relates to the one that a witness had before.
@@ -86,31 +72,4 @@ type WitnessedSeal struct {
 type Witnessed struct {
 	OK    bool            `json:"ok"` // every seal was taken, and none contradicts an earlier one
 	Seals []WitnessedSeal `json:"seals"`
-}
-
-// Text returns one line for each district. A witness has no calendars, so times are the machine's.
-func (w Witnessed) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
-	for _, s := range w.Seals {
-		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), format(deref(s.Earlier))
-		p.Line("%s  %s: %s", format(s.Received), s.District, strings.NewReplacer(
-			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),
-		).Replace(witnessTexts[s.Status].In(lang)))
-	}
-	return p.String()
-}
-
-var witnessTexts = map[WitnessStatus]i18n.Text{
-	SealFirst:  {VI: "{entries}, niêm phong đầu tiên", EN: "{entries}, the first seal"},
-	SealProved: {VI: "{entries}, nối tiếp niêm phong nhận lúc {earlier}", EN: "{entries}, extends the seal of {earlier}"},
-	SealUnproved: {
-		VI: "{entries}; không kèm chứng minh, nên phải kiểm tra lại nhật ký mới biết có nối tiếp niêm phong nhận lúc {earlier} không",
-		EN: "{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}",
-	},
-	SealContradicts: {
-		VI: "MÂU THUẪN với niêm phong nhận lúc {earlier}: {why}. Đã giữ cả hai.",
-		EN: "CONTRADICTS the seal of {earlier}: {why}. Both are kept.",
-	},
-	SealMissing: {VI: "KHÔNG LẤY ĐƯỢC NIÊM PHONG: {why}", EN: "NO SEAL: {why}"},
 }

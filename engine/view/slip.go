@@ -1,10 +1,7 @@
 package view
 
 import (
-	"fmt"
 	"strings"
-
-	"rsc.io/qr"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -68,21 +65,12 @@ type Slip struct {
 	Next  string     `json:"-"`
 }
 
-// Text returns what is filled in on the slip of a case, without the form's own wording.
-func (s Slip) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.Line("%s", s.Title)
-	p.Table("", 2, s.Rows(lang)...)
-	p.Table("  ", 3, mapSlice(s.Handovers, func(h SlipHandover) []string { return []string{h.At, h.From + " → " + h.To, h.Result} })...)
-	return p.String()
-}
-
 // Rows returns a label and a value for each thing that is filled in, but for the handovers.
-func (s Slip) Rows(lang i18n.Lang) (rows Table) {
+func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	p := Printer{Lang: lang}
 	row := func(vi, en, text string) {
 		if text != "" {
-			rows.Row(p.Say(vi, en)+":", text)
+			rows = append(rows, []string{p.Say(vi, en) + ":", text})
 		}
 	}
 	row("Mã hồ sơ", "Case", s.Case)
@@ -92,7 +80,9 @@ func (s Slip) Rows(lang i18n.Lang) (rows Table) {
 	row("Người nộp", "Applicant", s.Applicant)
 	row("Địa chỉ", "Address", s.Address)
 	row("Điện thoại", "Telephone", s.Phone)
-	rows = append(rows, mapSlice(s.Values, Value.row)...)
+	for _, v := range s.Values {
+		rows = append(rows, []string{v.Title + ":", v.Value})
+	}
 	row("Giấy tờ", "Papers", strings.Join(s.Papers, "; "))
 	row("Lý do", "Reason", s.Reason)
 	row("Nhận hồ sơ lúc", "Received", s.Received)
@@ -123,24 +113,4 @@ type SlipCase struct {
 	Received          string
 	Due, Ended        string
 	Note              string // the final state
-}
-
-// QRCode encodes text as a QR code in SVG, with the margin that scanners need.
-func QRCode(text string) (string, error) {
-	code, err := qr.Encode(text, qr.M)
-	if err != nil {
-		return "", err
-	}
-	const margin = 4
-	var b strings.Builder
-	fmt.Fprintf(&b, `<svg viewBox="0 0 %d %[1]d" role="img" aria-label="QR"><path fill="#fff" d="M0 0h%[1]dv%[1]dH0z"/><path d="`, code.Size+2*margin)
-	for y := range code.Size {
-		for x := range code.Size {
-			if code.Black(x, y) {
-				fmt.Fprintf(&b, "M%d %dh1v1h-1z", x+margin, y+margin)
-			}
-		}
-	}
-	b.WriteString(`"/></svg>`)
-	return b.String(), nil
 }

@@ -140,11 +140,6 @@ func FormatTime(t time.Time, at calendar.Zone) string {
 	return at.Local(t).Format("02/01/2006 15:04")
 }
 
-// formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
-func formatAsOf(t time.Time, at calendar.Zone) string {
-	return FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), at)
-}
-
 // FormatSpans formats opening hours, each with a leading space.
 func FormatSpans(hours []calendar.Span) string {
 	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })

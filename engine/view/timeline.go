@@ -1,8 +1,6 @@
 package view
 
-import (
-	"time"
-)
+import "time"
 
 // Timeline is the path of one case, drawn in SVG as a thread: a line that runs from left to
 // right, in working time, through a lane for each unit that held the case. The style of the

@@ -1,17 +1,16 @@
-// Package view holds the documents that the engine returns, and their text: one shape for each
-// noun (case, entry, finding, district, report, procedure, calendar, morning digest). The
-// command line, the API and the pages all show these. The package reads nothing, decides
-// nothing and knows no rights; a document holds only what its caller may read.
+// Package view defines the responses that the engine returns: one type for each noun, such as a
+// case, an entry, a finding, a district, a report or a procedure. The command line, the HTTP API and
+// the web pages all show these types. The package reads no store and checks no permissions; a
+// response holds only what its caller may see.
 //
-// A document is a plain struct, and its JSON is what `--json` prints and the API sends. JSON
-// names are stable, instants are RFC 3339 in UTC, and an absent value is null. Fields without
-// a JSON name serve screens that draw. The Text method renders a document for people.
+// A response is a plain struct, and its JSON is what `--json` prints and the API sends. JSON names
+// are stable, times are RFC 3339 in UTC, and an absent value is null. Fields without a JSON name
+// are for front ends written in Go.
 //
-// NewX builds the document X from values that need no store, such as a procedure's file.
-//
-//	doc, err := client.Case(ctx, "0001")
-//	json.NewEncoder(w).Encode(doc) // for programs
-//	fmt.Print(doc.Text(i18n.EN))   // for people
+// The package also builds the sentences that responses and notifications contain, and formats the
+// dates in them. A function NewX builds the response X from values that need no store, such as a
+// procedure's file. To show a response as text, SVG, CSV or a workbook, use package
+// [github.com/motcua/motcua/adapters/render].
 package view
 
 import (
@@ -21,16 +20,7 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
-
-// Document is a value that can be encoded as JSON and rendered as text.
-type Document interface {
-	// Text renders the document in a language. Titles that the document holds in only one
-	// language stay in that language.
-	Text(i18n.Lang) string
-}
 
 // textIf returns text if cond is true, and "" otherwise.
 func textIf(cond bool, text string) string {
@@ -81,11 +71,6 @@ func joinMapped[T any](s []T, sep string, f func(T) string) string {
 
 // firstN returns at most the first n elements.
 func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
-
-// inParentheses returns " (a; b)" for the items a and b, and "" for none.
-func inParentheses(items []string, sep string) string {
-	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
-}
 
 // Uncapitalise puts the first letter in lower case, for use inside a sentence, unless the first
 // word is an acronym.

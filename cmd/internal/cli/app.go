@@ -9,12 +9,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"reflect"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -128,12 +130,17 @@ func (a *App) PrintJSON(v any) error {
 	return enc.Encode(v)
 }
 
-// Print prints a document: its JSON with --json, otherwise its text.
-func (a *App) Print(d view.Document) error {
+// Print prints a document: its JSON with --json, otherwise its text. It returns an error if
+// [render.TextOf] has no text for the type of d.
+func (a *App) Print(d any) error {
 	if a.JSON {
 		return a.PrintJSON(a.localised(d))
 	}
-	_, err := io.WriteString(a.Out, d.Text(a.Lang))
+	text, ok := render.TextOf(d, a.Lang)
+	if !ok {
+		return fmt.Errorf("cli: a value of type %T has no text", d)
+	}
+	_, err := io.WriteString(a.Out, text)
 	return err
 }
 
@@ -155,7 +162,7 @@ func (a *App) PrintEither(v any, text string) error {
 }
 
 // PrintResult prints the document that a view returned, or returns the view's error.
-func (a *App) PrintResult(d view.Document, err error) error {
+func (a *App) PrintResult(d any, err error) error {
 	if err != nil {
 		return err
 	}

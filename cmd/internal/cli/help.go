@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // localiseHelp replaces cobra's English help, for root and all its verbs, with help in the user's language.
@@ -45,7 +45,7 @@ func (a *App) localiseHelp(root *cobra.Command) {
 }
 
 func (a *App) usage(c *cobra.Command) string {
-	p := view.Printer{Lang: a.Lang}
+	p := render.NewPrinter(a.Lang)
 	p.Line("%s", p.Say("Cách gọi:", "Usage:"))
 	if c.Runnable() {
 		line := translatePlaceholders(c.UseLine(), a.Lang)
@@ -77,11 +77,11 @@ func (a *App) usage(c *cobra.Command) string {
 	}
 	if c.HasAvailableLocalFlags() {
 		p.Line("\n%s", p.Say("Tùy chọn:", "Flags:"))
-		printFlags(&p, c.LocalFlags())
+		printFlags(p, c.LocalFlags())
 	}
 	if c.HasAvailableInheritedFlags() {
 		p.Line("\n%s", p.Say("Tùy chọn chung:", "Global Flags:"))
-		printFlags(&p, c.InheritedFlags())
+		printFlags(p, c.InheritedFlags())
 	}
 	if c.HasAvailableSubCommands() {
 		p.Line("\n%s", p.Say(`Gõ "`+c.CommandPath()+` [lệnh] --help" để xem cách dùng một lệnh.`, `Use "`+c.CommandPath()+` [command] --help" for more information about a command.`))
@@ -89,7 +89,7 @@ func (a *App) usage(c *cobra.Command) string {
 	return p.String()
 }
 
-func printFlags(p *view.Printer, set *pflag.FlagSet) {
+func printFlags(p *render.Printer, set *pflag.FlagSet) {
 	var rows [][]string
 	set.VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {

@@ -22,6 +22,7 @@ var layers = [][]string{
 	{"engine/internal/describe", "engine/internal/replay"},
 	{"engine"},
 	{"engine/access"},
+	{"adapters/render"},
 	{"adapters/internal"},
 	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/webhook", "adapters/mail"}, // never each other
 	{"engine/enginetest"},
@@ -37,7 +38,7 @@ var doors = []string{"adapters/httpapi", "adapters/console", "adapters/internal/
 var bans = []ban{
 	{
 		rule: "documents and their text read nothing",
-		in:   []string{"engine/view"}, imports: []string{"context", "os", "net/http", module + "engine/store"},
+		in:   []string{"engine/view", "adapters/render"}, imports: []string{"context", "os", "net/http", module + "engine/store"},
 	},
 	{
 		rule: "documents are built from what the engine has read",
@@ -75,8 +76,8 @@ var bans = []ban{
 		except: []string{"adapters/httpapi/feed.go", "adapters/console/demo_scenario.go", "adapters/console/editor_trial.go"},
 	},
 	{
-		rule: "no exported cell is a formula; write tables with view.CSV",
-		in:   []string{"engine", "adapters", "cmd"}, except: []string{"engine/view/csv.go"},
+		rule: "no exported cell is a formula; write tables with render.CSV",
+		in:   []string{"engine", "adapters", "cmd"}, except: []string{"adapters/render/csv.go"},
 		uses: []string{"csv.NewWriter", "excelize.NewFile"},
 	},
 	{
@@ -107,8 +108,8 @@ var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/watch",
 	"engine/internal/merkle", "engine/seal",
-	"engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
-	"engine/view/timeline.go", "engine/view/timeline_axis.go", "engine/view/timeline_canvas.go", "engine/view/timeline_draw.go", "engine/view/timeline_row.go",
+	"engine/view/morning.go", "engine/view/time.go", "engine/view/timeline.go",
+	"adapters/render/morning.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/timeline_row.go",
 	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
 }
 
@@ -138,6 +139,8 @@ var libraryUsers = map[string][]string{
 	"github.com/emersion":          {"adapters/mail/mailtest"},
 	"github.com/spf13/cobra":       {"cmd"},
 	"github.com/yuin/goldmark":     {"adapters/console/guide.go"},
+	"github.com/jedib0t/go-pretty": {"adapters/render"},
+	"rsc.io/qr":                    {"adapters/render"},
 	"github.com/chromedp":          {"adapters/console/browsertest"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},

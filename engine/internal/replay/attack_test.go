@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -130,7 +131,7 @@ func (s *scene) onlySealsCatch(by view.Check, want ...string) {
 // expect fails unless an audit failed at a check, or passed for "", and its text has each of want.
 func expect(t testing.TB, v view.Audit, failedAt view.Check, want ...string) view.Audit {
 	t.Helper()
-	text := v.Text(i18n.EN)
+	text := render.Text(v, i18n.EN)
 	if v.OK != (failedAt == "") || !v.OK && v.FirstDiscrepancy.Check != failedAt {
 		t.Errorf("want the check %q to fail, got %+v:\n%s", failedAt, v.FirstDiscrepancy, text)
 	}
@@ -145,7 +146,7 @@ func expect(t testing.TB, v view.Audit, failedAt view.Check, want ...string) vie
 func (s *scene) hasNoFindings() {
 	s.Helper()
 	if v := s.passes(); len(v.Findings) > 0 {
-		s.Errorf("an honest ward must explain itself:\n%s", v.Text(i18n.EN))
+		s.Errorf("an honest ward must explain itself:\n%s", render.Text(v, i18n.EN))
 	}
 }
 
@@ -288,7 +289,7 @@ var attacks = []struct {
 		s.play(command(thursday.Add(2*time.Hour), "idle", "chi", engine.CommandLine, engine.Command{Event: "sign"}))
 		s.passes("entries made from the command line, where anybody can act under any officer's name: 1 (ward-260302-0003)")
 		shown, err := s.engine.Operator().Case(s.Context(), id("idle"))
-		if text := shown.Text(i18n.EN); err != nil || strings.Count(text, "from the command line") != 1 {
+		if text := render.Text(shown, i18n.EN); err != nil || strings.Count(text, "from the command line") != 1 {
 			s.Errorf("%v\n%s", err, text)
 		}
 	}},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
@@ -107,7 +108,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 			w := forgeMigration(t, x.alter)
 			v := audit(t, w.store, nil)
 			if v.OK != x.isSound || !v.OK && v.FirstDiscrepancy.Seq != 3 {
-				t.Errorf("the audit:\n%s", v.Text("en"))
+				t.Errorf("the audit:\n%s", render.Text(v, "en"))
 			}
 			err := sqlite.WriteAtomically(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "copy.db")}, true, func(to *sqlite.Store) error {
 				_, err := w.engine.Backup(t.Context(), to, engine.BackupOptions{ForAudit: true})
@@ -117,7 +118,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 				return nil
 			})
 			if (err == nil && v.OK) != x.isSound {
-				t.Errorf("the audit copy: %v\n%s", err, v.Text("en"))
+				t.Errorf("the audit copy: %v\n%s", err, render.Text(v, "en"))
 			}
 			doc, err := w.engine.Operator().Prove(t.Context(), id("a"), engine.ProofOptions{})
 			must(t, err)

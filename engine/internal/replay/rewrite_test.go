@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -239,10 +240,10 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		h, honest := newHistory(t, r)
 		if v := audit(t, honest, h.seals); caughtBy(v) != "" || v.Seals == nil {
-			t.Fatalf("history %d is honest:\n%s", seed, v.Text(i18n.EN))
+			t.Fatalf("history %d is honest:\n%s", seed, render.Text(v, i18n.EN))
 		}
 		if v := audit(t, forge(t, h.steps...).store, h.seals); caughtBy(v) != "" { // otherwise forging alone would be caught
-			t.Fatalf("history %d is forged without a change:\n%s", seed, v.Text(i18n.EN))
+			t.Fatalf("history %d is forged without a change:\n%s", seed, render.Text(v, i18n.EN))
 		}
 		for i, rewrite := range rewrites {
 			forged := rewrite(t, r, &h)

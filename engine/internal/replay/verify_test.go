@@ -18,6 +18,7 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
@@ -90,7 +91,7 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002 (permit, version 1).",
 		"05/03/2026 09:00  moved sign by chi; state done", `name: "Lê Thị late"`, "The witness received this seal at 05/03/2026 10:00.",
 	} {
-		if text := v.Text(i18n.EN); !strings.Contains(text, want) {
+		if text := render.Text(v, i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}
 	}
@@ -194,7 +195,7 @@ func FuzzVerify(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
 		v, _ := engine.VerifyProof(file, nil)
-		_ = v.Text(i18n.VI)
+		_ = render.Text(v, i18n.VI)
 		if !v.OK {
 			return
 		}

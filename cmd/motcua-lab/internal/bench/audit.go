@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -240,7 +241,7 @@ func writeFiller(ctx context.Context, p database, size int64) error {
 }
 
 // printAudit prints the audits, one on each line, and the seal.
-func printAudit(p *view.Printer, r *AuditResult) {
+func printAudit(p *render.Printer, r *AuditResult) {
 	p.WriteString("\n")
 	for _, a := range r.Audits {
 		p.Line(p.Say("%s, kiểm tra lại %d mục: %.0f mục mỗi giây, bằng %.2f lần chỉ đọc và băm (%.0f); heap %.1f MB",

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -114,7 +115,7 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 }
 
 // printSubscribers prints one row for each store and number of callers.
-func printSubscribers(p *view.Printer, all []SubscriberResult) {
+func printSubscribers(p *render.Printer, all []SubscriberResult) {
 	if len(all) == 0 {
 		return
 	}

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Text returns the report as tables, one row per contender.
 func (r *Report) Text(lang i18n.Lang) string {
-	p := &view.Printer{Lang: lang}
+	p := render.NewPrinter(lang)
 	m := &r.Machine
 	fmt.Fprintf(p, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, p.Say("lõi", "cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
 	fmt.Fprintln(p, p.Say("Mức trần = 1 là chính kho lưu ghi cùng những dòng ấy, 16 người gọi. Số trong ngoặc: thấp nhất đến cao nhất.",
@@ -67,7 +67,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 }
 
 // printServed prints the server's latencies, one row per query.
-func printServed(p *view.Printer, s *ServerResult) {
+func printServed(p *render.Printer, s *ServerResult) {
 	fmt.Fprintf(p, p.Say("\n%s, motcua serve: %d địa phương, %d hồ sơ, trong đó %d chuyển được; trả lời lần đầu sau %.1f s",
 		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s"),
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer)
@@ -96,7 +96,7 @@ func printServed(p *view.Printer, s *ServerResult) {
 }
 
 // printCountry prints the times of a clerk's first requests.
-func printCountry(p *view.Printer, c *CountryResult) {
+func printCountry(p *render.Printer, c *CountryResult) {
 	fmt.Fprintf(p, p.Say("\n%s, motcua serve vừa khởi động: %d địa phương\n", "\n%s, motcua serve, just started: %d wards\n"), c.Store, c.Wards)
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, p.Say("\tlần đầu, ms\tlần sau, ms\tbộ nhớ nhiều nhất, MB\t", "\tfirst ms\tagain ms\tpeak memory MB\t"))
@@ -110,7 +110,7 @@ func printCountry(p *view.Printer, c *CountryResult) {
 	w.Flush()
 }
 
-func printReading(p *view.Printer, r *ReadResult) {
+func printReading(p *render.Printer, r *ReadResult) {
 	if r == nil {
 		return
 	}

@@ -1,4 +1,4 @@
-package view
+package render
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -23,22 +24,22 @@ const maxReminderCodes = 5
 
 // morningPrinter writes a morning for a terminal.
 type morningPrinter struct {
-	Printer
-	m Morning
+	*Printer
+	m view.Morning
 }
 
-// Text returns the digest for a terminal, starting with any doubts and then the counts: "3 trễ, 7
+// morningText returns the digest for a terminal, starting with any doubts and then the counts: "3 trễ, 7
 // phải xong hôm nay". It claims nothing that the lists cannot show.
-func (m Morning) Text(lang i18n.Lang) string {
-	p := &morningPrinter{Printer{Lang: lang}, m}
-	m.writeDoubts(&p.Printer, maxWorkRows)
-	p.printf("%d trễ, %s", "%d late, %s", len(m.Overdue), m.countToday().In(lang))
+func morningText(m view.Morning, lang i18n.Lang) string {
+	p := &morningPrinter{NewPrinter(lang), m}
+	p.writeDoubts(m, maxWorkRows)
+	p.printf("%d trễ, %s", "%d late, %s", len(m.Overdue), m.CountToday().In(lang))
 	if n := len(m.FinishNext); n > 0 {
-		p.printf(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(lang))
+		p.printf(", %d hạn %s", ", %d due %s", n, m.NextWorkingDayName().In(lang))
 	}
-	p.WriteString("\n" + m.dateline(lang) + " " + m.AsOf.Format("15:04"))
+	p.WriteString("\n" + dateline(m, lang) + " " + m.AsOf.Format("15:04"))
 	if n := len(m.Days); n > 1 {
-		p.printf("; danh sách của %d ngày, từ %s", "; %d days of lists, since %s", n, ShortDate(m.Days[0]).In(lang))
+		p.printf("; danh sách của %d ngày, từ %s", "; %d days of lists, since %s", n, view.ShortDate(m.Days[0]).In(lang))
 	}
 	p.WriteByte('\n')
 	p.worklists()
@@ -70,7 +71,7 @@ func (m Morning) Text(lang i18n.Lang) string {
 }
 
 // writeDoubts writes what is doubted, if anything, and an empty line.
-func (m Morning) writeDoubts(p *Printer, limit int) {
+func (p *Printer) writeDoubts(m view.Morning, limit int) {
 	if texts := m.DoubtTexts(p.Lang, limit); len(texts) > 0 {
 		p.Line("%s\n- %s\n", p.Say("CHÚ Ý: danh sách có chỗ đáng ngờ.", "WARNING: the list is in doubt."), strings.Join(texts, "\n- "))
 	}
@@ -134,28 +135,16 @@ func (p *morningPrinter) reminders() {
 	}
 	if len(m.SecondSupplement) > 0 {
 		p.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for documents a second time: %s\n",
-			joinCodes(m.SecondSupplement, maxReminderCodes, p.Lang))
+			view.JoinCodes(m.SecondSupplement, maxReminderCodes, p.Lang))
 	}
 	if len(m.NextIsSecond) > 0 {
 		p.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Documents requested once already; another request would be the second: %s\n",
-			joinCodes(m.NextIsSecond, maxReminderCodes, p.Lang))
+			view.JoinCodes(m.NextIsSecond, maxReminderCodes, p.Lang))
 	}
 	if len(m.Waiting) > 0 {
 		p.printf("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n",
-			joinCodes(m.Waiting, maxReminderCodes, p.Lang))
+			view.JoinCodes(m.Waiting, maxReminderCodes, p.Lang))
 	}
-}
-
-// joinCodes lists the first limit codes and counts the rest.
-func joinCodes(codes []string, limit int, lang i18n.Lang) string {
-	more := len(codes) - limit
-	switch {
-	case more <= 0:
-		return strings.Join(codes, ", ")
-	case limit == 0:
-		return counted(more, "hồ sơ", "dossier").In(lang)
-	}
-	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
 }
 
 // changes writes the differences from the previous list.
@@ -164,9 +153,9 @@ func (p *morningPrinter) changes() {
 	last := m.Days[len(m.Days)-2]
 	p.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n",
 		"\nSince the list of %s %s: %d new, %d ended, %d no longer on the list\n",
-		i18n.Weekday(last.Weekday()).In(p.Lang), ShortDate(last).In(p.Lang), c.New, c.Ended, c.Gone)
+		i18n.Weekday(last.Weekday()).In(p.Lang), view.ShortDate(last).In(p.Lang), c.New, c.Ended, c.Gone)
 	for _, s := range firstN(c.Signs, maxChangeRows) {
-		p.row(p.Say("cần kiểm tra", "to check"), s.Code, Evidence(s).In(p.Lang))
+		p.row(p.Say("cần kiểm tra", "to check"), s.Code, view.Evidence(s).In(p.Lang))
 	}
 	p.more(len(c.Signs) - maxChangeRows)
 	moved := slices.Concat(c.Returned, c.Moved)
@@ -189,64 +178,34 @@ func listedHolder(h watch.Holder) string {
 	return strings.Trim(h.Unit+", "+h.Officer, ", ")
 }
 
-// Headline summarises the morning in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm
-// nay", "2 hạn ngày mai". The first covers late dossiers, and the others those due next.
-func (m Morning) Headline() []i18n.Text {
-	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
-	if n := len(m.Overdue); n > 0 {
-		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "dossier"))
-	}
-	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
-		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}
-	}
-	if len(m.FinishToday) > 0 {
-		parts = append(parts, m.countToday())
-	}
-	if n := len(m.FinishNext); n > 0 {
-		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.nextWorkingDay()))
-	}
-	if len(parts) == 1 {
-		parts = append(parts, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
-	}
-	return parts
-}
-
-// countToday counts the dossiers to finish today. It calls them due today only if all are.
-func (m Morning) countToday() i18n.Text {
-	if len(m.FinishToday) > len(m.DueToday) {
-		return i18n.Textf("%d phải xong hôm nay", "%d to finish today", len(m.FinishToday))
-	}
-	return i18n.Textf("%d phải xong hôm nay", "%d due today", len(m.FinishToday))
-}
-
 // maxMessageLength is the number of characters after which chat applications cut a message
 // off.
 const maxMessageLength = 2000
 
-// Message returns the digest as plain text for a chat group: doubts, place, date, headline and each
+// ChatMessage returns the digest as plain text for a chat group: doubts, place, date, headline and each
 // holder's dossiers. Codes are given in full, because people search by them. If the message
 // would be too long, it names fewer dossiers and counts the rest.
-func (m Morning) Message(lang i18n.Lang) (text string) {
+func ChatMessage(m view.Morning, lang i18n.Lang) (text string) {
 	for _, limit := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
-		if text = m.message(lang, limit); utf8.RuneCountInString(text) <= maxMessageLength {
+		if text = chatMessage(m, lang, limit); utf8.RuneCountInString(text) <= maxMessageLength {
 			break
 		}
 	}
 	return text
 }
 
-// message names at most limit dossiers per holder and urgency.
-func (m Morning) message(lang i18n.Lang, limit int) string {
-	p := Printer{Lang: lang}
-	m.writeDoubts(&p, min(limit, maxReminderCodes))
-	p.Line("%s", Capitalise(m.dateline(lang)))
+// chatMessage names at most limit dossiers per holder and urgency.
+func chatMessage(m view.Morning, lang i18n.Lang, limit int) string {
+	p := NewPrinter(lang)
+	p.writeDoubts(m, min(limit, maxReminderCodes))
+	p.Line("%s", view.Capitalise(dateline(m, lang)))
 	p.Line("%s.", i18n.Join(m.Headline(), ", ").In(lang))
 	lists := m.Worklists()
-	titles := []string{Overdue: p.Say("Trễ", "Late"), DueToday: p.Say("Hôm nay", "Today"), DueTomorrow: Capitalise(m.nextWorkingDay().In(lang))}
+	titles := []string{view.Overdue: p.Say("Trễ", "Late"), view.DueToday: p.Say("Hôm nay", "Today"), view.DueTomorrow: view.Capitalise(m.NextWorkingDayName().In(lang))}
 	for urgency, title := range titles {
 		var lines []string
 		for _, w := range lists {
-			if codes := w.codes(m, Urgency(urgency), lang, limit); codes != "" {
+			if codes := worklistCodes(w, m, view.Urgency(urgency), lang, limit); codes != "" {
 				lines = append(lines, "- "+w.Name().In(lang)+": "+codes)
 			}
 		}
@@ -258,37 +217,24 @@ func (m Morning) message(lang i18n.Lang, limit int) string {
 }
 
 // dateline returns the place, if a list names one, and today's date.
-func (m Morning) dateline(lang i18n.Lang) string {
+func dateline(m view.Morning, lang i18n.Lang) string {
 	place := m.PlaceName()
-	return textIf(place != "", place+", ") + LongDate(m.Today()).In(lang)
+	return textIf(place != "", place+", ") + view.LongDate(m.Today()).In(lang)
 }
 
-// Name returns the officer, or the unit if the list names no officer.
-func (w Worklist) Name() i18n.Text {
-	switch {
-	case w.IsDoubted:
-		return i18n.Text{VI: "Chưa xác nhận, cần kiểm tra trước", EN: "Unconfirmed, check first"}
-	case w.Officer != "":
-		return i18n.Verbatim(w.Officer)
-	case w.Unit != "":
-		return i18n.Verbatim(w.Unit)
-	}
-	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
-}
-
-// codes lists at most limit dossiers of one urgency, each with its hour, its delay, or where the
+// worklistCodes lists at most limit dossiers of one urgency, each with its hour, its delay, or where the
 // delay arose.
-func (w Worklist) codes(m Morning, u Urgency, lang i18n.Lang, limit int) string {
+func worklistCodes(w view.Worklist, m view.Morning, u view.Urgency, lang i18n.Lang, limit int) string {
 	var codes []string
 	for _, r := range w.Rows {
 		switch {
 		case r.Urgency != u:
-		case u == Overdue:
+		case u == view.Overdue:
 			codes = append(codes, r.Code+" ("+cmp.Or(r.Origin, r.When(m)).In(lang)+")")
 		default:
 			by := r.Deadline(m).In(lang)
 			codes = append(codes, r.Code+textIf(by != "", " ("+by+")"))
 		}
 	}
-	return joinCodes(codes, limit, lang)
+	return view.JoinCodes(codes, limit, lang)
 }

@@ -1,4 +1,4 @@
-package view
+package render
 
 import (
 	"encoding/xml"
@@ -13,38 +13,39 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 // anyThread generates an arbitrary thread, however implausible.
-func anyThread(t *rapid.T) *Timeline {
+func anyThread(t *rapid.T) *view.Timeline {
 	now := time.Date(2026, time.December, 1, 1, 0, 0, 0, time.UTC).Add(time.Duration(rapid.IntRange(0, 1e6).Draw(t, "start")) * time.Minute)
 	title := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"Tổ Một cửa", `"Phòng" <b>&amp;`, strings.Repeat("Ủy ban nhân dân ", 9)}))
-	th := &Timeline{Label: title.Draw(t, "label")}
+	th := &view.Timeline{Label: title.Draw(t, "label")}
 	for range rapid.IntRange(1, 14).Draw(t, "lanes") {
-		th.Lanes = append(th.Lanes, TimelineLane{Title: title.Draw(t, "title"), Short: title.Draw(t, "short")})
+		th.Lanes = append(th.Lanes, view.TimelineLane{Title: title.Draw(t, "title"), Short: title.Draw(t, "short")})
 	}
 	lane := rapid.IntRange(0, len(th.Lanes)-1)
 	pause := rapid.OneOf(rapid.Just(0), rapid.IntRange(0, 600), rapid.IntRange(0, 60*24*90))
 	later := func() time.Time { return now.Add(time.Duration(pause.Draw(t, "pause")) * time.Minute) }
 	for n := range rapid.IntRange(1, 60).Draw(t, "stretches") {
-		s := TimelineSegment{Lane: lane.Draw(t, "lane"), From: now, To: later(), Kind: SegmentKind(rapid.IntRange(0, 5).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned")}
+		s := view.TimelineSegment{Lane: lane.Draw(t, "lane"), From: now, To: later(), Kind: view.SegmentKind(rapid.IntRange(0, 5).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned")}
 		if rapid.Bool().Draw(t, "limited") {
 			s.Due = later()
 		}
 		th.Segments = append(th.Segments, s)
-		th.Entries = append(th.Entries, TimelineEntry{Lane: s.Lane, At: now, Number: int64(n + 1), Refused: n%9 == 8, Toward: lane.Draw(t, "toward")})
+		th.Entries = append(th.Entries, view.TimelineEntry{Lane: s.Lane, At: now, Number: int64(n + 1), Refused: n%9 == 8, Toward: lane.Draw(t, "toward")})
 		now = s.To
 	}
 	entry := rapid.IntRange(0, len(th.Entries)-1)
 	for range rapid.IntRange(0, 9).Draw(t, "asked") {
-		th.Consultations = append(th.Consultations, TimelineConsultation{Office: th.Lanes[0], By: lane.Draw(t, "by"), From: th.Entries[entry.Draw(t, "from")].At, To: now})
+		th.Consultations = append(th.Consultations, view.TimelineConsultation{Office: th.Lanes[0], By: lane.Draw(t, "by"), From: th.Entries[entry.Draw(t, "from")].At, To: now})
 	}
 	for range rapid.IntRange(0, 4).Draw(t, "limits") {
-		th.Limits = append(th.Limits, TimelineLimit{At: later(), Text: title.Draw(t, "words"), Late: rapid.Bool().Draw(t, "late")})
+		th.Limits = append(th.Limits, view.TimelineLimit{At: later(), Text: title.Draw(t, "words"), Late: rapid.Bool().Draw(t, "late")})
 	}
 	for n := range rapid.IntRange(0, 12).Draw(t, "findings") {
-		th.Findings = append(th.Findings, TimelineFinding{Number: n + 1, Entry: entry.Draw(t, "entry"), Cites: []int{entry.Draw(t, "cited")}})
+		th.Findings = append(th.Findings, view.TimelineFinding{Number: n + 1, Entry: entry.Draw(t, "entry"), Cites: []int{entry.Draw(t, "cited")}})
 	}
 	if rapid.Bool().Draw(t, "open") {
 		th.Now = now
@@ -63,7 +64,7 @@ func TestAnyThreadIsADrawing(t *testing.T) {
 		th := anyThread(t)
 		parts := len(th.Segments) + len(th.Entries) + len(th.Lanes) + len(th.Consultations) + len(th.Limits) + len(th.Findings)
 		for _, size := range []TimelineSize{WideTimeline, PhoneTimeline} {
-			svg := DrawTimeline(th, cal, size, i18n.VI)
+			svg := Timeline(th, cal, size, i18n.VI)
 			if fault := faults(svg); fault != "" {
 				t.Fatalf("%s\n%s", fault, svg)
 			}

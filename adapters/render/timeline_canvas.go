@@ -1,7 +1,7 @@
-package view
+package render
 
 import (
-	_ "embed" // for TimelineStyle
+	_ "embed"
 	"encoding/xml"
 	"fmt"
 	"strconv"
@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // sprintf formats vi or en, according to l.
@@ -162,13 +163,13 @@ func truncateToWidth(text string, size, room px) string {
 }
 
 // segment draws a segment of the line, in red after its due instant.
-func (c *canvas) segment(a *TimelineAxis, s TimelineSegment, y, thick px) {
+func (c *canvas) segment(a *TimelineAxis, s view.TimelineSegment, y, thick px) {
 	from, to := a.x(s.From), a.x(s.To)
 	if to-from < 8 { // keep short segments visible
 		from = max(0, to-8)
 	}
 	late := to
-	if s.Kind <= SegmentUnknown && !s.Due.IsZero() && s.Due.Before(s.To) {
+	if s.Kind <= view.SegmentUnknown && !s.Due.IsZero() && s.Due.Before(s.To) {
 		late = min(max(from, a.x(s.Due)), to)
 	}
 	if late > from {
@@ -181,8 +182,8 @@ func (c *canvas) segment(a *TimelineAxis, s TimelineSegment, y, thick px) {
 
 var kindClasses = [...]string{"claimed", "open", "unseen", "applicant", "office", "suspended"}
 
-func (c *canvas) piece(k SegmentKind, late string, from, to, y, thick px) {
-	if k == SegmentUnclaimed { // an outline, inset to keep the thickness
+func (c *canvas) piece(k view.SegmentKind, late string, from, to, y, thick px) {
+	if k == view.SegmentUnclaimed { // an outline, inset to keep the thickness
 		c.path(kindClasses[k]+late, "M%v %vH%vv%vH%[1]vz", from, y-thick/2+6, to, thick-12)
 		return
 	}

@@ -1,15 +1,16 @@
-package view
+package render
 
 import (
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Row draws a thread as a row of a list, as wide as the axis and height pixels high. It shows
 // the past up to now and a thin line to the limit, without names or entries.
-func (a *TimelineAxis) Row(t *Timeline, height int) string {
+func (a *TimelineAxis) Row(t *view.Timeline, height int) string {
 	const thick px = 50
 	var c canvas
 	a.drawToday(&c)
@@ -41,8 +42,8 @@ func (a *TimelineAxis) Row(t *Timeline, height int) string {
 }
 
 // visible returns the segments within the axis, merging equal neighbours.
-func (a *TimelineAxis) visible(t *Timeline) []TimelineSegment {
-	var line []TimelineSegment
+func (a *TimelineAxis) visible(t *view.Timeline) []view.TimelineSegment {
+	var line []view.TimelineSegment
 	for _, s := range t.Segments {
 		if !a.now.IsZero() && s.To.After(a.now) {
 			s.To = a.now
@@ -64,9 +65,9 @@ func (a *TimelineAxis) visible(t *Timeline) []TimelineSegment {
 func isOverdue(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
 
 // drawLimit marks the limit of the last segment: where it was passed, or how far away it is.
-func (a *TimelineAxis) drawLimit(c *canvas, line []TimelineSegment, y func(int) px) {
+func (a *TimelineAxis) drawLimit(c *canvas, line []view.TimelineSegment, y func(int) px) {
 	last, until := line[len(line)-1], a.now
-	if last.Due.IsZero() || last.Kind > SegmentUnknown {
+	if last.Due.IsZero() || last.Kind > view.SegmentUnknown {
 		return
 	}
 	if until.IsZero() {
@@ -75,7 +76,7 @@ func (a *TimelineAxis) drawLimit(c *canvas, line []TimelineSegment, y func(int) 
 	x := a.x(last.Due)
 	if last.Due.Before(until) {
 		then := last
-		if i := slices.IndexFunc(line, func(s TimelineSegment) bool { return s.To.After(last.Due) }); i >= 0 {
+		if i := slices.IndexFunc(line, func(s view.TimelineSegment) bool { return s.To.After(last.Due) }); i >= 0 {
 			then = line[i]
 		}
 		if !a.isBeforeStart(last.Due) {

@@ -1,10 +1,11 @@
-package view
+package render
 
 import (
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // TimelineAxis maps instants to x coordinates. Closed hours have no width. The rows of a list share an
@@ -128,7 +129,7 @@ const foldWidth px = 520
 
 // timelineAxis returns the axis of a whole thread. Each day is as wide as its working time, and
 // long quiet periods are folded.
-func timelineAxis(t *Timeline, cal *calendar.Calendar, from, to px) *TimelineAxis {
+func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *TimelineAxis {
 	busy := busyDates(t, cal)
 	a := &TimelineAxis{cal: cal, now: t.Now}
 	if len(busy) == 0 {
@@ -196,7 +197,7 @@ func (a *TimelineAxis) weight(c column) int64 {
 }
 
 // busyDates returns the dates that have something to draw, in order.
-func busyDates(t *Timeline, cal *calendar.Calendar) []calendar.Date {
+func busyDates(t *view.Timeline, cal *calendar.Calendar) []calendar.Date {
 	var dates []calendar.Date
 	at := func(instants ...time.Time) {
 		for _, i := range instants {

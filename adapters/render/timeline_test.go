@@ -1,4 +1,4 @@
-package view_test
+package render_test
 
 import (
 	"flag"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -135,15 +136,15 @@ func TestDraw(t *testing.T) {
 	cal := national(t)
 	forty := passed(41, 3, 3*time.Hour)
 	for name, svg := range map[string]string{
-		"complaint":       view.DrawTimeline(complaint(), cal, view.WideTimeline, i18n.VI),
-		"complaint-phone": view.DrawTimeline(complaint(), cal, view.PhoneTimeline, i18n.VI),
-		"parallel":        view.DrawTimeline(parallel(3), cal, view.WideTimeline, i18n.EN),
-		"parallel-seven":  view.DrawTimeline(parallel(7), cal, view.WideTimeline, i18n.VI),
-		"forty":           view.DrawTimeline(forty, cal, view.WideTimeline, i18n.VI),
-		"forty-phone":     view.DrawTimeline(forty, cal, view.PhoneTimeline, i18n.VI),
-		"months":          view.DrawTimeline(months(), cal, view.WideTimeline, i18n.VI),
-		"months-phone":    view.DrawTimeline(months(), cal, view.PhoneTimeline, i18n.VI),
-		"crowd":           view.DrawTimeline(crowd(), cal, view.WideTimeline, i18n.VI),
+		"complaint":       render.Timeline(complaint(), cal, render.WideTimeline, i18n.VI),
+		"complaint-phone": render.Timeline(complaint(), cal, render.PhoneTimeline, i18n.VI),
+		"parallel":        render.Timeline(parallel(3), cal, render.WideTimeline, i18n.EN),
+		"parallel-seven":  render.Timeline(parallel(7), cal, render.WideTimeline, i18n.VI),
+		"forty":           render.Timeline(forty, cal, render.WideTimeline, i18n.VI),
+		"forty-phone":     render.Timeline(forty, cal, render.PhoneTimeline, i18n.VI),
+		"months":          render.Timeline(months(), cal, render.WideTimeline, i18n.VI),
+		"months-phone":    render.Timeline(months(), cal, render.PhoneTimeline, i18n.VI),
+		"crowd":           render.Timeline(crowd(), cal, render.WideTimeline, i18n.VI),
 	} {
 		golden(t, name, svg)
 	}
@@ -152,7 +153,7 @@ func TestDraw(t *testing.T) {
 // golden compares a drawing with its reviewed file.
 func golden(t *testing.T, name, svg string) {
 	t.Helper()
-	file, got := filepath.Join("testdata", "timeline", name+".svg"), view.StandaloneTimeline(svg, "")
+	file, got := filepath.Join("testdata", "timeline", name+".svg"), render.StandaloneTimeline(svg, "")
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-package view
+package render
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The text lists at most maxOverdue cases, and gives each district a column only if there are
@@ -18,18 +19,18 @@ const (
 	maxDistrictColumns = 4
 )
 
-// Text returns the results, the worst loop and the overdue cases with their holders. With a census, it
+// cityText returns the results, the worst loop and the overdue cases with their holders. With a census, it
 // has the counts by outcome and by state, and the journals of the most travelled cases too.
-func (v City) Text(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	p.WriteString(v.Missing.Text(lang))
+func cityText(v view.City, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.WriteString(missingText(v.Missing, lang))
 	if v.States != nil {
-		v.writeDistricts(&p)
-		v.writeStates(&p)
+		p.writeDistricts(&v)
+		p.writeStates(&v)
 		p.Line("")
 	}
-	v.writeResults(&p)
-	v.writeOverdue(&p)
+	p.writeResults(&v)
+	p.writeOverdue(&v)
 	if v.Travelled != nil {
 		p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most handovers:"))
 	}
@@ -43,7 +44,7 @@ func (v City) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (v *City) writeDistricts(p *Printer) {
+func (p *Printer) writeDistricts(v *view.City) {
 	p.Line("\n%s", p.Say("Hồ sơ theo địa phương:", "Cases by district:"))
 	sum := v.Total()
 	sum.Title = p.Say("cộng", "total")
@@ -52,24 +53,24 @@ func (v *City) writeDistricts(p *Printer) {
 		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other"),
 	}}
 	for _, d := range v.Districts {
-		rows = append(rows, d.cells())
+		rows = append(rows, districtCells(&d))
 	}
-	p.Table("  ", 1, append(rows, sum.cells())...)
+	p.Table("  ", 1, append(rows, districtCells(&sum))...)
 }
 
-func (n *DistrictCount) cells() []string {
+func districtCells(n *view.DistrictCount) []string {
 	counts := []int{n.Cases, deref(n.Working), deref(n.Waiting), deref(n.Suspended), n.Overdue, n.Done, n.Refused, n.Withdrawn, n.Other}
 	return append([]string{n.Title}, mapSlice(counts, FormatCount)...)
 }
 
-func (v *City) writeResults(p *Printer) {
+func (p *Printer) writeResults(v *view.City) {
 	sum := v.Total()
-	p.Line(p.Say("%s: giải quyết %s, %d đúng hạn.", "%s: %s settled, %d on time."), Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
+	p.Line(p.Say("%s: giải quyết %s, %d đúng hạn.", "%s: %s settled, %d on time."), view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
 	p.Line(p.Say("Lúc này: %s đang trễ, %d luân chuyển lòng vòng.", "Now: %s overdue, %d going in circles."), p.Cases(sum.Overdue), sum.Circulating)
 	if v.Behind > 0 {
 		p.Line(p.Say("Chưa tính %s mới nhất.", "Not counted yet: the latest %s."), p.Count(v.Behind, "mục nhật ký", "entry", "entries"))
 	}
-	for _, s := range []sheet{v.placeSheet(p), v.trendSheet(p)} {
+	for _, s := range []sheet{p.placeSheet(v), p.trendSheet(v)} {
 		if len(s.rows) > 1 {
 			p.Line("")
 			p.Table("  ", 1, mapSlice(s.rows, func(row []any) []string { return mapSlice(row, func(cell any) string { return fmt.Sprint(cell) }) })...)
@@ -87,54 +88,60 @@ func (v *City) writeResults(p *Printer) {
 	}
 }
 
-// WriteExcel writes an .xlsx workbook with three sheets: the totals, the results by unit or ward,
+// Workbook writes an .xlsx workbook with three sheets: the totals, the results by unit or ward,
 // and the trend. It names the wards that it lacks. Errors are those of out.
-func (v City) WriteExcel(out io.Writer, lang i18n.Lang) error {
-	p, sum := &Printer{Lang: lang}, v.Total()
+func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
+	p, sum := NewPrinter(lang), v.Total()
 	scope := p.Count(len(v.Districts), "địa phương", "district", "districts")
 	if len(v.Districts) == 1 {
 		scope = v.Districts[0].Title
 	}
 	totals := sheet{p.Say("Tổng hợp", "Totals"), [][]any{
-		{scope, Capitalise(v.Period.Title().In(lang))},
+		{scope, view.Capitalise(v.Period.Title().In(lang))},
 		{p.Say("Giải quyết", "Settled"), sum.Settled}, {p.Say("Đúng hạn", "On time"), sum.OnTime}, {p.Say("Quá hạn", "Late"), sum.Late()},
 		{p.Say("Đang trễ", "Overdue now"), sum.Overdue}, {p.Say("Lòng vòng", "In circles"), sum.Circulating},
-		{p.Say("Số liệu lúc", "As of"), FormatTime(v.Until, v.Zone)},
+		{p.Say("Số liệu lúc", "As of"), view.FormatTime(v.Until, v.Zone)},
 	}}
 	if len(v.Missing) > 0 {
-		totals.rows = append(totals.rows, []any{strings.TrimSpace(v.Missing.Text(lang))})
+		totals.rows = append(totals.rows, []any{strings.TrimSpace(missingText(v.Missing, lang))})
 	}
-	return writeWorkbook(out, totals, v.placeSheet(p), v.trendSheet(p))
+	return writeWorkbook(out, totals, p.placeSheet(&v), p.trendSheet(&v))
 }
 
 func resultHeading(p *Printer, first string) []any {
 	return []any{first, p.Say("Giải quyết", "Settled"), p.Say("Đúng hạn", "On time"), p.Say("Quá hạn", "Late")}
 }
 
-func (n Punctuality) row(title string) []any { return []any{title, n.Settled, n.OnTime, n.Late()} }
+func punctualityRow(n view.Punctuality, title string) []any {
+	return []any{title, n.Settled, n.OnTime, n.Late()}
+}
 
 // placeSheet returns the results by unit for a single ward, and otherwise by ward.
-func (v *City) placeSheet(p *Printer) sheet {
+func (p *Printer) placeSheet(v *view.City) sheet {
 	if len(v.Districts) == 1 {
-		rows := mapSlice(v.Units, func(u UnitCount) []any { return u.row(u.Title) })
+		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Title) })
 		return sheet{p.Say("Theo đơn vị", "By unit"), slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
 	}
 	heading := append(resultHeading(p, p.Say("Địa phương", "District")),
 		p.Say("Đang trễ", "Overdue now"), p.Say("Lòng vòng", "In circles"), p.Say("Chậm nhất ở", "Slowest unit"))
-	rows := mapSlice(v.Districts, func(d DistrictCount) []any { return append(d.row(d.Title), d.Overdue, d.Circulating, d.Slowest) })
+	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
+		return append(punctualityRow(d.Punctuality, d.Title), d.Overdue, d.Circulating, d.Slowest)
+	})
 	return sheet{p.Say("Theo địa phương", "By district"), slices.Insert(rows, 0, heading)}
 }
 
-func (v *City) trendSheet(p *Printer) sheet {
-	rows := mapSlice(v.Trend, func(m MonthCount) []any { return m.row(Capitalise(m.Month.Title().In(p.Lang))) })
+func (p *Printer) trendSheet(v *view.City) sheet {
+	rows := mapSlice(v.Trend, func(m view.MonthCount) []any {
+		return punctualityRow(m.Punctuality, view.Capitalise(m.Month.Title().In(p.Lang)))
+	})
 	return sheet{p.Say("Theo tháng", "By month"), slices.Insert(rows, 0, resultHeading(p, p.Say("Tháng", "Month")))}
 }
 
 // writeStates counts open cases by state, with a column per district if there are few.
-func (v *City) writeStates(p *Printer) {
+func (p *Printer) writeStates(v *view.City) {
 	p.Line("\n%s", p.Say("Hồ sơ đang giải quyết theo trạng thái:", "Open cases by state:"))
-	open := slices.DeleteFunc(slices.Clone(v.States), func(s StateCount) bool { return s.Outcome != nil })
-	slices.SortStableFunc(open, func(x, y StateCount) int {
+	open := slices.DeleteFunc(slices.Clone(v.States), func(s view.StateCount) bool { return s.Outcome != nil })
+	slices.SortStableFunc(open, func(x, y view.StateCount) int {
 		return cmp.Or(cmp.Compare(x.Procedure, y.Procedure), cmp.Compare(x.State, y.State))
 	})
 	heads, wide := []string{"", ""}, len(v.Districts) <= maxDistrictColumns
@@ -169,7 +176,7 @@ func (v *City) writeStates(p *Printer) {
 	p.Table("  ", 2, rows...)
 }
 
-func (v *City) writeOverdue(p *Printer) {
+func (p *Printer) writeOverdue(v *view.City) {
 	if len(v.Overdue) == 0 {
 		return
 	}
@@ -181,8 +188,8 @@ func (v *City) writeOverdue(p *Printer) {
 		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
 	for _, l := range firstN(v.Overdue, maxOverdue) {
 		holder := deref(l.Holder) // a list may name none
-		officer := cmp.Or(holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
-		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), FormatDue(l.PassedAt, l.Zone),
+		officer := cmp.Or(holder.OfficerLabel(), p.Say("chưa phân công", "not claimed"))
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), view.FormatDue(l.PassedAt, l.Zone),
 			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
 			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32) + textIf(l.Inherited != nil, "; "+deref(l.Inherited).Message)})
 	}

@@ -1,4 +1,4 @@
-package view
+package render
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // TimelineSize is the layout of a drawing. A small drawing has its own layout instead of being scaled
@@ -22,9 +23,9 @@ var (
 	PhoneTimeline = TimelineSize{width: 3580, gutter: 700, pitch: 340, thickness: 60, compact: true} // 358 pixels, with short names and no numbers
 )
 
-// DrawTimeline renders a thread as SVG, with days, lanes, entries, limits and findings. The height
+// Timeline renders a thread as SVG, with days, lanes, entries, limits and findings. The height
 // depends on the number of lanes.
-func DrawTimeline(t *Timeline, cal *calendar.Calendar, size TimelineSize, l i18n.Lang) string {
+func Timeline(t *view.Timeline, cal *calendar.Calendar, size TimelineSize, l i18n.Lang) string {
 	d := drawing{TimelineSize: size, t: t, lang: l, axis: timelineAxis(t, cal, size.gutter, size.width-80)}
 	d.assignLanes(cal)
 	d.drawDays()
@@ -50,7 +51,7 @@ const drawingTop px = 300
 type drawing struct {
 	canvas
 	TimelineSize
-	t         *Timeline
+	t         *view.Timeline
 	lang      i18n.Lang
 	axis      *TimelineAxis
 	lanes     []string // names from top to bottom
@@ -177,7 +178,7 @@ func (d *drawing) drawConsultations() {
 }
 
 // consultationEnd returns when the office answered, else now, else the end of the axis.
-func (d *drawing) consultationEnd(a TimelineConsultation) time.Time {
+func (d *drawing) consultationEnd(a view.TimelineConsultation) time.Time {
 	switch {
 	case !a.To.IsZero():
 		return a.To
@@ -236,7 +237,7 @@ func (d *drawing) addLane(name string) px {
 // laneY returns the y coordinate of the i-th lane from the top.
 func (d *drawing) laneY(i int) px { return drawingTop + 300 + d.pitch*px(i) }
 
-func (d *drawing) laneName(l TimelineLane) string {
+func (d *drawing) laneName(l view.TimelineLane) string {
 	if d.compact && l.Short != "" {
 		return l.Short
 	}

@@ -1,11 +1,11 @@
-package view_test
+package render_test
 
 import (
 	"encoding/csv"
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/adapters/render"
 )
 
 func TestNoCellIsAFormula(t *testing.T) {
@@ -22,7 +22,7 @@ func TestNoCellIsAFormula(t *testing.T) {
 		"H29-261201-0001; a = b": "H29-261201-0001; a = b",
 	} {
 		var out strings.Builder
-		table := view.NewCSV(&out)
+		table := render.NewCSV(&out)
 		_ = table.Write(cell)
 		if err := table.Flush(); err != nil {
 			t.Fatal(err)

@@ -1,8 +1,9 @@
-package view
+package render
 
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,25 +12,80 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
+
+// reportColumns is the CSV header. The first column gives the kind of each row.
+var reportColumns = []string{
+	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity",
+	"title", "from", "to", "working_seconds", "entries", "part", "whole", "value",
+	"number", "answer", "as_of",
+}
+
+// ReportCSV writes one row per finding, reading value and time account.
+func ReportCSV(out io.Writer, r view.Report) error {
+	w := NewCSV(out)
+	_ = w.Write(reportColumns...) // Flush reports failures at the end
+	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
+	row := func(cells ...string) {
+		cells = append(cells, make([]string, len(reportColumns)-1-len(cells))...)
+		_ = w.Write(append(cells, stamp(r.AsOf.At))...)
+	}
+	number := func(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+	for _, d := range r.Districts {
+		for _, f := range d.Findings {
+			unit, officer := "", ""
+			if len(f.Parties) > 0 {
+				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
+			}
+			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator,
+				string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
+				number(f.WorkingSeconds), joinMapped(f.Entries, " ", formatSeq), "", "", "", f.CaseNumber, answerCell(&f))
+		}
+		for _, f := range d.Offices {
+			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity),
+				f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
+		}
+		for _, x := range d.Readings {
+			for _, v := range x.Values {
+				value := ""
+				if v.Value != nil {
+					value = number(*v.Value)
+				}
+				row("reading", d.District, r.Query.Unit, "", r.Query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title,
+					"", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
+			}
+		}
+		for _, x := range d.Accounts {
+			row("account", d.District, r.Query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To),
+				number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
+		}
+	}
+	return w.Flush()
+}
+
+// answerCell joins the answers to a finding into one cell.
+func answerCell(f *view.CaseFinding) string {
+	return joinMapped(f.Answers, "\n", func(e view.Entry) string { return e.By + ": " + e.ReasonText })
+}
 
 // reportPrinter writes a report as text.
 type reportPrinter struct {
-	Printer
-	ReportQuery
+	*Printer
+	view.ReportQuery
 	isAbridged bool // something was left out
 }
 
-// Text starts with on-time rates, backlogs, findings and praise, followed by the underlying
+// reportText starts with on-time rates, backlogs, findings and praise, followed by the underlying
 // figures.
-func (r Report) Text(lang i18n.Lang) string { return r.print(lang).String() }
+func reportText(r view.Report, lang i18n.Lang) string { return printReport(&r, lang).String() }
 
 // IsAbridged reports whether the text leaves out lines that Query.Top or Query.All would show.
-func (r Report) IsAbridged() bool { return r.print(i18n.EN).isAbridged }
+func IsAbridged(r view.Report) bool { return printReport(&r, i18n.EN).isAbridged }
 
-func (r *Report) print(lang i18n.Lang) *reportPrinter {
-	p := &reportPrinter{Printer: Printer{Lang: lang}, ReportQuery: r.Query}
-	p.WriteString(r.AsOf.Text(lang) + r.AsOf.Missing.Text(lang))
+func printReport(r *view.Report, lang i18n.Lang) *reportPrinter {
+	p := &reportPrinter{Printer: NewPrinter(lang), ReportQuery: r.Query}
+	p.WriteString(asOfText(r.AsOf, lang) + missingText(r.AsOf.Missing, lang))
 	if len(r.Districts) == 0 {
 		p.Line("%s", p.Say("Chưa có địa phương nào.", "There are no districts."))
 	}
@@ -43,7 +99,7 @@ func (r *Report) print(lang i18n.Lang) *reportPrinter {
 // heading starts a section.
 func (p *reportPrinter) heading(vi, en string) { p.Line("\n%s", p.Say(vi, en)) }
 
-func (p *reportPrinter) district(d *DistrictReport) {
+func (p *reportPrinter) district(d *view.DistrictReport) {
 	p.Line("\n%s, %s", strings.ToUpper(d.Title), p.period(d))
 	switch {
 	case p.Owner != "":
@@ -53,7 +109,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 		p.network(d)
 		return
 	}
-	if rates := d.selectReadings(true); len(rates) > 0 {
+	if rates := selectReadings(*d, true); len(rates) > 0 {
 		p.heading("ĐÚNG HẠN", "ON TIME")
 		p.readings(rates)
 	}
@@ -79,7 +135,7 @@ func (p *reportPrinter) district(d *DistrictReport) {
 			"DOSSIERS IN OFFICIAL SYSTEMS (tracked from their lists, not counted above)")
 		p.writeSystems(d.Watched)
 	}
-	if others := d.selectReadings(false); len(others) > 0 {
+	if others := selectReadings(*d, false); len(others) > 0 {
 		p.heading("SỐ ĐO KHÁC", "OTHER MEASURES")
 		p.readings(others)
 	}
@@ -87,15 +143,15 @@ func (p *reportPrinter) district(d *DistrictReport) {
 }
 
 // vacancy describes a vacancy and its remedy.
-func (p *reportPrinter) vacancy(x Vacancy) string {
+func (p *reportPrinter) vacancy(x view.Vacancy) string {
 	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, cần phân công người",
 		"nobody in %s has the role «%s»; %s waiting; assign someone"),
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
 // backlogs lists the backlogs that have late cases.
-func (p *reportPrinter) backlogs(d *DistrictReport) {
-	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b Backlog) bool { return b.Late == 0 })
+func (p *reportPrinter) backlogs(d *view.DistrictReport) {
+	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b view.Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
 		p.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No overdue case is waiting on an office.")
 		return
@@ -107,7 +163,7 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 	}}
 	for _, x := range firstN(late, p.Top) {
 		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
-			FormatCount(x.Late), FormatCount(x.Cases), FormatTime(x.Since, d.Zone))
+			FormatCount(x.Late), FormatCount(x.Cases), view.FormatTime(x.Since, d.Zone))
 	}
 	p.Table("  ", 3, rows...)
 	for _, x := range firstN(late, p.Top) {
@@ -119,11 +175,11 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 	p.more(len(late) - p.Top)
 }
 
-func (p *reportPrinter) period(d *DistrictReport) string {
+func (p *reportPrinter) period(d *view.DistrictReport) string {
 	if d.From == nil {
-		return p.Say("đến ", "until ") + FormatTime(d.To, d.Zone)
+		return p.Say("đến ", "until ") + view.FormatTime(d.To, d.Zone)
 	}
-	return p.Say("từ ", "from ") + FormatTime(*d.From, d.Zone) + p.Say(" đến ", " to ") + FormatTime(d.To, d.Zone)
+	return p.Say("từ ", "from ") + view.FormatTime(*d.From, d.Zone) + p.Say(" đến ", " to ") + view.FormatTime(d.To, d.Zone)
 }
 
 var severityTexts = map[finding.Severity]i18n.Text{
@@ -131,11 +187,6 @@ var severityTexts = map[finding.Severity]i18n.Text{
 	finding.Warning: {VI: "cần chú ý", EN: "warning"},
 	finding.Note:    {VI: "để biết", EN: "note"},
 	finding.Praise:  {VI: "biểu dương", EN: "praise"},
-}
-
-// compareSeverity orders severities from the most serious to the least.
-func compareSeverity(a, b finding.Severity) int {
-	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
 }
 
 // findingGroup holds the findings of one indicator.
@@ -148,8 +199,8 @@ type findingGroup struct {
 
 // shownFinding is a line of the text: praise, or the gravest finding of a case with its item.
 type shownFinding struct {
-	CaseFinding
-	item *Item // nil for praise
+	view.CaseFinding
+	item *view.Item // nil for praise
 }
 
 // maxFindingsPerDay limits the text to a unit's most serious items of each day, so that the
@@ -158,16 +209,16 @@ const maxFindingsPerDay = 5
 
 // visibleItems returns the items that the text shows, one for a case, and the number that it
 // hides. Unless the report is for one unit, a finding is part of its item only once it is ready.
-func (p *reportPrinter) visibleItems(d *DistrictReport) (list []shownFinding, hidden int) {
-	all := slices.DeleteFunc(slices.Clone(d.Findings), func(f CaseFinding) bool { return f.IsPraise() })
-	slices.SortStableFunc(all, func(a, b CaseFinding) int { return compareGravity(a.Finding, b.Finding) })
+func (p *reportPrinter) visibleItems(d *view.DistrictReport) (list []shownFinding, hidden int) {
+	all := slices.DeleteFunc(slices.Clone(d.Findings), func(f view.CaseFinding) bool { return f.IsPraise() })
+	slices.SortStableFunc(all, func(a, b view.CaseFinding) int { return view.CompareGravity(a.Finding, b.Finding) })
 	type day struct{ unit, date string }
-	shown, visible := map[day]int{}, map[string][]Finding{}
+	shown, visible := map[day]int{}, map[string][]view.Finding{}
 	for _, f := range all {
 		found := visible[f.Case]
 		if f.Ready || p.All || p.Unit != "" {
 			if found = append(found, f.Finding); len(found) == 1 {
-				key := day{f.Parties[0].Unit, FormatTime(f.Since, d.Zone)[:len("02/01/2006")]}
+				key := day{f.Parties[0].Unit, view.FormatTime(f.Since, d.Zone)[:len("02/01/2006")]}
 				if shown[key]++; p.All || shown[key] <= maxFindingsPerDay {
 					list = append(list, shownFinding{CaseFinding: f})
 				}
@@ -176,7 +227,7 @@ func (p *reportPrinter) visibleItems(d *DistrictReport) (list []shownFinding, hi
 		visible[f.Case] = found
 	}
 	for i := range list {
-		list[i].item = ItemOf(visible[list[i].Case])
+		list[i].item = view.ItemOf(visible[list[i].Case])
 	}
 	return list, len(visible) - len(list)
 }
@@ -190,18 +241,20 @@ func groupByIndicator(list []shownFinding) (all []findingGroup) {
 			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity})
 		}
 		all[i].findings = append(all[i].findings, f)
-		all[i].seconds += f.seconds()
+		all[i].seconds += findingSeconds(&f.CaseFinding)
 	}
 	for _, x := range all {
-		slices.SortStableFunc(x.findings, func(a, b shownFinding) int { return cmp.Compare(b.seconds(), a.seconds()) })
+		slices.SortStableFunc(x.findings, func(a, b shownFinding) int {
+			return cmp.Compare(findingSeconds(&b.CaseFinding), findingSeconds(&a.CaseFinding))
+		})
 	}
 	slices.SortStableFunc(all, func(a, b findingGroup) int {
-		return cmp.Or(compareSeverity(a.severity, b.severity), cmp.Compare(b.seconds, a.seconds))
+		return cmp.Or(view.CompareSeverity(a.severity, b.severity), cmp.Compare(b.seconds, a.seconds))
 	})
 	return all
 }
 
-func (p *reportPrinter) findings(d *DistrictReport) {
+func (p *reportPrinter) findings(d *view.DistrictReport) {
 	list, hidden := p.visibleItems(d)
 	all := groupByIndicator(list)
 	switch {
@@ -221,7 +274,7 @@ func (p *reportPrinter) findings(d *DistrictReport) {
 	}
 }
 
-func (p *reportPrinter) praise(d *DistrictReport) {
+func (p *reportPrinter) praise(d *view.DistrictReport) {
 	var list []shownFinding
 	for _, f := range d.Findings {
 		if f.IsPraise() {
@@ -262,8 +315,8 @@ func (p *reportPrinter) more(n int) {
 	}
 }
 
-// seconds returns the working time lost or, for praise, the time left before the due date.
-func (f *CaseFinding) seconds() float64 {
+// findingSeconds returns the working time lost or, for praise, the time left before the due date.
+func findingSeconds(f *view.CaseFinding) float64 {
 	if f.Severity == finding.Praise && !f.To.After(f.At) {
 		return 0
 	}
@@ -271,8 +324,8 @@ func (f *CaseFinding) seconds() float64 {
 }
 
 // findingNotes returns the remarks that follow the citations of a finding.
-func (p *reportPrinter) findingNotes(f CaseFinding) string {
-	note := p.timeNote(f.Severity, f.seconds())
+func (p *reportPrinter) findingNotes(f view.CaseFinding) string {
+	note := p.timeNote(f.Severity, findingSeconds(&f))
 	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; by design of the procedure"))
 }
 
@@ -289,7 +342,7 @@ func (p *reportPrinter) timeNote(s finding.Severity, seconds float64) string {
 
 func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
-func (p *reportPrinter) offices(d *DistrictReport) {
+func (p *reportPrinter) offices(d *view.DistrictReport) {
 	if len(d.Offices) > 0 {
 		p.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)",
 			"WORK PATTERNS (statistics of a unit, not a fault in any one case)")
@@ -300,7 +353,7 @@ func (p *reportPrinter) offices(d *DistrictReport) {
 }
 
 // manifestations lists each kind of conduct with its count, or the reason why it has none.
-func (p *reportPrinter) manifestations(d *DistrictReport) {
+func (p *reportPrinter) manifestations(d *view.DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
 	}
@@ -315,7 +368,7 @@ func (p *reportPrinter) manifestations(d *DistrictReport) {
 
 // foundCell formats the count of a manifestation. One that cannot be measured must not read as
 // 0.
-func (p *reportPrinter) foundCell(m Manifestation) string {
+func (p *reportPrinter) foundCell(m view.Manifestation) string {
 	switch {
 	case m.Measured == finding.Never:
 		return p.Say("không đo được", "not measurable")
@@ -327,14 +380,14 @@ func (p *reportPrinter) foundCell(m Manifestation) string {
 	return strconv.Itoa(*m.Found)
 }
 
-func (p *reportPrinter) accounts(d *DistrictReport) {
-	var sum TimeAccount
+func (p *reportPrinter) accounts(d *view.DistrictReport) {
+	var sum view.TimeAccount
 	p.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES HANDLED BY "+d.Owner+" (working time in the period)")
 	rows := Table{{
 		"", "", p.Say("họ làm", "worked"), p.Say("họ theo dõi, chờ", "monitored"),
 		p.Say("người khác xử lý", "with others"), p.Say("của họ", "their share"), "",
 	}}
-	row := func(x TimeAccount, mark string) {
+	row := func(x view.TimeAccount, mark string) {
 		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
 		rows.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)),
 			FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
@@ -349,7 +402,7 @@ func (p *reportPrinter) accounts(d *DistrictReport) {
 }
 
 // ranking compares districts, if there are several.
-func (p *reportPrinter) ranking(list []DistrictRank) {
+func (p *reportPrinter) ranking(list []view.DistrictRank) {
 	if len(list) < 2 {
 		return
 	}
@@ -358,28 +411,28 @@ func (p *reportPrinter) ranking(list []DistrictRank) {
 		p.Say("đang quá hạn", "overdue now"),
 		p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to check"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise")}}
 	for _, x := range list {
-		rows.Row(x.rankText(), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
+		rows.Row(rankText(x.Score), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
 			FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
 	}
 	p.Table("  ", 2, rows...)
 }
 
 // onTime formats the share of settled cases that met their first due date.
-func (p *reportPrinter) onTime(x DistrictRank) string {
+func (p *reportPrinter) onTime(x view.DistrictRank) string {
 	settled := x.First.Settled()
 	timely := settled - x.First.Late
 	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(settled)), timely, settled)
 }
 
 // rankText returns the rank, or a dash.
-func (s Score) rankText() string {
+func rankText(s view.Score) string {
 	if s.Rank == nil {
 		return "–"
 	}
 	return fmt.Sprint(*s.Rank)
 }
 
-func (p *reportPrinter) units(d *DistrictReport) {
+func (p *reportPrinter) units(d *view.DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
@@ -390,13 +443,13 @@ func (p *reportPrinter) units(d *DistrictReport) {
 		p.Say("bước sớm", "early steps"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),
 		p.Say("đang làm", "open"), p.Say("giờ làm việc", "hours")}}
 	for _, u := range d.Units {
-		rows.Row(u.rankText(), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
+		rows.Row(rankText(u.Score), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
 	p.Table("  ", 2, rows...)
 }
 
-func (p *reportPrinter) items(d *DistrictReport) {
+func (p *reportPrinter) items(d *view.DistrictReport) {
 	rows := Table{{p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỐ GIẤY TỜ", "PAPERS")}}
 	for _, u := range d.Units {
 		if u.Items > 0 {
@@ -416,7 +469,7 @@ func (p *reportPrinter) caseHeads() []string {
 		p.Say("không quy định thời hạn", "no limit"), p.Say("rút, dừng", "stopped"), p.Say("đang làm", "open"), p.Say("đã quá hạn", "overdue")}
 }
 
-func (c CaseFlow) cells() []string {
+func flowCells(c view.CaseFlow) []string {
 	x := &c.Due
 	return []string{
 		FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late),
@@ -425,30 +478,30 @@ func (c CaseFlow) cells() []string {
 }
 
 // procedureRows returns a row per procedure, the total, and a row for child cases.
-func (p *reportPrinter) procedureRows(d *DistrictReport) (rows []ProcedureCount) {
+func (p *reportPrinter) procedureRows(d *view.DistrictReport) (rows []view.ProcedureCount) {
 	for _, x := range d.Procedures {
 		if x.Cases.Received > 0 {
 			rows = append(rows, x)
 		}
 	}
-	rows = append(rows, ProcedureCount{Title: p.Say("Cộng", "Total"), Cases: d.Cases})
+	rows = append(rows, view.ProcedureCount{Title: p.Say("Cộng", "Total"), Cases: d.Cases})
 	if d.Children.Received > 0 {
-		rows = append(rows, ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "In addition: work for other cases"), Cases: d.Children})
+		rows = append(rows, view.ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "In addition: work for other cases"), Cases: d.Children})
 	}
 	return rows
 }
 
-func (p *reportPrinter) cases(d *DistrictReport) {
+func (p *reportPrinter) cases(d *view.DistrictReport) {
 	p.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by current due date)")
 	rows := Table{append([]string{""}, p.caseHeads()...)}
 	for _, x := range p.procedureRows(d) {
-		rows.Row(append([]string{truncate(x.Title, 44)}, x.Cases.cells()...)...)
+		rows.Row(append([]string{truncate(x.Title, 44)}, flowCells(x.Cases)...)...)
 	}
 	p.Table("  ", 1, rows...)
 }
 
-func (p *reportPrinter) readings(list []Reading) {
-	cell := func(v ReadingValue) string {
+func (p *reportPrinter) readings(list []view.Reading) {
+	cell := func(v view.ReadingValue) string {
 		return p.value(v) + textIf(v.Unit == finding.UnitPercent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
 	}
 	for _, group := range groupReadings(list) {
@@ -459,7 +512,7 @@ func (p *reportPrinter) readings(list []Reading) {
 				rows.Row("  "+v.Title, cell(v))
 			}
 		} else {
-			titles := mapSlice(group[0].Values, func(v ReadingValue) string { return v.Title })
+			titles := mapSlice(group[0].Values, func(v view.ReadingValue) string { return v.Title })
 			rows = Table{append([]string{""}, titles...)}
 			for _, r := range group {
 				rows = append(rows, append([]string{r.Title}, mapSlice(r.Values, cell)...))
@@ -470,7 +523,7 @@ func (p *reportPrinter) readings(list []Reading) {
 }
 
 // value formats a number with its unit, or the reason why there is none.
-func (p *reportPrinter) value(v ReadingValue) string {
+func (p *reportPrinter) value(v view.ReadingValue) string {
 	switch {
 	case !v.Measurable:
 		return p.Say("không đo được", "not measurable")
@@ -483,7 +536,7 @@ func (p *reportPrinter) value(v ReadingValue) string {
 }
 
 // selectReadings returns either the on-time rates or all other readings.
-func (d DistrictReport) selectReadings(rates bool) (some []Reading) {
+func selectReadings(d view.DistrictReport, rates bool) (some []view.Reading) {
 	for _, x := range d.Readings {
 		if (x.Reading == "on-time" || x.Reading == "progress") == rates {
 			some = append(some, x)
@@ -494,8 +547,8 @@ func (d DistrictReport) selectReadings(rates bool) (some []Reading) {
 
 // groupReadings groups consecutive readings with the same values into one table. It skips the
 // reading "flow", which the table of cases shows in full.
-func groupReadings(list []Reading) (tables [][]Reading) {
-	same := func(a, b ReadingValue) bool { return a.Title == b.Title }
+func groupReadings(list []view.Reading) (tables [][]view.Reading) {
+	same := func(a, b view.ReadingValue) bool { return a.Title == b.Title }
 	for _, x := range list {
 		if x.Reading == "flow" {
 			continue
@@ -503,13 +556,13 @@ func groupReadings(list []Reading) (tables [][]Reading) {
 		if n := len(tables); n > 0 && slices.EqualFunc(tables[n-1][0].Values, x.Values, same) {
 			tables[n-1] = append(tables[n-1], x)
 		} else {
-			tables = append(tables, []Reading{x})
+			tables = append(tables, []view.Reading{x})
 		}
 	}
 	return tables
 }
 
-func (p *reportPrinter) corrections(d *DistrictReport) {
+func (p *reportPrinter) corrections(d *view.DistrictReport) {
 	if len(d.Corrections) == 0 {
 		return
 	}

@@ -1,10 +1,11 @@
-package view_test
+package render_test
 
 import (
 	"regexp"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -23,18 +24,18 @@ func listed(cal *calendar.Calendar, due time.Time, days ...int) *view.Timeline {
 func TestRow(t *testing.T) {
 	cal := national(t)
 	now := at(17, 8, 0)
-	axis := view.ListAxis(cal, nil, now)
+	axis := render.ListAxis(cal, nil, now)
 	golden(t, "lists-head", axis.Header(i18n.VI))
 	golden(t, "lists-late", axis.Row(listed(cal, at(16, 0, 0), 8, 9, 10, 11, 14, 15, 16, 17), 34))
 	golden(t, "lists-today", axis.Row(listed(cal, at(17, 17, 0), 16, 17), 34))
 	golden(t, "lists-far", axis.Row(listed(cal, at(30, 17, 0), 16, 17), 34))
-	golden(t, "alone", view.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
+	golden(t, "alone", render.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
 }
 
 // Equal due instants line up in one column, whoever holds the dossier.
 func TestRowsShareTheirDays(t *testing.T) {
 	cal := national(t)
-	axis := view.ListAxis(cal, nil, at(17, 8, 0))
+	axis := render.ListAxis(cal, nil, at(17, 8, 0))
 	limit := regexp.MustCompile(`class="due" d="M([0-9.]+) `)
 	mark := func(row string) string {
 		x := limit.FindStringSubmatch(row)

@@ -1,4 +1,4 @@
-package view
+package render
 
 import (
 	"testing"
@@ -10,7 +10,7 @@ import (
 
 // Vietnamese letters take one column, whether composed or decomposed.
 func TestTablesLineUp(t *testing.T) {
-	p := Printer{Lang: i18n.VI}
+	p := NewPrinter(i18n.VI)
 	p.Table("  ", 1, []string{"", "hồ sơ"}, []string{"Ủy ban", "3"}, []string{norm.NFD.String("Ủy ban"), "12"})
 	want := "          hồ sơ\n  Ủy ban      3\n  " + norm.NFD.String("Ủy ban") + "     12\n"
 	if p.String() != want {

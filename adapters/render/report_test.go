@@ -1,4 +1,4 @@
-package view
+package render
 
 import (
 	"fmt"
@@ -9,15 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A district's report shows a finding once it is ready, and only the five most serious per
 // unit and day. The JSON has all of them.
 func TestWhatAReportTellsOfFindings(t *testing.T) {
 	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
-	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Zone: calendar.Vietnam.Zone()}
+	d := view.DistrictReport{District: "ward", Title: "ward", Indicators: &version, Zone: calendar.Vietnam.Zone()}
 	add := func(name, unit string, s finding.Severity, since time.Time, ready bool) {
-		d.Findings = append(d.Findings, CaseFinding{CaseRef: CaseRef{Case: name}, Ready: ready, Finding: Finding{
+		d.Findings = append(d.Findings, view.CaseFinding{CaseRef: view.CaseRef{Case: name}, Ready: ready, Finding: view.Finding{
 			Indicator: name, Title: name, Message: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},
 		}})
 	}
@@ -31,15 +32,15 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 	add("fresh", "south", finding.Serious, monday, false)
 	add("praise", "south", finding.Praise, monday, true)
 	for _, c := range []struct {
-		query  ReportQuery
+		query  view.ReportQuery
 		hidden string
 	}{
-		{ReportQuery{}, "fresh note warning4"},
-		{ReportQuery{Unit: "south"}, "note warning4"},
-		{ReportQuery{All: true}, ""},
+		{view.ReportQuery{}, "fresh note warning4"},
+		{view.ReportQuery{Unit: "south"}, "note warning4"},
+		{view.ReportQuery{All: true}, ""},
 	} {
 		c.query.Top = 3
-		text := Report{Districts: []DistrictReport{d}, Query: c.query}.Text(i18n.EN)
+		text := Text(view.Report{Districts: []view.DistrictReport{d}, Query: c.query}, i18n.EN)
 		var missing []string
 		for _, name := range []string{"fresh", "note", "praise", "serious", "south", "tuesday", "warning0", "warning4"} {
 			if !strings.Contains(text, "\n  "+name+"\n") {

@@ -1,0 +1,28 @@
+package render
+
+import (
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// answerText confirms the command and summarises the case.
+func answerText(a view.Answer, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	head := p.Say("Đã ghi", "Recorded")
+	if a.Replayed {
+		head = p.Say("Đã ghi từ trước", "Already recorded")
+	}
+	if a.Watched != nil { // it has no journal
+		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Notice))
+		return p.String()
+	}
+	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
+	p.Table("", 2, p.summaryRows(&a.Case)...)
+	if a.Notice != nil {
+		p.Line("%s.", *a.Notice)
+	}
+	return p.String()
+}
+
+// receivedPaperText returns only the id.
+func receivedPaperText(r view.ReceivedPaper, _ i18n.Lang) string { return r.Document + "\n" }

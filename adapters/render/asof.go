@@ -1,0 +1,34 @@
+package render
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// asOfText returns one line, and a second one for an audit copy.
+func asOfText(a view.AsOf, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	total := int64(0) // logs only grow, so the sum of their positions identifies the state
+	for _, position := range a.Positions {
+		total += position
+	}
+	logs := fmt.Sprintf(p.Say("nhật ký đến mục %d", "log up to entry %d"), total)
+	if n := len(a.Positions); n != 1 {
+		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, total)
+	}
+	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At, a.Zone), logs)
+	if a.ForAudit {
+		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.",
+			"Audit copy: personal values, reasons, notes and documents are left out."))
+	}
+	return p.String()
+}
+
+// formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
+func formatAsOf(t time.Time, at calendar.Zone) string {
+	return view.FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), at)
+}

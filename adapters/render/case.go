@@ -1,0 +1,77 @@
+package render
+
+import (
+	"cmp"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// overdueNote returns the suffix for the due of an overdue case, with where the delay arose.
+func (p *Printer) overdueNote(c *view.Case, separator string) string {
+	return textIf(c.Overdue, separator+p.Say("QUÁ HẠN", "OVERDUE")) + textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
+}
+
+func holderCell(c *view.Case) string {
+	if c.Holder == nil {
+		return "-"
+	}
+	return c.Holder.Label()
+}
+
+// absenceNote returns a suffix if the role is vacant or the officer is on leave.
+func (p *Printer) absenceNote(c *view.Case) string {
+	switch {
+	case c.Holder == nil:
+	case c.Holder.Vacant:
+		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
+	case c.Holder.Back != nil:
+		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + view.FormatTime(*c.Holder.Back, c.Zone)
+	}
+	return ""
+}
+
+// dueCell returns the deadline of c for a table, or the reason why it has none.
+func (p *Printer) dueCell(c *view.Case) string {
+	late := p.overdueNote(c, " ")
+	switch {
+	case c.Outcome != nil:
+		return "-"
+	case c.Suspended:
+		return p.Say("tạm đình chỉ", "suspended") + late
+	case c.DueText != "":
+		return c.DueText + late
+	case c.Watched != nil:
+		return deref(c.Wait)
+	}
+	return p.Say("không quy định thời hạn", "no due date") + late
+}
+
+// summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
+func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
+	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
+	if c.Outcome != nil {
+		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+view.FormatTime(*c.Ended, c.Zone))
+		return rows
+	}
+	if c.StateTitle != deref(c.Duty) {
+		row("Bước", "Step", c.StateTitle)
+	}
+	if c.Watched != nil {
+		row("Người xử lý", "Holder", holderCell(c))
+	} else {
+		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
+		if c.Holder.Officer == nil {
+			holder += textIf(!c.Holder.IsUnnamed, p.Say(", chưa phân công", ", not claimed"))
+		} else {
+			holder = c.Holder.OfficerLabel() + ", " + holder
+		}
+		row("Người xử lý", "Holder", holder+p.absenceNote(c))
+		row("Việc", "Duty", deref(c.Duty))
+	}
+	row("Hạn", "Due", cmp.Or(c.DueText, deref(c.Wait))+p.overdueNote(c, " — "))
+	return rows
+}
+
+// receiptCodeText returns the number and the code.
+func receiptCodeText(r view.ReceiptCode, _ i18n.Lang) string { return r.Number + " " + r.Code + "\n" }

@@ -1,0 +1,56 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// catalogueText returns one row per version.
+func catalogueText(c view.Catalogue, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.WriteString(missingText(c.Missing, lang))
+	rows := Table{{
+		p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"),
+		p.Say("phiên bản", "version"), p.Say("địa phương", "districts"),
+	}}
+	for _, v := range c.Procedures {
+		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), FormatCount(len(v.Districts)))
+	}
+	p.Table("", 3, rows...)
+	return p.String()
+}
+
+// verificationText lists each divergence with the versions involved.
+func verificationText(v view.Verification, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	for _, d := range v.Divergences {
+		p.Line("%s: %s", cmp.Or(d.Procedure, strings.Join(v.Sources, ", ")), d.Message)
+		var rows [][]string
+		for _, c := range d.Copies {
+			if c.Identity == "" {
+				continue
+			}
+			version, where := fmt.Sprintf("%s %d", p.Say("phiên bản", "version"), c.Version), c.Source+textIf(c.District != "", ": "+c.District)
+			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.Identity[:12] })
+			if i < 0 {
+				rows = append(rows, []string{version, c.Identity[:12], where})
+				continue
+			}
+			rows[i][2] = truncate(rows[i][2]+", "+where, 100)
+		}
+		p.Table("  ", 3, rows...)
+	}
+	for _, name := range v.Reworded {
+		p.Line("%s: %s", name, p.Say("cùng quy tắc, nhưng khác tên gọi, phí, căn cứ hoặc mã trạng thái",
+			"same rules, but different titles, fees, legal sources or national statuses"))
+	}
+	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
+		p.Line("%s", p.Say("Giống nhau: ", "Identical: ")+p.Count(v.Procedures, "thủ tục", "procedure", "procedures"))
+	}
+	return p.String()
+}

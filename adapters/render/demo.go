@@ -1,0 +1,27 @@
+package render
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// demoText describes the simulation, then the city.
+func demoText(d view.Demo, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	day := func(t time.Time) string { return calendar.Vietnam.Local(t).Format("02/01/2006") }
+	p.Line(p.Say("Thành phố mẫu: %d địa phương, %d tuần, từ %s đến %s, mã khởi tạo %d.",
+		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
+		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)
+	children := ""
+	if d.Children != nil {
+		children = fmt.Sprintf(p.Say(" (%d hồ sơ thành phần)", " (%d of them child cases)"), *d.Children)
+	}
+	p.Line(p.Say("%d hồ sơ%s, %d mục nhật ký; %d lệnh được nhận, %d bị từ chối.",
+		"%d cases%s, %d journal entries; %d commands accepted, %d refused."),
+		d.Cases, children, d.Entries, d.Accepted, d.Refused)
+	return p.String() + cityText(d.City, lang)
+}

@@ -1,0 +1,14 @@
+// Package render presents the responses of package view to people: as text for a terminal, as
+// SVG, as CSV and as an Excel workbook. The engine does not import it, so a program that only
+// reads responses or encodes them as JSON links none of this code.
+//
+//   - [Text] prints any response in Vietnamese or English, as the command line does. [TextOf] does
+//     the same for a value of unknown type, and [ChatMessage] shortens the daily report for a chat group.
+//   - [Timeline] draws the path of a case in SVG, and [TimelineAxis] draws it as one row of a list.
+//   - [ReportCSV], [InspectionCSV], [CoverageCSV] and [Workbook] write files for a spreadsheet.
+//   - [QRCode] encodes a link in SVG.
+//   - [Printer] and [CSV] let a front end write its own tables in the same style.
+//
+// The package only formats the values that it is given. It reads no store and checks no
+// permissions, because a response holds only what its reader may see.
+package render

@@ -1,0 +1,35 @@
+package render
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// writeItem writes what follows the gravest finding of an item: the other findings, the answers,
+// and whose answer is awaited.
+func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
+	if len(item.Also) > 0 {
+		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "with it:"), strings.Join(item.Also, "; "))
+	}
+	for _, message := range item.Further {
+		p.Line("%s%s %s", indent, p.Say("ngoài ra:", "besides:"), message)
+	}
+	for i := range item.Answers {
+		e := &item.Answers[i]
+		p.Line("%s%s, %s", indent, e.By, view.FormatTime(e.At, at))
+		p.writeReason(e, indent)
+		if r := e.Review; r != nil {
+			p.Line(p.Say("%s%s đã chấp nhận", "%saccepted by %s"), indent, r.By)
+		}
+	}
+	if len(item.Asked) > 0 {
+		p.Line("%s%s %s", indent, p.Say("chờ trả lời của", "awaiting an answer from"), strings.Join(item.Asked, "; "))
+	}
+}
+
+func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }
+
+func (p *Printer) citations(seqs []int64) string { return view.Citations(seqs).In(p.Lang) }

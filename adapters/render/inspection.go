@@ -1,0 +1,42 @@
+package render
+
+import (
+	"io"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// inspectionText prints a line for each case.
+func inspectionText(d view.Inspection, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.Line("%s", d.Heading().In(lang))
+	rows := [][]string{{p.Say("HỒ SƠ", "CASE"), p.Say("MỤC", "ENTRIES"), p.Say("NỘI DUNG", "WHAT WAS FOUND")}}
+	for _, c := range d.Cases {
+		rows = append(rows, []string{c.CaseNumber, joinMapped(c.Entries, " ", formatSeq), c.Message})
+	}
+	if len(d.Cases) > 0 {
+		p.Table("", len(rows[0]), rows...)
+	}
+	return p.String()
+}
+
+// InspectionCSV writes the cases as a table for Excel: with a byte order mark, without which it garbles
+// Vietnamese, with headings in a language, and with local times.
+func InspectionCSV(out io.Writer, d view.Inspection, lang i18n.Lang) error {
+	if _, err := io.WriteString(out, "\ufeff"); err != nil {
+		return err
+	}
+	p, w := NewPrinter(lang), NewCSV(out)
+	_ = w.Write( // Flush reports failures at the end
+		p.Say("Mã hồ sơ", "Case"), p.Say("Thủ tục", "Procedure"), p.Say("Dấu hiệu", "Finding"), p.Say("Từ", "From"), p.Say("Đến", "To"),
+		p.Say("Số lần", "Times"), p.Say("Đơn vị", "Unit"), p.Say("Công chức", "Officer"), p.Say("Mục nhật ký", "Entries"), p.Say("Nội dung", "What was found"))
+	local := func(t time.Time) string { return d.Zone.Local(t).Format("2006-01-02 15:04") }
+	for _, c := range d.Cases {
+		_ = w.Write(c.CaseNumber, c.ProcedureTitle, d.Title, local(c.From), local(c.To), textIf(c.Count > 0, strconv.Itoa(c.Count)),
+			c.Unit, c.Officer, joinMapped(c.Entries, " ", formatSeq), c.Message)
+	}
+	return w.Flush()
+}

@@ -1,0 +1,19 @@
+package render
+
+import (
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// lintText returns one fault per line, as compilers do.
+func lintText(l view.Lint, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	for _, f := range l.Files {
+		for _, x := range f.Faults {
+			p.Line("%s", x.In(lang))
+		}
+	}
+	p.Line("%s, %s, %s", p.Count(len(l.Files), "tệp", "file", "files"), p.Count(l.Errors, "lỗi", "error", "errors"),
+		p.Count(l.Warnings, "cảnh báo", "warning", "warnings"))
+	return p.String()
+}

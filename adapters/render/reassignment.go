@@ -1,0 +1,24 @@
+package render
+
+import (
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// reassignmentText lists the cases that move, and then those that stay with the reasons.
+func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.Line("%s", r.Headline(lang))
+	p.Table("  ", 3, mapSlice(r.Moved, func(c view.ListedCase) []string {
+		return []string{c.Number, truncate(c.Heading(), 40), p.dueCell(&c.Case)}
+	})...)
+	if len(r.Refused) > 0 {
+		p.Line(p.Say("Không giao được %s:", "%s cannot be reassigned:"), p.Cases(len(r.Refused)))
+	}
+	p.Table("  ", 2, mapSlice(r.Refused, func(c view.RefusedCase) []string { return []string{c.Number, c.Refusal.Reason} })...)
+	p.Line("%s", r.Caveat(lang))
+	if r.DryRun {
+		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))
+	}
+	return p.String()
+}

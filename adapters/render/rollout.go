@@ -1,0 +1,98 @@
+package render
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// rolloutText returns one line for each outcome, with its districts, and what became of open cases.
+func rolloutText(r view.Rollout, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	_, edition, _ := strings.Cut(r.Calendar, "@")
+	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", bản ", ", edition ")+edition))
+	var outcomes []string
+	titles, open, movedDues := map[string][]string{}, map[int]int{}, 0
+	for _, d := range r.Districts {
+		outcome := p.rolloutOutcome(r, &d)
+		if !slices.Contains(outcomes, outcome) {
+			outcomes = append(outcomes, outcome)
+		}
+		titles[outcome], movedDues = append(titles[outcome], d.Title), movedDues+d.MovedDues
+		if d.OpenCases > 0 {
+			open[d.From] += d.OpenCases
+		}
+	}
+	for _, outcome := range outcomes {
+		p.Line("  %s: %s", outcome, p.places(titles[outcome]))
+	}
+	p.writeRemarks(r)
+	for _, version := range slices.Sorted(maps.Keys(open)) {
+		p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản %d: %s", "Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
+	}
+	if movedDues > 0 {
+		p.Line(p.Say("Thời hạn của hồ sơ đang giải quyết được tính lại: %s", "Dues of open cases that have moved: %s"), FormatCount(movedDues))
+	}
+	if r.IsDryRun {
+		p.Line("%s", p.Say("Mới chỉ kiểm tra; chưa ghi gì.", "This was only a check; nothing was recorded."))
+	}
+	return p.String()
+}
+
+// writeRemarks writes who gets or keeps the roles, and the warnings. Districts with the same line share it.
+func (p *Printer) writeRemarks(r view.Rollout) {
+	var lines []string
+	titles := map[string][]string{}
+	for _, d := range r.Districts {
+		for _, line := range slices.Concat(d.Roles, d.Warnings) {
+			if titles[line] = append(titles[line], d.Title); len(titles[line]) == 1 {
+				lines = append(lines, line)
+			}
+		}
+	}
+	for _, line := range lines {
+		p.Line("  %s: %s", p.places(titles[line]), line)
+	}
+}
+
+// rolloutOutcome says what happened in a district.
+func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string {
+	switch d.Status {
+	case view.RolloutUnchanged:
+		return p.Say("đã có hiệu lực từ trước", "in force already")
+	case view.RolloutCancelled:
+		return p.Say("đã hủy lịch áp dụng", "no longer scheduled")
+	case view.RolloutBarred:
+		return p.Say("thu hồi khi chưa có hiệu lực", "withdrawn before it was in force")
+	case view.RolloutRefused:
+		return p.Say("chưa sẵn sàng", "not ready")
+	case view.RolloutLeft:
+		return p.Say("chưa ghi được", "not written yet")
+	}
+	when := p.Say("từ bây giờ", "from now")
+	if d.On != nil {
+		when = p.Say("từ ", "from ") + view.FormatDate(*d.On)
+	}
+	switch {
+	case !r.IsWithdrawal:
+		return p.Say("có hiệu lực ", "in force ") + when
+	case d.To == 0:
+		return p.Say("thu hồi, thôi nhận hồ sơ mới ", "withdrawn, with no new cases ") + when
+	}
+	return fmt.Sprintf(p.Say("thu hồi, trở lại phiên bản %d %s", "withdrawn, back to version %d %s"), d.To, when)
+}
+
+// maxPlaces is the number of districts that a line names.
+const maxPlaces = 5
+
+// places lists districts by their titles, and only counts them if there are many.
+func (p *Printer) places(titles []string) string {
+	if len(titles) <= maxPlaces {
+		return strings.Join(titles, ", ")
+	}
+	return fmt.Sprintf("%s (%s, …)", p.Count(len(titles), "địa phương", "district", "districts"), strings.Join(titles[:2], ", "))
+}

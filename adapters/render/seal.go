@@ -1,0 +1,49 @@
+package render
+
+import (
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// sealedLogsText returns one id on each line.
+func sealedLogsText(l view.SealedLogs, _ i18n.Lang) string {
+	return joinMapped(l.Districts, "", func(id string) string { return id + "\n" })
+}
+
+// sealText returns the seal as it is handed over.
+func sealText(s view.Seal, _ i18n.Lang) string { return s.Signed }
+
+// sealsText returns the seals with an empty line between them.
+func sealsText(s view.Seals, lang i18n.Lang) string {
+	return joinMapped(s.Seals, "\n", func(s view.Seal) string { return sealText(s, lang) })
+}
+
+// witnessedText returns one line for each district. A witness has no calendars, so times are the machine's.
+func witnessedText(w view.Witnessed, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
+	for _, s := range w.Seals {
+		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), format(deref(s.Earlier))
+		p.Line("%s  %s: %s", format(s.Received), s.District, strings.NewReplacer(
+			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),
+		).Replace(witnessTexts[s.Status].In(lang)))
+	}
+	return p.String()
+}
+
+var witnessTexts = map[view.WitnessStatus]i18n.Text{
+	view.SealFirst:  {VI: "{entries}, niêm phong đầu tiên", EN: "{entries}, the first seal"},
+	view.SealProved: {VI: "{entries}, nối tiếp niêm phong nhận lúc {earlier}", EN: "{entries}, extends the seal of {earlier}"},
+	view.SealUnproved: {
+		VI: "{entries}; không kèm chứng minh, nên phải kiểm tra lại nhật ký mới biết có nối tiếp niêm phong nhận lúc {earlier} không",
+		EN: "{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}",
+	},
+	view.SealContradicts: {
+		VI: "MÂU THUẪN với niêm phong nhận lúc {earlier}: {why}. Đã giữ cả hai.",
+		EN: "CONTRADICTS the seal of {earlier}: {why}. Both are kept.",
+	},
+	view.SealMissing: {VI: "KHÔNG LẤY ĐƯỢC NIÊM PHONG: {why}", EN: "NO SEAL: {why}"},
+}

@@ -1,0 +1,24 @@
+package render
+
+import (
+	"fmt"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// storedListText prints a row for each dossier, so that two versions of a list can be compared line by line.
+func storedListText(l view.StoredList, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.Line("%s, %s, %s: %s", l.System, view.FormatDate(l.List.Day), l.List.File, l.Digest)
+	rows := [][]string{{p.Say("HỒ SƠ", "DOSSIER"), p.Say("HẠN", "DUE"), p.Say("TRẠNG THÁI", "STATUS"), p.Say("ĐƠN VỊ", "UNIT"), p.Say("CÔNG CHỨC", "OFFICER")}}
+	for _, d := range l.List.Dossiers {
+		due := ""
+		if !d.Due.IsZero() {
+			due = view.FormatDate(d.Due.Date) + textIf(d.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", d.Due.Clock/60, d.Due.Clock%60))
+		}
+		rows = append(rows, []string{d.Code, due, d.Status, d.Unit, d.Officer})
+	}
+	p.Table("", len(rows[0]), rows...)
+	return p.String()
+}

@@ -1,0 +1,162 @@
+package render
+
+import (
+	"reflect"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Response lists the types of package view that have a text.
+type Response interface {
+	view.Answer | view.AsOf | view.Audit | view.Backup | view.CaseAudit | view.CaseDetail | view.CaseDues |
+		view.Cases | view.Catalogue | view.City | view.ClockConfirmed | view.ClockHold | view.Coverage |
+		view.Database | view.Demo | view.DistrictFile | view.Districts | view.Due | view.Epoch | view.Epochs |
+		view.Event | view.Export | view.Inspection | view.Invitation | view.Lint | view.LoadResult | view.LookBack |
+		view.Migration | view.Missing | view.Morning | view.NoticeSettings | view.Options | view.PersonalValues |
+		view.Procedure | view.ProcedureDiff | view.Products | view.ProofCheck | view.ProofFile | view.Reassignment |
+		view.ReceiptCode | view.ReceivedPaper | view.RegisterHistory | view.Report | view.Rights | view.Rollout |
+		view.Seal | view.SealedLogs | view.Seals | view.Slip | view.StoredList | view.Token | view.Tokens |
+		view.Verification | view.WatchedDistrict | view.Webhook | view.Webhooks | view.Witnessed | view.WorkingTime |
+		view.Year
+}
+
+// Text returns a response as the command line prints it. The text is meant for people, so its
+// layout may change; programs should read the JSON. Titles and sentences that the response holds in
+// only one language stay in that language. Passing a type that has no text is a compile error.
+func Text[R Response](response R, lang i18n.Lang) string {
+	text, _ := TextOf(response, lang) // a test checks that TextOf has a case for every Response
+	return text
+}
+
+// TextOf is [Text] for a value whose type is known only at run time. It accepts a [Response], a
+// non-nil pointer to one, and any value that has a method Text(i18n.Lang) string. For every other
+// value, ok is false.
+func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
+	switch v := value.(type) {
+	case view.Answer:
+		return answerText(v, lang), true
+	case view.AsOf:
+		return asOfText(v, lang), true
+	case view.Audit:
+		return auditText(v, lang), true
+	case view.Backup:
+		return backupText(v, lang), true
+	case view.CaseAudit:
+		return auditText(v.Audit, lang), true
+	case view.CaseDetail:
+		return caseDetailText(v, lang), true
+	case view.CaseDues:
+		return caseDuesText(v, lang), true
+	case view.Cases:
+		return casesText(v, lang), true
+	case view.Catalogue:
+		return catalogueText(v, lang), true
+	case view.City:
+		return cityText(v, lang), true
+	case view.ClockConfirmed:
+		return clockConfirmedText(v, lang), true
+	case view.ClockHold:
+		return clockHoldText(v, lang), true
+	case view.Coverage:
+		return coverageText(v, lang), true
+	case view.Database:
+		return databaseText(v, lang), true
+	case view.Demo:
+		return demoText(v, lang), true
+	case view.DistrictFile:
+		return districtFileText(v, lang), true
+	case view.Districts:
+		return districtsText(v, lang), true
+	case view.Due:
+		return dueText(v, lang), true
+	case view.Epoch:
+		return epochText(v, lang), true
+	case view.Epochs:
+		return epochsText(v, lang), true
+	case view.Event:
+		return eventText(v, lang), true
+	case view.Export:
+		return exportText(v, lang), true
+	case view.Inspection:
+		return inspectionText(v, lang), true
+	case view.Invitation:
+		return invitationText(v, lang), true
+	case view.Lint:
+		return lintText(v, lang), true
+	case view.LoadResult:
+		return loadResultText(v, lang), true
+	case view.LookBack:
+		return lookBackText(v, lang), true
+	case view.Migration:
+		return migrationText(v, lang), true
+	case view.Missing:
+		return missingText(v, lang), true
+	case view.Morning:
+		return morningText(v, lang), true
+	case view.NoticeSettings:
+		return noticeSettingsText(v, lang), true
+	case view.Options:
+		return optionsText(v, lang), true
+	case view.PersonalValues:
+		return personalValuesText(v, lang), true
+	case view.Procedure:
+		return procedureText(v, lang), true
+	case view.ProcedureDiff:
+		return procedureDiffText(v, lang), true
+	case view.Products:
+		return productsText(v, lang), true
+	case view.ProofCheck:
+		return proofCheckText(v, lang), true
+	case view.ProofFile:
+		return proofFileText(v, lang), true
+	case view.Reassignment:
+		return reassignmentText(v, lang), true
+	case view.ReceiptCode:
+		return receiptCodeText(v, lang), true
+	case view.ReceivedPaper:
+		return receivedPaperText(v, lang), true
+	case view.RegisterHistory:
+		return registerHistoryText(v, lang), true
+	case view.Report:
+		return reportText(v, lang), true
+	case view.Rights:
+		return rightsText(v, lang), true
+	case view.Rollout:
+		return rolloutText(v, lang), true
+	case view.Seal:
+		return sealText(v, lang), true
+	case view.SealedLogs:
+		return sealedLogsText(v, lang), true
+	case view.Seals:
+		return sealsText(v, lang), true
+	case view.Slip:
+		return slipText(v, lang), true
+	case view.StoredList:
+		return storedListText(v, lang), true
+	case view.Token:
+		return tokenText(v, lang), true
+	case view.Tokens:
+		return tokensText(v, lang), true
+	case view.Verification:
+		return verificationText(v, lang), true
+	case view.WatchedDistrict:
+		return watchedDistrictText(v, lang), true
+	case view.Webhook:
+		return webhookText(v, lang), true
+	case view.Webhooks:
+		return webhooksText(v, lang), true
+	case view.Witnessed:
+		return witnessedText(v, lang), true
+	case view.WorkingTime:
+		return workingTimeText(v, lang), true
+	case view.Year:
+		return yearText(v, lang), true
+	case interface{ Text(i18n.Lang) string }:
+		return v.Text(lang), true
+	}
+	if pointer := reflect.ValueOf(value); pointer.Kind() == reflect.Pointer && !pointer.IsNil() {
+		return TextOf(pointer.Elem().Interface(), lang)
+	}
+	return "", false
+}

@@ -1,0 +1,111 @@
+package arch
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+)
+
+// embedded lists what a program imports to run the engine on a store. It stands for such a program,
+// so none of these packages may link anything in rendering, directly or through another package.
+var embedded = []string{
+	"engine", "engine/access", "engine/enginetest", "engine/examples/first",
+	"adapters/memory", "adapters/sqlite", "adapters/postgres",
+}
+
+// rendering lists package render and the libraries that only rendering needs.
+var rendering = []string{
+	module + "adapters/render", "github.com/jedib0t/go-pretty", "rsc.io/qr", "archive/zip", "encoding/csv",
+}
+
+// loadImports loads the import graphs of folders of the module. planted maps the names of extra
+// files to their contents.
+func loadImports(t *testing.T, planted map[string]string, folders ...string) []*packages.Package {
+	t.Helper()
+	dir, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := &packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps, Overlay: map[string][]byte{}}
+	for name, text := range planted {
+		config.Overlay[filepath.Join(dir, name)] = []byte(text)
+	}
+	var patterns []string
+	for _, folder := range folders {
+		patterns = append(patterns, module+folder)
+	}
+	roots, err := packages.Load(config, patterns...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for p := range packages.Postorder(roots) {
+		if len(p.Errors) > 0 {
+			t.Fatal(p.Errors)
+		}
+	}
+	return roots
+}
+
+// linkedRendering describes each import through which an embedded package links rendering code.
+func linkedRendering(t *testing.T, planted map[string]string) (faults []string) {
+	t.Helper()
+	for p := range packages.Postorder(loadImports(t, planted, embedded...)) {
+		for _, imported := range slices.Sorted(maps.Keys(p.Imports)) {
+			if in(imported, rendering) && !in(p.PkgPath, rendering) {
+				faults = append(faults, fmt.Sprintf("%s imports %s", strings.TrimPrefix(p.PkgPath, module), imported))
+			}
+		}
+	}
+	return faults
+}
+
+// impureImportsOfRender lists the packages of the module that render imports, other than view and
+// the pure packages.
+func impureImportsOfRender(t *testing.T, planted map[string]string) (folders []string) {
+	t.Helper()
+	for _, imported := range slices.Sorted(maps.Keys(loadImports(t, planted, "adapters/render")[0].Imports)) {
+		if folder, ours := strings.CutPrefix(imported, module); ours && folder != "engine/view" && !slices.Contains(pure, folder) {
+			folders = append(folders, folder)
+		}
+	}
+	return folders
+}
+
+func TestTheEngineAndAStoreLinkNoRendering(t *testing.T) {
+	for _, fault := range linkedRendering(t, nil) {
+		t.Errorf("%s, so a program that embeds the engine links it; move that code to adapters/render", fault)
+	}
+}
+
+func TestLinkedRenderingIsCaught(t *testing.T) {
+	// None of these three packages is listed in embedded, so the check must follow the imports.
+	got := linkedRendering(t, map[string]string{
+		"engine/view/planted.go":                `package view; import _ "github.com/jedib0t/go-pretty/v6/table"`,
+		"engine/calendar/planted.go":            `package calendar; import _ "rsc.io/qr"`,
+		"adapters/internal/sqlstore/planted.go": `package sqlstore; import _ "` + module + `adapters/render"`,
+	})
+	for _, want := range []string{
+		"engine/view imports github.com/jedib0t/go-pretty/v6/table",
+		"engine/calendar imports rsc.io/qr",
+		"adapters/internal/sqlstore imports " + module + "adapters/render",
+	} {
+		if !slices.Contains(got, want) {
+			t.Errorf("%q is not among %q", want, got)
+		}
+	}
+}
+
+func TestRenderImportsOnlyViewAndPurePackages(t *testing.T) {
+	if got := impureImportsOfRender(t, nil); len(got) > 0 {
+		t.Errorf("adapters/render imports %q", got)
+	}
+	planted := map[string]string{"adapters/render/planted.go": `package render; import _ "` + module + `engine/procedure/source"`}
+	if got := impureImportsOfRender(t, planted); !slices.Contains(got, "engine/procedure/source") {
+		t.Errorf("a planted import is not among %q", got)
+	}
+}

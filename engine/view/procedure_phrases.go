@@ -1,0 +1,128 @@
+package view
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// ProcedurePhrases describes the parts of a procedure in one language. A [ProcedureDiff] and the
+// printed text of a procedure both use it, so that they name things in the same way.
+type ProcedurePhrases struct {
+	lang      i18n.Lang
+	roles     []Named
+	inputs    []Named // documents and fields
+	states    []Named
+	moves     []Named
+	clocks    []Named
+	useTitles bool // refer to states by title, where their names are not shown
+}
+
+// NewProcedurePhrases collects the titles of the procedures. If several of them have a title for
+// the same name, the first one is used.
+func NewProcedurePhrases(lang i18n.Lang, procedures ...Procedure) *ProcedurePhrases {
+	w := &ProcedurePhrases{lang: lang}
+	for _, p := range procedures {
+		w.roles = append(w.roles, p.Roles...)
+		for _, d := range p.Documents {
+			w.inputs = append(w.inputs, d.Named)
+		}
+		for _, f := range p.Data {
+			w.inputs = append(w.inputs, f.Named)
+		}
+		for _, k := range p.Clocks {
+			w.clocks = append(w.clocks, k.Named)
+		}
+		for _, s := range p.States {
+			w.states = append(w.states, s.Named)
+			for _, m := range s.Moves {
+				w.moves = append(w.moves, Named{m.Event, m.Title})
+			}
+		}
+	}
+	return w
+}
+
+// Role returns the title of a role or of a built-in actor such as "applicant".
+func (w *ProcedurePhrases) Role(role string) string { return w.title(w.roles, role) }
+
+// Event returns the title of a move, in quotation marks.
+func (w *ProcedurePhrases) Event(name string) string {
+	return "«" + w.title(w.moves, name) + "»"
+}
+
+// Need returns the title of an element of [Move.Needs], and says if the input is optional.
+func (w *ProcedurePhrases) Need(need string) string {
+	name, optional := strings.CutSuffix(need, "?")
+	return w.title(w.inputs, name) + textIf(optional, w.say(" (nếu có)", " (if any)"))
+}
+
+// NationalStatus returns the number and title of a state's national status, or "" if it has none.
+func (w *ProcedurePhrases) NationalStatus(s State) string {
+	if s.NationalStatus == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d %s", s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.lang))
+}
+
+// Extensions describes each extension of a time limit that a move can grant, in sorted order.
+func (w *ProcedurePhrases) Extensions(m Move) []string {
+	var list []string
+	for _, e := range m.extensions {
+		list = append(list, fmt.Sprintf(w.say("“%s” thêm %s", "“%s” by %s"), w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
+	}
+	slices.Sort(list)
+	return list
+}
+
+// Target describes where a branch leads, or why it is refused. The phrase starts with a space.
+func (w *ProcedurePhrases) Target(b Branch) string {
+	back := textIf(b.SendsBack, w.say(" [trả lại]", " [return]"))
+	switch {
+	case b.Refuse != nil:
+		return w.say(" từ chối: ", " refused: ") + b.Refuse.In(w.lang)
+	case b.To == "":
+		return w.say(" (ở nguyên)", " (stays)") + back
+	case w.useTitles:
+		return " → «" + w.stateTitle(b.To) + "»" + back
+	}
+	return " → " + b.To + back
+}
+
+// Branch describes the condition of a branch, its target, and what it needs and issues.
+func (w *ProcedurePhrases) Branch(b Branch) string {
+	when := w.say("còn lại", "otherwise")
+	if b.When != "" {
+		when = w.say("nếu ", "if ") + b.when.In(w.lang)
+	}
+	if b.Refuse != nil {
+		when += ","
+	}
+	line := when + w.Target(b)
+	if len(b.Needs) > 0 {
+		line += w.say("; cần: ", "; needs: ") + joinMapped(b.Needs, ", ", w.Need)
+	}
+	if len(b.Issues) > 0 {
+		line += w.say("; phiếu: ", "; issues: ") + joinMapped(b.Issues, ", ", w.keyword)
+	}
+	return line
+}
+
+// title returns the title of name among names, falling back to the keywords.
+func (w *ProcedurePhrases) title(names []Named, name string) string {
+	for _, n := range names {
+		if n.Name == name {
+			return n.Title.In(w.lang)
+		}
+	}
+	return w.keyword(name)
+}
+
+func (w *ProcedurePhrases) stateTitle(name string) string { return w.title(w.states, name) }
+
+func (w *ProcedurePhrases) say(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(w.lang) }
+
+func (w *ProcedurePhrases) keyword(name string) string { return Keyword(name).In(w.lang) }
