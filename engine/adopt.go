@@ -250,7 +250,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		if errors.Is(err, ErrDenied) {
 			return &Error{
 				Kind: ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.districtTitle(ctx, w.district)),
-				Hint: bilingual("nêu những địa phương mình quản trị", "name the districts that you do"),
+				Hint: i18n.T("nêu những địa phương mình quản trị", "name the districts that you do"),
 			}
 		}
 		if err != nil {
@@ -314,12 +314,12 @@ func (r *rollout) errNoWard() error {
 	switch {
 	case r.Cancel:
 		err.Message = i18n.Textf("%v không có trong lịch áp dụng", "%v is not scheduled", what)
-		err.Hint = bilingual("phiên bản đã có hiệu lực thì phải thu hồi", "a version that is in force already must be withdrawn")
+		err.Hint = i18n.T("phiên bản đã có hiệu lực thì phải thu hồi", "a version that is in force already must be withdrawn")
 	case r.Withdraw:
 		err.Message = i18n.Textf("%v không có hiệu lực, cũng không có trong lịch áp dụng", "%v is neither in force nor scheduled", what)
 	default:
 		err.Message = i18n.Textf("chưa địa phương nào dùng %v", "no district uses %v", what)
-		err.Kind, err.Hint, err.Noun = ErrInvalid, bilingual("nêu các địa phương", "name the districts"), NounDistrict
+		err.Kind, err.Hint, err.Noun = ErrInvalid, i18n.T("nêu các địa phương", "name the districts"), NounDistrict
 	}
 	return err
 }

@@ -41,7 +41,7 @@ func (r *rollout) checkCalendar(ctx context.Context, w *wardRollout) (isSame boo
 		return false, &Error{Kind: ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), view.FormatDate(on))}
 	}
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
-		w.obstacles.Others = append(w.obstacles.Others, bilingual("lịch này theo múi giờ khác", "the calendar is for another time zone"))
+		w.obstacles.Others = append(w.obstacles.Others, i18n.T("lịch này theo múi giờ khác", "the calendar is for another time zone"))
 	}
 	cal, _, err := r.rebased(ctx, w.state, w.Calendar)
 	if errors.Is(err, ErrInvalid) {

@@ -232,7 +232,7 @@ func (e *Engine) checkKeepsPlan(ctx context.Context, f checkedFile, by string, p
 	return &Error{
 		Kind: ErrInvalid, Message: i18n.Textf("thay đổi này cản trở việc áp dụng đã lên lịch cho ngày %s: %v",
 			"this change would hold up what is scheduled for %s: %v", view.FormatDate(p.date()), why),
-		Hint: bilingual("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
+		Hint: i18n.T("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
 			"begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
 	}
 }

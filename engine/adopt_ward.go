@@ -49,7 +49,7 @@ func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, 
 	if by := org.ContinuedBy(); by != "" {
 		return nil, &Error{
 			Kind: ErrInvalid, Message: i18n.Textf("«%s» nay thuộc «%s»", "«%s» is now part of «%s»", district, by),
-			Hint: bilingual("nêu địa phương đó", "name that district"),
+			Hint: i18n.T("nêu địa phương đó", "name that district"),
 		}
 	}
 	w := &wardRollout{district: district, state: state, last: deref(state.Timeline.Adoption(r.Procedure))}
@@ -99,7 +99,7 @@ func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
 		return nil
 	}
 	orgs := &organisations{engine: r.Engine, ctx: ctx, withdrawn: r.withdrawn}
-	denied := &Error{Kind: ErrDenied, Hint: bilingual("đề nghị cấp đó thay đổi", "ask them to change it")}
+	denied := &Error{Kind: ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
 	switch isCommon := func(p plan) bool { return p.Adoption.IsCommon }; {
 	case slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state):
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
@@ -177,11 +177,11 @@ func (r *rollout) dateIn(w *wardRollout) (calendar.Date, error) {
 	case r.On != 0 && r.On < today:
 		return 0, &Error{
 			Kind: ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", view.FormatDate(r.On)),
-			Hint: bilingual("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
+			Hint: i18n.T("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
 		}
 	case on < legal:
 		return 0, &Error{
-			Kind: ErrInvalid, Hint: bilingual("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
+			Kind: ErrInvalid, Hint: i18n.T("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
 			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", w.To, w.machine.Title, view.FormatDate(legal)),
 		}
 	case w.notBefore > today:
@@ -277,7 +277,7 @@ func (r *rollout) write(ctx context.Context) error {
 		}
 	}
 	return &Error{
-		Kind: ErrUnavailable, Err: cause, Hint: bilingual("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
+		Kind: ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
 		Message: i18n.Textf("%v: đã xong ở %d trên %d địa phương; còn lại: %s", "%v: done in %d of %d districts; left: %s",
 			r.subjectText(), len(r.wards)-len(left), len(r.wards), strings.Join(left, ", ")),
 	}

@@ -36,7 +36,7 @@ func (c *candidate) label() i18n.Text {
 		}
 		return title + " («" + c.id + "»)"
 	}
-	return bilingual(withID(c.title.VI), withID(c.title.EN))
+	return i18n.T(withID(c.title.VI), withID(c.title.EN))
 }
 
 // hasName reports whether a folded text is the candidate's id or one of its names.
@@ -84,7 +84,7 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 		}
 		if len(matches) > 1 {
 			message := i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", typed, matches.list(maxSuggestions))
-			return "", &Error{Kind: ErrInvalid, Message: message, Hint: bilingual("nêu mã", "specify one by its id")}
+			return "", &Error{Kind: ErrInvalid, Message: message, Hint: i18n.T("nêu mã", "specify one by its id")}
 		}
 	}
 	return "", all.unknown(noun, typed)

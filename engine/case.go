@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -173,7 +174,7 @@ func (c *Client) Dues(ctx context.Context, ref, clock string) (doc view.CaseDues
 	}
 	if clock != "" {
 		var known candidates
-		known.add(procedure.VisitClock, false, bilingual("Hạn của bước", "Step time limit"))
+		known.add(procedure.VisitClock, false, i18n.T("Hạn của bước", "Step time limit"))
 		for i := range d.Machine.Clocks {
 			known.add(d.Machine.Clocks[i].Name, false, d.Machine.Clocks[i].Title)
 		}

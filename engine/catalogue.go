@@ -125,7 +125,7 @@ func (c *Client) Procedure(ctx context.Context, name string, version int) (doc v
 func (e *Engine) published(ctx context.Context, name string, version int) (node.Published, error) {
 	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
-		missing = bilingual("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
+		missing = i18n.T("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
 		versions, err := e.node.Machines.Versions(ctx, name)
 		if err != nil {
 			return node.Published{}, wrap(err)

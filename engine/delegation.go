@@ -130,7 +130,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 			Kind: ErrDenied,
 			Message: i18n.Textf("tệp này thay đổi người kiểm tra hoặc quản trị của %v, nên cần quyền nạp tệp ở cả nơi đó",
 				"this file changes who audits or administers %v, so it needs the right to load files there too", o.engine.districtTitle(o.ctx, district)),
-			Hint: bilingual("giữ nguyên đơn vị được nơi đó giao quyền, hoặc nhờ người quản trị cả hai nơi nạp tệp",
+			Hint: i18n.T("giữ nguyên đơn vị được nơi đó giao quyền, hoặc nhờ người quản trị cả hai nơi nạp tệp",
 				"leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
 		}
 	}
@@ -161,7 +161,7 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 						Kind: ErrDenied,
 						Message: i18n.Textf("một địa phương không tự bỏ được vai trò «%s» của %v", "a district cannot take the role «%s» from %v by itself",
 							role, o.engine.districtTitle(o.ctx, ward)),
-						Hint: bilingual("giữ «"+unit+"» trong vai trò đó, hoặc nhờ người quản trị cả hai nơi nạp tệp",
+						Hint: i18n.T("giữ «"+unit+"» trong vai trò đó, hoặc nhờ người quản trị cả hai nơi nạp tệp",
 							"keep «"+unit+"» in that role, or ask an administrator of both districts to load the file"),
 					})
 				}

@@ -363,7 +363,7 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 	}
 	return "", c.refusalError(ctx, r, current.machine, &casefile.Refusal{
 		Code: casefile.CodeClock, State: current.State, Names: []string{clock},
-		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move in this state extends «"+title.EN+"»"),
+		Reason: i18n.T("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move in this state extends «"+title.EN+"»"),
 	})
 }
 

@@ -101,7 +101,7 @@ func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (exp
 	if own >= maxDrafts {
 		return nil, &Error{
 			Kind: ErrQuota, Message: i18n.Textf("mỗi người chỉ giữ được %d bản nháp", "one person can keep only %d drafts", maxDrafts),
-			Hint: bilingual("gửi bớt; bản nháp tự xóa sau một tuần", "send some of them; a draft is deleted after a week"),
+			Hint: i18n.T("gửi bớt; bản nháp tự xóa sau một tuần", "send some of them; a draft is deleted after a week"),
 		}
 	}
 	return expired, wrap(err)

@@ -56,8 +56,8 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	if may, err := c.mayReadDossier(ctx, d); err != nil || !may {
 		return Result{}, cmp.Or[error](err, errDenied(findRight(OpCasePersonal).Title))
 	}
-	erasable.add(Applicant, false, bilingual("Người nộp", "Applicant"))
-	erasable.add(procedure.Phone, false, bilingual("Điện thoại", "Telephone"))
+	erasable.add(Applicant, false, i18n.T("Người nộp", "Applicant"))
+	erasable.add(procedure.Phone, false, i18n.T("Điện thoại", "Telephone"))
 	if _, err := erasable.find("", r.cmd.Field); err != nil {
 		return Result{}, newError(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
 			"a watched dossier has only the personal values «applicant» and «phone»")
@@ -90,7 +90,7 @@ func (c *call) watchedAnswer(ctx context.Context, r *Result) (view.Answer, error
 	if err != nil {
 		return view.Answer{}, err
 	}
-	notice := bilingual("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
+	notice := i18n.T("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
 		"The name and telephone number are erased from all lists here; the official system keeps its own").In(c.client.lang)
 	return view.Answer{
 		Case: found.dossier.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: &notice,
@@ -143,7 +143,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 			continue
 		}
 		if p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone {
-			add(Applicant, bilingual("Người nộp", "Applicant"))
+			add(Applicant, i18n.T("Người nộp", "Applicant"))
 		}
 		if f := m.Field(p.Name); f != nil {
 			add(p.Name, f.Title)
@@ -152,7 +152,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 		} else if title, isItem := casefile.ItemTitle(strings.TrimPrefix(p.Name, "@")); isItem {
 			add(strings.TrimPrefix(p.Name, "@"), title)
 		} else if p.Name == Reason {
-			add(Reason, bilingual("Lý do", "Reason"))
+			add(Reason, i18n.T("Lý do", "Reason"))
 		}
 	}
 	return erasable

@@ -111,14 +111,12 @@ func (e *RefusedError) Is(target error) bool {
 	return target == ErrRefused
 }
 
-func bilingual(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
-
 func newError(kind error, vi, en string) *Error {
-	return &Error{Kind: kind, Message: bilingual(vi, en)}
+	return &Error{Kind: kind, Message: i18n.T(vi, en)}
 }
 
 func (e *Error) withHint(vi, en string) *Error {
-	e.Hint = bilingual(vi, en)
+	e.Hint = i18n.T(vi, en)
 	return e
 }
 

@@ -89,7 +89,7 @@ func (c *call) findOwnCase(ctx context.Context, ref string, op Operation) (store
 	system := found.dossier.System
 	return store.Key{}, c.refused(found.District, found.dossier.Code(), &casefile.Refusal{
 		Code: casefile.CodeWatched, Names: []string{system},
-		Reason: bilingual("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
+		Reason: i18n.T("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
 			"this dossier belongs to the official system "+system+" and is only watched here; process it in that system"),
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
@@ -44,7 +45,7 @@ func (e *Engine) checkClock(ctx context.Context) error {
 func errHeld(hold *node.HoldError) *Error {
 	return &Error{
 		Kind: ErrUnavailable, Noun: NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
-		Hint: bilingual("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
+		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
 			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
 	}
 }

@@ -67,5 +67,5 @@ func (o *organisations) logins(district string) (logins []string) {
 }
 
 func errLoginTaken(message i18n.Text) error {
-	return &Error{Kind: ErrInvalid, Message: message, Hint: bilingual("chọn tên đăng nhập khác", "choose another login")}
+	return &Error{Kind: ErrInvalid, Message: message, Hint: i18n.T("chọn tên đăng nhập khác", "choose another login")}
 }

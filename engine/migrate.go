@@ -61,7 +61,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	if c.isOperator && len(wards) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each ward may have another of that name
 		return view.Migration{}, &Error{
 			Kind: ErrInvalid, Noun: NounDistrict, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
-			Hint: bilingual("nêu địa phương, hoặc viết địa-phương:mã cho người quản trị nhiều nơi", "name the district, or write district:id for somebody who administers several"),
+			Hint: i18n.T("nêu địa phương, hoặc viết địa-phương:mã cho người quản trị nhiều nơi", "name the district, or write district:id for somebody who administers several"),
 		}
 	}
 	authors := make([]string, len(wards))

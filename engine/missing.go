@@ -190,7 +190,7 @@ func errMissing(districts []string) *Error {
 	return &Error{
 		Kind:    ErrUnavailable,
 		Message: i18n.Textf("lúc này không đọc được dữ liệu của %v", "the data of %v cannot be read right now", i18n.Join(names, ", ")),
-		Hint:    bilingual("thử lại sau, hoặc nêu một địa phương khác", "try again later, or name another district"),
+		Hint:    i18n.T("thử lại sau, hoặc nêu một địa phương khác", "try again later, or name another district"),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -191,7 +192,7 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 	names := r.district.Names
 	by := names.Officer(a.By)
 	if a.By == register.CommandLine {
-		by = bilingual("người vận hành", "the operator").In(settings.Language)
+		by = i18n.T("người vận hành", "the operator").In(settings.Language)
 	}
 	about := view.AccountNotice{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
 	if l := a.Leave; l != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/view"
@@ -88,7 +89,7 @@ func (c *call) nextMoves(ctx context.Context, d *describe.Case) ([]view.Option, 
 	return c.options(ctx, r, d)
 }
 
-var noPartInCases = bilingual("vị trí công tác này không xử lý hồ sơ ở đây", "this post does not handle cases here")
+var noPartInCases = i18n.T("vị trí công tác này không xử lý hồ sơ ở đây", "this post does not handle cases here")
 
 // options is the one answer to what the actor of a request can do to a case, whichever document
 // shows it. It judges as Do does: first the caller's right, then the procedure.

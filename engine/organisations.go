@@ -181,7 +181,7 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 	}
 	if m.Confidential {
 		if vacantRole(org, m) == "" && slices.Contains(o.engine.node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
-			text = bilingual("có thể có (bảo mật)", "there may be some (confidential)")
+			text = i18n.T("có thể có (bảo mật)", "there may be some (confidential)")
 		}
 		return text, nil
 	}

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -312,7 +313,7 @@ func (c *call) checkPapers(ctx context.Context, r *request) error {
 			return newError(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was not uploaded by the one who hands it in").
 				withHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
 		}
-		message := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
+		message := i18n.T("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
 			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
 		p, err := c.node.Papers.Open(ctx, node.PaperName(file.Commitment()))
 		if err == nil {
@@ -321,7 +322,7 @@ func (c *call) checkPapers(ctx context.Context, r *request) error {
 				continue
 			}
 			if p.Attached {
-				message = bilingual("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» has already been submitted")
+				message = i18n.T("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» has already been submitted")
 			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
@@ -332,7 +333,7 @@ func (c *call) checkPapers(ctx context.Context, r *request) error {
 		}
 		return &Error{
 			Kind: ErrInvalid, Message: message,
-			Hint: bilingual("gửi lại tệp", "upload the file again"),
+			Hint: i18n.T("gửi lại tệp", "upload the file again"),
 		}
 	}
 	return nil

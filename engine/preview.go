@@ -109,7 +109,7 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, 
 		}
 	}
 	for i := range min(len(described[0]), len(described[1])) {
-		l.Changes = append(l.Changes, bilingual(described[0][i], described[1][i]))
+		l.Changes = append(l.Changes, i18n.T(described[0][i], described[1][i]))
 	}
 	if l.Position > 0 {
 		known := slices.Concat(sortedKeys(before.Officers), e.node.Districts.Cached(f.District).Timeline.Latest().People())

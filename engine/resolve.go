@@ -263,7 +263,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 	}
 	return "", "", &Error{
 		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", typed, matches.list(maxSuggestions)),
-		Hint: bilingual("nêu địa phương", "name the district"), Noun: NounDistrict,
+		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
 }
 

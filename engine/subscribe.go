@@ -236,7 +236,7 @@ func (e *Engine) ownParked(ctx context.Context) (docs []view.Parked, err error) 
 func describeParked(p node.Parked, lang i18n.Lang) view.Parked {
 	return view.Parked{
 		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
-		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: bilingual(cmp.Or(p.ErrorVI, p.Error), p.Error).In(lang),
+		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: i18n.T(cmp.Or(p.ErrorVI, p.Error), p.Error).In(lang),
 	}
 }
 

@@ -174,7 +174,7 @@ func (c *call) oneDistrict(ctx context.Context) (string, error) {
 	}
 	return "", &Error{
 		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
-		Hint: bilingual("nêu địa phương", "name the district"), Noun: NounDistrict,
+		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
 }
 

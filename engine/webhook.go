@@ -107,7 +107,7 @@ func (c *call) newWebhook(ctx context.Context, district string, w Webhook) (hook
 	if len(others) >= maxWebhooks {
 		return hook, &Error{
 			Kind: ErrQuota, Message: i18n.Textf("mỗi địa phương chỉ có được %d webhook", "a district can have only %d webhooks", maxWebhooks),
-			Hint: bilingual("xóa bớt", "remove one"),
+			Hint: i18n.T("xóa bớt", "remove one"),
 		}
 	}
 	hook.Added, err = c.Now(ctx)

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -71,7 +72,7 @@ func administer(handler func(*administration) error) func(*request) error {
 	return about(func(a *administration) (err error) {
 		a.exported, err = a.client.DistrictFile(a.ctx())
 		if errors.Is(err, engine.ErrDenied) {
-			return &engine.Error{Kind: engine.ErrDenied, Message: text("trang này chỉ dành cho quản trị viên của địa phương", "this page is only for the district's administrators")}
+			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("trang này chỉ dành cho quản trị viên của địa phương", "this page is only for the district's administrators")}
 		}
 		if err != nil {
 			return err

@@ -188,7 +188,7 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 			continue
 		}
 		day, dayOff, _ := readDays(line, year)
-		w := calendar.WorkedDay{Date: day, For: dayOff, Title: text("Làm bù", "Worked by swap")}
+		w := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Làm bù", "Worked by swap")}
 		if i := slices.IndexFunc(known, func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }); i >= 0 {
 			w = known[i]
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -58,7 +59,7 @@ func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) 
 // part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers.
 const outsideUnit = "outside"
 
-var outsideTitle = text("Cơ quan bên ngoài", "Outside bodies")
+var outsideTitle = i18n.T("Cơ quan bên ngoài", "Outside bodies")
 
 // fillRoles asks who has each role of some procedures that nobody has yet. An answer is a unit, for all its
 // officers; a unit and an officer, with a space between; or outsideUnit. suggest returns the one to offer, or "".

@@ -9,11 +9,12 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
-var errGone = &engine.Error{Kind: engine.ErrNotFound, Message: text(
+var errGone = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T(
 	"địa phương không còn người, đơn vị hay ngày này; có thể người khác vừa thay đổi", "the district no longer has this person, unit or day; somebody may just have changed it")}
 
 // namedOfficer returns the officer of the URL, who must be in the file.

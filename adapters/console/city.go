@@ -154,7 +154,7 @@ func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
 func groupDigits(n int, lang i18n.Lang) string {
 	digits := strconv.Itoa(n)
 	for at := len(digits) - 3; at > 0; at -= 3 {
-		digits = digits[:at] + text(".", ",").In(lang) + digits[at:]
+		digits = digits[:at] + i18n.T(".", ",").In(lang) + digits[at:]
 	}
 	return digits
 }
@@ -294,7 +294,7 @@ func (b *cityBuilder) trend() (bars []trendBar) {
 		height := max(2, tallest*m.Late()/most)
 		bars = append(bars, trendBar{
 			figure: b.figure(m.Late(), b.district, "settled", string(m.Month), "late", ""),
-			Month:  text("tháng "+strconv.Itoa(int(month)), month.String()[:3]).In(b.lang),
+			Month:  i18n.T("tháng "+strconv.Itoa(int(month)), month.String()[:3]).In(b.lang),
 			Label:  b.say("%d hồ sơ quá hạn, %s", "%d late result(s), %s", m.Late(), m.Month.Title().In(b.lang)),
 			X:      pitch*i + pitch/2, Y: base - height, Height: height, HasAnyResults: m.Settled > 0,
 		})

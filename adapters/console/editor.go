@@ -312,7 +312,7 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	add := func(path string, same bool) {
 		if same {
 			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
-				Message: text(
+				Message: i18n.T(
 					"chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still the template's placeholder; fill it in before you publish")})
 		}
 	}

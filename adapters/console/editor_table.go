@@ -37,20 +37,20 @@ const cellPrefix = "cell."
 
 // cellNames are the cells that a fault can lead to, by their path in the file.
 var cellNames = map[string]i18n.Text{
-	"title": text("Tên thủ tục", "Title"), "code": text("Mã thủ tục", "National codes"), "within": text("Tổng thời hạn", "Total time"),
-	"legal": text("Căn cứ", "Legal basis"), "fee": text("Phí, lệ phí", "Fee"), "procedure": text("Tên trong danh mục", "Name in the catalogue"),
-	"version": text("Bản", "Version"), "steps": text("Các bước", "Steps"), "documents": text("Giấy tờ", "Papers"), "data": text("Thông tin", "Fields"),
+	"title": i18n.T("Tên thủ tục", "Title"), "code": i18n.T("Mã thủ tục", "National codes"), "within": i18n.T("Tổng thời hạn", "Total time"),
+	"legal": i18n.T("Căn cứ", "Legal basis"), "fee": i18n.T("Phí, lệ phí", "Fee"), "procedure": i18n.T("Tên trong danh mục", "Name in the catalogue"),
+	"version": i18n.T("Bản", "Version"), "steps": i18n.T("Các bước", "Steps"), "documents": i18n.T("Giấy tờ", "Papers"), "data": i18n.T("Thông tin", "Fields"),
 }
 
-var stepCellNames = map[string]i18n.Text{"owner": text("Người làm", "Who"), "within": text("Thời gian", "Time"), "duty": text("Việc", "Duty")}
+var stepCellNames = map[string]i18n.Text{"owner": i18n.T("Người làm", "Who"), "within": i18n.T("Thời gian", "Time"), "duty": i18n.T("Việc", "Duty")}
 
 var fieldTypes = []struct {
 	name  procedure.Type
 	title i18n.Text
 }{
-	{procedure.String, text("Chữ", "Text")}, {procedure.Integer, text("Số nguyên", "Whole number")}, {procedure.Decimal, text("Số thập phân", "Decimal")},
-	{procedure.Money, text("Số tiền", "Money")}, {procedure.Date, text("Ngày", "Date")}, {procedure.Instant, text("Ngày giờ", "Date and time")},
-	{procedure.Boolean, text("Có hoặc không", "Yes or no")}, {procedure.PersonalNumber, text("Số định danh", "Personal number")},
+	{procedure.String, i18n.T("Chữ", "Text")}, {procedure.Integer, i18n.T("Số nguyên", "Whole number")}, {procedure.Decimal, i18n.T("Số thập phân", "Decimal")},
+	{procedure.Money, i18n.T("Số tiền", "Money")}, {procedure.Date, i18n.T("Ngày", "Date")}, {procedure.Instant, i18n.T("Ngày giờ", "Date and time")},
+	{procedure.Boolean, i18n.T("Có hoặc không", "Yes or no")}, {procedure.PersonalNumber, i18n.T("Số định danh", "Personal number")},
 }
 
 // addTable shows the file as a table, with an empty row where a step is being added and after the

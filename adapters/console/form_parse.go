@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Limits on a posted form. Only its text is held in memory. The form may be far larger than one
@@ -115,7 +116,7 @@ func (req *request) storeFile(part *multipart.Part) string {
 			"nothing was recorded: the file «"+name+"» is empty or larger than 64 MB; choose another")
 	case !errors.Is(err, engine.ErrDenied) && !errors.Is(err, engine.ErrQuota):
 		req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
-		err = &engine.Error{Kind: engine.ErrUnavailable, Message: text("chưa ghi gì: chưa lưu được tệp «"+name+"»; hãy chọn lại tệp rồi gửi lần nữa",
+		err = &engine.Error{Kind: engine.ErrUnavailable, Message: i18n.T("chưa ghi gì: chưa lưu được tệp «"+name+"»; hãy chọn lại tệp rồi gửi lần nữa",
 			"nothing was recorded: the file «"+name+"» could not be stored; choose it again and send the form again")}
 	}
 	req.withheld = err

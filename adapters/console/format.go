@@ -10,8 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
-
 // say formats a message in one of two languages. In English, "(s)" becomes "s" unless
 // the first argument is 1.
 func say(l i18n.Lang, vi, en string, args ...any) string {

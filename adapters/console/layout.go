@@ -46,34 +46,34 @@ var tabs = []struct {
 	address     string
 	title, help i18n.Text
 }{
-	{"/", text("Việc của tôi", "My work"), text(
+	{"/", i18n.T("Việc của tôi", "My work"), i18n.T(
 		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút ở mỗi dòng là bước thường làm tiếp theo.",
 		"Cases are sorted by time left, most urgent first; the button of each row is the usual next move.")},
-	{"/reception", text("Tiếp nhận", "Reception"), text(
+	{"/reception", i18n.T("Tiếp nhận", "Reception"), i18n.T(
 		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
 		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
-	{"/lists", text("Danh sách", "Lists"), text(
+	{"/lists", i18n.T("Danh sách", "Lists"), i18n.T(
 		"Mỗi sáng nạp danh sách xuất từ hệ thống chính thức. Hồ sơ vẫn xử lý ở đó; ở đây cho biết ai cần làm gì trước.",
 		"Each morning, load the list from the official system. Dossiers are still processed there; this page says who must do what first.")},
-	{"/city", text("Điều hành", "Overview"), text(
+	{"/city", i18n.T("Điều hành", "Overview"), i18n.T(
 		"Kết quả trong kỳ, nơi cần đôn đốc và nơi làm tốt; bấm vào một con số để xem các hồ sơ của nó.",
 		"The results of a period, whom to follow up and whom to praise; click a figure to see its cases.")},
-	{"/procedures", text("Thủ tục", "Procedures"), text(
+	{"/procedures", i18n.T("Thủ tục", "Procedures"), i18n.T(
 		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
 		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
-	{"/coverage", i18n.Text{}, text(
+	{"/coverage", i18n.Text{}, i18n.T(
 		"Mọi nơi nên có cùng các thủ tục, cùng một bản. Chỗ còn khác nhau đứng đầu; hồ sơ đang xử lý giữ bản lúc tiếp nhận.",
 		"All districts should run the same procedures in the same versions. Differences come first; open cases keep their version.")},
-	{"/editor", i18n.Text{}, text(
+	{"/editor", i18n.Text{}, i18n.T(
 		"Sửa thủ tục ở bảng hoặc ở tệp: trang vẽ ngay con đường của nó và chỉ ra chỗ sai. Chưa công bố thì chưa ràng buộc ai.",
 		"Edit the procedure as a table or as a file: the page draws its route at once and points out mistakes. It binds nobody until it is published.")},
-	{"/editor/walk", i18n.Text{}, text(
+	{"/editor/walk", i18n.Text{}, i18n.T(
 		"Chọn ai làm và lúc nào, rồi bấm một bước: hồ sơ thử đi tiếp như thật, thời hạn cũng tính như thật.",
 		"Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},
-	{"/audit", text("Kiểm tra", "Audit"), text(
+	{"/audit", i18n.T("Kiểm tra", "Audit"), i18n.T(
 		"Kiểm tra xem nhật ký có đúng quy tắc không; trang này chỉ đọc, không ghi gì.",
 		"Check whether the journal follows the rules; this page changes nothing.")},
-	{"/admin", text("Quản trị", "Admin"), text(
+	{"/admin", i18n.T("Quản trị", "Admin"), i18n.T(
 		"Mỗi thay đổi đều được xem trước, cùng các hồ sơ nó chạm đến; chỉ ghi khi bạn xác nhận.",
 		"Each change is previewed with the cases that it touches, and recorded only when you confirm it.")},
 }

@@ -28,14 +28,14 @@ var lineStyles = []struct {
 	late bool
 	text i18n.Text
 }{
-	{view.SegmentClaimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
-	{view.SegmentUnclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit holds it, but nobody has claimed it.")},
-	{view.SegmentWaitsForApplicant, false, text(
+	{view.SegmentClaimed, false, i18n.T("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
+	{view.SegmentUnclaimed, false, i18n.T("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit holds it, but nobody has claimed it.")},
+	{view.SegmentWaitsForApplicant, false, i18n.T(
 		"Nét đứt: chờ người nộp, hoặc chờ đến ngày.",
 		"Dashed: waiting for the applicant, or for a date.")},
-	{view.SegmentWaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
-	{view.SegmentSuspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
-	{view.SegmentClaimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red after the due mark: this step is late.")},
+	{view.SegmentWaitsForOffice, false, i18n.T("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
+	{view.SegmentSuspended, false, i18n.T("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
+	{view.SegmentClaimed, true, i18n.T("Đỏ từ vạch hạn: bước này trễ.", "Red after the due mark: this step is late.")},
 }
 
 func (req *request) showLegend() error {

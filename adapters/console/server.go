@@ -63,7 +63,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if eng == nil || c.Caller == nil || c.Access == nil {
 		return nil, &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("thiếu engine, Config.Caller hoặc Config.Access", "the engine, Config.Caller or Config.Access is missing"),
+			Message: i18n.T("thiếu engine, Config.Caller hoặc Config.Access", "the engine, Config.Caller or Config.Access is missing"),
 		}
 	}
 	c.Log = web.Logger(c.Log)
@@ -167,11 +167,11 @@ func (s *server) handlePublic(handler func(*request) error) http.HandlerFunc {
 	}
 }
 
-var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: text("không có trang này", "there is no such page")}
+var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("không có trang này", "there is no such page")}
 
 // badRequest returns the error for input that cannot be used. The cause may be nil.
 func badRequest(cause error, vi, en string) error {
-	return &engine.Error{Kind: engine.ErrInvalid, Message: text(vi, en), Err: cause}
+	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(vi, en), Err: cause}
 }
 
 func badDate(input string) error {

@@ -229,7 +229,7 @@ func (s *setup) addCommittee() {
 	top := slices.IndexFunc(s.file.Units, func(u organisation.Unit) bool { return committeeName.MatchString(i18n.Fold(u.Title.VI)) })
 	if top < 0 {
 		top = len(s.file.Units)
-		s.file.Units = append(s.file.Units, organisation.Unit{ID: committeeUnit, Title: text("Ủy ban nhân dân", "People's Committee"), Level: communeLevel})
+		s.file.Units = append(s.file.Units, organisation.Unit{ID: committeeUnit, Title: i18n.T("Ủy ban nhân dân", "People's Committee"), Level: communeLevel})
 	}
 	for i := range s.file.Units {
 		s.file.Units[i].Parent = s.file.Units[top].ID

@@ -36,13 +36,13 @@ func (p slipPage) Row(i int) int { return p.First + i }
 
 // slipTitles holds the titles of slips for page titles.
 var slipTitles = map[view.SlipKind]i18n.Text{
-	view.SlipReceipt:    text("Giấy hẹn", "Receipt"),
-	view.SlipSupplement: text("Phiếu yêu cầu bổ sung", "Supplement request"),
-	view.SlipRefusal:    text("Phiếu từ chối", "Refusal"),
-	view.SlipApology:    text("Phiếu xin lỗi và hẹn lại", "Apology"),
-	view.SlipStop:       text("Thông báo dừng giải quyết", "Termination notice"),
-	view.SlipControl:    text("Phiếu kiểm soát quá trình", "Control sheet"),
-	view.SlipRegister:   text("Sổ theo dõi hồ sơ", "Case register"),
+	view.SlipReceipt:    i18n.T("Giấy hẹn", "Receipt"),
+	view.SlipSupplement: i18n.T("Phiếu yêu cầu bổ sung", "Supplement request"),
+	view.SlipRefusal:    i18n.T("Phiếu từ chối", "Refusal"),
+	view.SlipApology:    i18n.T("Phiếu xin lỗi và hẹn lại", "Apology"),
+	view.SlipStop:       i18n.T("Thông báo dừng giải quyết", "Termination notice"),
+	view.SlipControl:    i18n.T("Phiếu kiểm soát quá trình", "Control sheet"),
+	view.SlipRegister:   i18n.T("Sổ theo dõi hồ sơ", "Case register"),
 }
 
 // showSlip renders a slip of a case for printing.

@@ -93,7 +93,7 @@ func constantText(pipe *parse.PipeNode) (_ i18n.Text, ok bool) {
 	if !isVI || !isEN {
 		return i18n.Text{}, false
 	}
-	return text(vi.Text, en.Text), true
+	return i18n.T(vi.Text, en.Text), true
 }
 
 // execute runs the named template. Any language other than English means Vietnamese.

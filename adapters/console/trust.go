@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // trust is what somebody needs to trust the server's own certificate.
@@ -60,5 +61,5 @@ func (req *request) downloadRoot() error {
 	return nil
 }
 
-var errNoRoot = &engine.Error{Kind: engine.ErrNotFound, Message: text(
+var errNoRoot = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T(
 	"máy chủ này không dùng chứng thư tự cấp, nên không cần cài gì", "this server uses no certificate of its own, so there is nothing to install")}

@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,7 +44,7 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 		return doc, newProblem(string(casefile.CodeWatched), c.lang)
 	case !detail.IsReadable:
 		p := newProblem(web.CodeDenied, c.lang)
-		p.Detail = text("chỉ đơn vị đã tiếp nhận hoặc đã xử lý hồ sơ mới đọc được thông tin cá nhân",
+		p.Detail = i18n.T("chỉ đơn vị đã tiếp nhận hoặc đã xử lý hồ sơ mới đọc được thông tin cá nhân",
 			"personal values are only for the units that received or held the case").In(c.lang)
 		return doc, p
 	}

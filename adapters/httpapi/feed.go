@@ -77,7 +77,7 @@ func (c *call) admitFeed() error {
 	if c.tails.open[who] >= most {
 		return &engine.Error{
 			Kind: engine.ErrQuota, Message: i18n.Textf("mỗi người chỉ mở được %d luồng nhật ký", "one person can have only %d feeds open", most),
-			Hint: text("đóng bớt trang hoặc kết nối", "close some pages or connections"),
+			Hint: i18n.T("đóng bớt trang hoặc kết nối", "close some pages or connections"),
 		}
 	}
 	if c.tails.open == nil {

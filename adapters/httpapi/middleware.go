@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // protect is the outermost middleware. It sets security headers, rejects foreign hosts
@@ -49,7 +50,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 		switch isAllowed := s.allowOrigin(w, r); {
 		case !s.servesHost(r.Host):
 			p := newProblem(web.CodeHost, Language(r))
-			p.Detail = text("máy chủ không nhận tên ấy; hãy dùng địa chỉ công khai của nó, hoặc nhờ người vận hành cho phép tên ấy",
+			p.Detail = i18n.T("máy chủ không nhận tên ấy; hãy dùng địa chỉ công khai của nó, hoặc nhờ người vận hành cho phép tên ấy",
 				"the server does not answer to that host name; use its public URL, or have its operator allow the name").In(Language(r))
 			s.writeError(w, r, p)
 		case isAllowed && isPreflight(r):

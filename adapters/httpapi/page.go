@@ -39,7 +39,7 @@ func parsePage(source string, funcs template.FuncMap) map[i18n.Lang]*template.Te
 	pages := map[i18n.Lang]*template.Template{}
 	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 		pages[lang] = template.Must(template.New("").Funcs(funcs).Funcs(template.FuncMap{
-			"say":  func(vi, en string) string { return text(vi, en).In(lang) },
+			"say":  func(vi, en string) string { return i18n.T(vi, en).In(lang) },
 			"in":   func(t i18n.Text) string { return t.In(lang) },
 			"lang": func() i18n.Lang { return lang },
 		}).Parse(source))

@@ -12,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -37,7 +38,7 @@ func (c *call) uploadPaper(in *struct {
 }) (doc view.ReceivedPaper, err error) {
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
 		p := newProblem(web.CodeContentType, c.lang)
-		p.Detail = text(
+		p.Detail = i18n.T(
 			"gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP",
 			"send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
 		return doc, p

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -46,7 +47,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
 			Kind: engine.ErrDenied,
-			Message: text(
+			Message: i18n.T(
 				"tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt",
 				"this account has no password; ask an administrator for a link to set one"),
 		}
@@ -77,7 +78,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
 			Kind: engine.ErrUnauthenticated,
-			Message: text(
+			Message: i18n.T(
 				"liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới",
 				"this link has been used or has expired; ask an administrator for a new one"),
 		}
@@ -120,7 +121,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	invitation := r.PostForm.Get("invitation")
 	who, signedIn := Caller(r.Context())
 	if invitation == "" && !signedIn {
-		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: engine.ErrUnauthenticated, Message: text(
+		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: engine.ErrUnauthenticated, Message: i18n.T(
 			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại",
 			"you are no longer signed in, and the password was not changed; sign in again")})
 		return

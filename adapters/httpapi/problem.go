@@ -70,7 +70,7 @@ func (p *Problem) sentTo(r *http.Request) *Problem {
 // invalid returns the problem for a bad value at the given place in the input.
 func (c *call) invalid(place, vi, en string) *Problem {
 	p := newProblem(web.CodeInvalid, c.lang)
-	p.Place, p.Detail = place, text(vi, en).In(c.lang)
+	p.Place, p.Detail = place, i18n.T(vi, en).In(c.lang)
 	return p
 }
 
@@ -156,7 +156,7 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *Problem {
 	}
 	p := newProblem(code, c.lang)
 	if code == web.CodeContentType {
-		p.Detail = text(
+		p.Detail = i18n.T(
 			"gửi với Content-Type: application/json; với curl: --json",
 			"send it with Content-Type: application/json; with curl: --json").In(c.lang)
 		return p

@@ -87,7 +87,7 @@ type server struct {
 // concurrent use. The caller still owns the engine and must call its Run method.
 func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
 	}
 	c.Log, c.Language = web.Logger(c.Log), cmp.Or(c.Language, e.Language())
 	s := &server{Config: c, engine: e, mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
@@ -97,7 +97,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 		if !ok {
 			return nil, &engine.Error{
 				Kind:    engine.ErrInvalid,
-				Message: text("PublicURL phải có dạng https://tên-máy hoặc https://tên-máy/đường-dẫn", "PublicURL must look like https://host or https://host/path"),
+				Message: i18n.T("PublicURL phải có dạng https://tên-máy hoặc https://tên-máy/đường-dẫn", "PublicURL must look like https://host or https://host/path"),
 			}
 		}
 		s.host, s.base = u.Hostname(), u.Path
@@ -109,7 +109,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	for i, address := range c.Origins {
 		var ok bool
 		if s.Origins[i], ok = ParseOrigin(address); !ok {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("mỗi mục của Origins phải có dạng https://tên-máy", "each of Origins must look like https://host")}
+			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("mỗi mục của Origins phải có dạng https://tên-máy", "each of Origins must look like https://host")}
 		}
 	}
 	if c.OpenID != nil {
@@ -165,5 +165,3 @@ type headerRecorder struct{ header http.Header }
 func (h *headerRecorder) Header() http.Header         { return h.header }
 func (h *headerRecorder) Write(b []byte) (int, error) { return len(b), nil }
 func (h *headerRecorder) WriteHeader(int)             {}
-
-func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

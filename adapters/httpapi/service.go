@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // actingForHeader says for whom a service acts: an officer's id, or applicantPrefix and an applicant's.
@@ -37,7 +38,7 @@ func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error)
 	}
 	problem := func(code, vi, en string) error {
 		p := newProblem(code, Language(r))
-		p.Place, p.Detail = "header."+actingForHeader, text(vi, en).In(Language(r))
+		p.Place, p.Detail = "header."+actingForHeader, i18n.T(vi, en).In(Language(r))
 		return p
 	}
 	if who.Service == nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jmoiron/sqlx"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -23,7 +24,7 @@ type undistributed struct {
 
 // notDistributed is the warning about a database that has Citus and does not use it.
 var notDistributed = Setting{Name: "motcua.district", Value: "local", Wanted: "distributed",
-	Why: reason("có Citus nhưng mọi bảng còn nằm trên máy điều phối; hãy dừng các máy chủ rồi nâng cấp cơ sở dữ liệu",
+	Why: i18n.T("có Citus nhưng mọi bảng còn nằm trên máy điều phối; hãy dừng các máy chủ rồi nâng cấp cơ sở dữ liệu",
 		"Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database")}
 
 // prepareCitus reports whether the districts are distributed. If the database has Citus, it
@@ -139,7 +140,7 @@ func (s *Store) checkWorkers(ctx context.Context) (found workerFindings, err err
 	for _, a := range answers {
 		if a.err != nil {
 			found.troubles = append(found.troubles, Setting{Name: a.host, Value: a.err.Error(), Wanted: "ok", Alarm: true,
-				Why: reason("máy thợ không trả lời, nên các địa phương trên đó không làm việc được", "the worker does not answer, so its districts cannot work")})
+				Why: i18n.T("máy thợ không trả lời, nên các địa phương trên đó không làm việc được", "the worker does not answer, so its districts cannot work")})
 			continue
 		}
 		f := a.value

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -285,7 +286,7 @@ func (v server) checkStandbys() []Setting {
 	}
 	return []Setting{{
 		Name: "synchronous_standby_names", Value: "''", Wanted: "'*'",
-		Why: reason("không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận",
+		Why: i18n.T("không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận",
 			"no standby is synchronous, so a failover can lose acknowledged commits"),
 	}}
 }

@@ -51,7 +51,7 @@ type Access struct {
 // New returns an Access for the districts of e.
 func New(e *engine.Engine, c Config) (*Access, error) {
 	if c.Session < 0 || c.Idle < 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("Session, Idle không được âm", "Session and Idle cannot be negative")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session, Idle không được âm", "Session and Idle cannot be negative")}
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
@@ -90,13 +90,11 @@ func (a *Access) wardDistricts(ctx context.Context, district string) ([]string, 
 func errUnauthenticated() error {
 	return &engine.Error{
 		Kind: engine.ErrUnauthenticated,
-		Message: text("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực",
+		Message: i18n.T("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực",
 			"not signed in, or the session or token is no longer valid"),
-		Hint: text("đăng nhập lại", "sign in again"),
+		Hint: i18n.T("đăng nhập lại", "sign in again"),
 	}
 }
-
-func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
 // FindByLogin returns the officer to whom a district file gives a login, or else the one without a login whose id
 // is that e-mail address. A plain id does not count, because an identity provider may give that name to a stranger.

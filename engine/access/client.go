@@ -63,7 +63,7 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (view.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
 		return view.Token{}, &engine.Error{
-			Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
+			Kind: engine.ErrInvalid, Message: i18n.T("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
 	secret, g, err := c.access.issue(ctx, kv.Token, g, life)
@@ -172,7 +172,7 @@ func (c *Client) token(ctx context.Context, op engine.Operation, district, id st
 	}
 	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
-		return grant{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
+		return grant{}, &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
 	}
 	return grants[i], nil
 }

@@ -100,7 +100,7 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", g, &engine.Error{
 			Kind:    engine.ErrNotFound,
-			Message: text("«"+officer+"» không giữ vị trí nào ở "+title.VI, "«"+officer+"» has no post in "+title.EN),
+			Message: i18n.T("«"+officer+"» không giữ vị trí nào ở "+title.VI, "«"+officer+"» has no post in "+title.EN),
 			Noun:    engine.NounOfficer,
 		}
 	}
@@ -190,9 +190,9 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 	case g.Epoch != roster.Epoch:
 		err = &engine.Error{
 			Kind: engine.ErrUnauthenticated,
-			Message: text("khóa truy cập tạm ngừng vì cơ sở dữ liệu đã được khôi phục hoặc chuyển chỗ",
+			Message: i18n.T("khóa truy cập tạm ngừng vì cơ sở dữ liệu đã được khôi phục hoặc chuyển chỗ",
 				"the token is suspended, because the database was restored or moved"),
-			Hint: text("nhờ quản trị viên duyệt lại", "ask an administrator to approve it again"),
+			Hint: i18n.T("nhờ quản trị viên duyệt lại", "ask an administrator to approve it again"),
 		}
 	}
 	return g, err
@@ -241,7 +241,7 @@ func explainUnreadable(err error) error {
 	}
 	return &engine.Error{
 		Kind:    engine.ErrCorrupt,
-		Message: text("dữ liệu đăng nhập ở «"+corrupt.District+"» không đọc được", "the sign-in data of «"+corrupt.District+"» cannot be read"),
+		Message: i18n.T("dữ liệu đăng nhập ở «"+corrupt.District+"» không đọc được", "the sign-in data of «"+corrupt.District+"» cannot be read"),
 		Err:     err,
 	}
 }

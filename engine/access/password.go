@@ -20,6 +20,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
@@ -72,8 +73,8 @@ func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]
 	case <-ctx.Done():
 		return nil, &engine.Error{
 			Kind:    engine.ErrUnavailable,
-			Message: text("đang có quá nhiều người đăng nhập", "too many people are signing in at once"),
-			Hint:    text("thử lại", "try again"),
+			Message: i18n.T("đang có quá nhiều người đăng nhập", "too many people are signing in at once"),
+			Hint:    i18n.T("thử lại", "try again"),
 			Err:     ctx.Err(),
 		}
 	}
@@ -171,9 +172,9 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 	if err == nil && needs {
 		err = &engine.Error{
 			Kind: engine.ErrDenied,
-			Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
+			Message: i18n.T("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
 				"this post requires an authenticator code, but no authenticator has been set up"),
-			Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
+			Hint: i18n.T("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
 		}
 	}
 	return "", err
@@ -213,16 +214,16 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 func errTooManyAttempts() error {
 	return &engine.Error{
 		Kind:    ErrTooManyAttempts,
-		Message: text("đã nhập sai quá nhiều lần", "too many failed attempts"),
-		Hint:    text("chờ một phút rồi thử lại", "wait a minute, then try again"),
+		Message: i18n.T("đã nhập sai quá nhiều lần", "too many failed attempts"),
+		Hint:    i18n.T("chờ một phút rồi thử lại", "wait a minute, then try again"),
 	}
 }
 
 func errBadCredentials() error {
 	return &engine.Error{
 		Kind:    engine.ErrUnauthenticated,
-		Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
-		Hint: text("sau vài lần sai mã, phải chờ lâu dần mới thử lại được",
+		Message: i18n.T("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
+		Hint: i18n.T("sau vài lần sai mã, phải chờ lâu dần mới thử lại được",
 			"after a few wrong codes, you must wait longer and longer before the next try"),
 	}
 }
@@ -299,8 +300,8 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		if matchStep(factor, code, now) == 0 {
 			return engine.Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
-				Message: text("mã xác thực không đúng", "the code is wrong"),
-				Hint: text("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại",
+				Message: i18n.T("mã xác thực không đúng", "the code is wrong"),
+				Hint: i18n.T("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại",
 					"scan the QR code with an authenticator app, and check the time on your phone"),
 			}
 		}
@@ -342,7 +343,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if password == in.Password {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
+			Message: i18n.T("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
 		}
 	}
 	districts, err := a.wardDistricts(ctx, who.District)
@@ -353,8 +354,8 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("chưa đặt mật khẩu ở địa phương này", "you have no password in this district yet"),
-			Hint:    text("xin quản trị viên liên kết đặt mật khẩu", "ask an administrator for a link to set one"),
+			Message: i18n.T("chưa đặt mật khẩu ở địa phương này", "you have no password in this district yet"),
+			Hint:    i18n.T("xin quản trị viên liên kết đặt mật khẩu", "ask an administrator for a link to set one"),
 		}
 	}
 	roster, err := a.roster(ctx, who.District)
@@ -366,7 +367,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the current password or the code is wrong"),
+			Message: i18n.T("mật khẩu hiện tại hoặc mã xác thực không đúng", "the current password or the code is wrong"),
 		}
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
@@ -40,8 +41,8 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.
 	if s.ForHeads && c.who.Officer != "" { // they would sign as a head, without that head's second factor
 		return view.Token{}, &engine.Error{
 			Kind:    engine.ErrDenied,
-			Message: text("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads"),
-			Hint:    text("đề nghị người vận hành máy chủ", "ask whoever operates the server"),
+			Message: i18n.T("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads"),
+			Hint:    i18n.T("đề nghị người vận hành máy chủ", "ask whoever operates the server"),
 		}
 	}
 	if err := c.checkName(ctx, district, s.Name); err != nil {
@@ -54,7 +55,7 @@ var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
 func checkService(ctx context.Context, client *engine.Client, s *engine.Service) error {
-	invalid := func(vi, en string) error { return &engine.Error{Kind: engine.ErrInvalid, Message: text(vi, en)} }
+	invalid := func(vi, en string) error { return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(vi, en)} }
 	switch {
 	case !serviceName.MatchString(s.Name):
 		return invalid("tên dịch vụ gồm đến 40 chữ thường không dấu, chữ số và gạch ngang, như cong-dich-vu",
@@ -93,11 +94,11 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 // of that service's applicants. So a name that the operator has ever used is closed to administrators,
 // even if they revoke its token, and the operator must first revoke theirs.
 func (c *Client) checkName(ctx context.Context, district, name string) error {
-	taken := &engine.Error{Kind: engine.ErrConflict, Hint: text("chọn tên khác", "choose another name")}
+	taken := &engine.Error{Kind: engine.ErrConflict, Hint: i18n.T("chọn tên khác", "choose another name")}
 	if c.who.Officer == "" {
 		all, err := c.access.listGrants(ctx, kv.Token, district)
 		if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == name && g.By.Officer != "" }) {
-			taken.Message = text("một quản trị viên đã cấp khóa cho dịch vụ mang tên ấy, và khóa chưa bị thu hồi",
+			taken.Message = i18n.T("một quản trị viên đã cấp khóa cho dịch vụ mang tên ấy, và khóa chưa bị thu hồi",
 				"an administrator has issued a token to a service of that name, and it is not revoked")
 			return taken
 		}
@@ -113,7 +114,7 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 			var token struct{ Service view.Service }
 			return ch.Kind == register.TokenKind && ch.By == register.CommandLine && json.Unmarshal(ch.After, &token) == nil && token.Service.Name == name
 		}) {
-			taken.Message = text("tên ấy là của một dịch vụ do người vận hành máy chủ cấp khóa", "that name belongs to a service that the server's operator has let in")
+			taken.Message = i18n.T("tên ấy là của một dịch vụ do người vận hành máy chủ cấp khóa", "that name belongs to a service that the server's operator has let in")
 			return taken
 		}
 	}
@@ -133,9 +134,9 @@ func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
 	if err == nil && !hasServed || errors.Is(err, engine.ErrDenied) {
 		return &engine.Error{
 			Kind: engine.ErrUnauthenticated,
-			Message: text("người cấp khóa truy cập này không còn là quản trị viên của địa phương",
+			Message: i18n.T("người cấp khóa truy cập này không còn là quản trị viên của địa phương",
 				"whoever issued this token no longer administers the district"),
-			Hint: text("đề nghị cấp khóa mới", "ask for a new token"),
+			Hint: i18n.T("đề nghị cấp khóa mới", "ask for a new token"),
 		}
 	}
 	return err

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // A case of a confidential procedure is open only to its readers: the officers who have a role in
@@ -108,21 +110,21 @@ func (f *foldState) recordFormerUnit(h Holder) {
 }
 
 var (
-	labelExcluded = text("Người không được tiếp cận hồ sơ", "Officer to exclude")
+	labelExcluded = i18n.T("Người không được tiếp cận hồ sơ", "Officer to exclude")
 
-	textConfidential = text("hồ sơ này được bảo mật; chỉ người được giao xử lý mới được tiếp cận",
+	textConfidential = i18n.T("hồ sơ này được bảo mật; chỉ người được giao xử lý mới được tiếp cận",
 		"this case is confidential, and open only to those who work on it")
-	textNotConfidential = text("thủ tục này không thuộc diện bảo mật nên không loại trừ được ai",
+	textNotConfidential = i18n.T("thủ tục này không thuộc diện bảo mật nên không loại trừ được ai",
 		"the procedure is not confidential, so nobody can be excluded")
-	textMayNotExclude = text("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
+	textMayNotExclude = i18n.T("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
 		"only the receiving unit or the holder may exclude an officer")
-	textOnlyOpenerExcludes = text("ở bộ phận tiếp nhận, chỉ người đã tiếp nhận hồ sơ này được loại trừ người khác",
+	textOnlyOpenerExcludes = i18n.T("ở bộ phận tiếp nhận, chỉ người đã tiếp nhận hồ sơ này được loại trừ người khác",
 		"at the desk, only the officer who opened the case may exclude others")
-	textErasesEvidence = text("dữ liệu của hồ sơ bảo mật chỉ xóa được sau khi hồ sơ kết thúc",
+	textErasesEvidence = i18n.T("dữ liệu của hồ sơ bảo mật chỉ xóa được sau khi hồ sơ kết thúc",
 		"the values of a confidential case can be erased only after it has ended")
-	textBadExcluded    = text("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
-	textNoSecondReader = text("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; giao vai trò cho thêm một người",
+	textBadExcluded    = i18n.T("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
+	textNoSecondReader = i18n.T("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; giao vai trò cho thêm một người",
 		"a second reader must confirm the correction of a confidential case, but nobody else may read it; give one of its roles to another officer")
-	textNobodyLeft = text("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; giao vai trò cho người khác, hoặc chuyển hồ sơ đến nơi khác",
+	textNobodyLeft = i18n.T("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; giao vai trò cho người khác, hoặc chuyển hồ sơ đến nơi khác",
 		"everybody who could work on that step would be excluded; give the role to somebody else, or send the case elsewhere")
 )

@@ -315,21 +315,21 @@ func (d *decider) addSupervisionFields(o *Option) {
 }
 
 var (
-	labelAsked  = text("Người giải trình", "Who is to explain")
-	labelAnswer = text("Câu trả lời", "Answer")
+	labelAsked  = i18n.T("Người giải trình", "Who is to explain")
+	labelAnswer = i18n.T("Câu trả lời", "Answer")
 
-	textLeaderOnly = text("chỉ người đứng đầu đơn vị đang giữ hoặc đã giữ hồ sơ, hoặc đơn vị cấp trên, được làm việc này",
+	textLeaderOnly = i18n.T("chỉ người đứng đầu đơn vị đang giữ hoặc đã giữ hồ sơ, hoặc đơn vị cấp trên, được làm việc này",
 		"only the head of a unit that holds or held the case, or of a unit above, may do this")
-	textNothingOwed = text("hồ sơ đang chờ hoặc tạm đình chỉ nên không có việc gì để đôn đốc",
+	textNothingOwed = i18n.T("hồ sơ đang chờ hoặc tạm đình chỉ nên không có việc gì để đôn đốc",
 		"the case is waiting or suspended, so there is no work to send a reminder about")
-	textRemindsSelf = text("hồ sơ do chính bạn đang giữ", "you hold the case yourself")
-	textNotAsked    = text("không ai yêu cầu bạn giải trình về hồ sơ này", "nobody has asked you to explain this case")
-	textNobodyToAsk = text("chưa có cấp dưới nào của bạn xử lý hồ sơ này", "nobody under you has worked on this case")
-	textBadAsked    = text("nêu người giải trình: một cấp dưới đã xử lý hồ sơ, hoặc đứng đầu đơn vị đã giữ hồ sơ",
+	textRemindsSelf = i18n.T("hồ sơ do chính bạn đang giữ", "you hold the case yourself")
+	textNotAsked    = i18n.T("không ai yêu cầu bạn giải trình về hồ sơ này", "nobody has asked you to explain this case")
+	textNobodyToAsk = i18n.T("chưa có cấp dưới nào của bạn xử lý hồ sơ này", "nobody under you has worked on this case")
+	textBadAsked    = i18n.T("nêu người giải trình: một cấp dưới đã xử lý hồ sơ, hoặc đứng đầu đơn vị đã giữ hồ sơ",
 		"name who is to explain: somebody under you who worked on the case, or heads a unit that held it")
-	textNoOpenAnswer  = text("không có câu trả lời nào đang chờ xem xét", "no answer is waiting for review")
-	textNameTheAnswer = text("nêu số mục nhật ký của một câu trả lời đang chờ xem xét",
+	textNoOpenAnswer  = i18n.T("không có câu trả lời nào đang chờ xem xét", "no answer is waiting for review")
+	textNameTheAnswer = i18n.T("nêu số mục nhật ký của một câu trả lời đang chờ xem xét",
 		"give the entry number of an answer that is waiting for review")
-	textOwnAnswer = text("không ai được xem xét câu trả lời của chính mình, hoặc về dấu hiệu có nêu tên mình",
+	textOwnAnswer = i18n.T("không ai được xem xét câu trả lời của chính mình, hoặc về dấu hiệu có nêu tên mình",
 		"nobody may review their own answer, or one on a finding that names them")
 )

@@ -220,14 +220,14 @@ func (d *decider) timerTitle(name string) i18n.Text {
 }
 
 var (
-	textNotOpen         = text("hồ sơ không đang giải quyết", "the case is not open")
-	textOtherVersion    = text("hồ sơ đang theo phiên bản khác", "the case is on another version")
-	textNoAdministrator = text("chỉ quản trị viên của địa phương được chuyển phiên bản", "only an administrator of the ward may migrate a case")
-	textOtherReaders    = text("phiên bản mới sẽ thay đổi ai được xem hồ sơ", "the new version would change who may read the case")
-	textIsSuspended     = text("hồ sơ đang tạm đình chỉ", "the case is suspended")
-	textOpenChild       = text("còn hồ sơ thành phần chưa kết thúc", "a child case is still open")
-	textAwaitsHead      = text("có việc sửa sai sót đang chờ xác nhận", "a correction waits for confirmation")
-	textWaitIsOver      = text("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested papers have come; the case must move on first")
+	textNotOpen         = i18n.T("hồ sơ không đang giải quyết", "the case is not open")
+	textOtherVersion    = i18n.T("hồ sơ đang theo phiên bản khác", "the case is on another version")
+	textNoAdministrator = i18n.T("chỉ quản trị viên của địa phương được chuyển phiên bản", "only an administrator of the ward may migrate a case")
+	textOtherReaders    = i18n.T("phiên bản mới sẽ thay đổi ai được xem hồ sơ", "the new version would change who may read the case")
+	textIsSuspended     = i18n.T("hồ sơ đang tạm đình chỉ", "the case is suspended")
+	textOpenChild       = i18n.T("còn hồ sơ thành phần chưa kết thúc", "a child case is still open")
+	textAwaitsHead      = i18n.T("có việc sửa sai sót đang chờ xác nhận", "a correction waits for confirmation")
+	textWaitIsOver      = i18n.T("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested papers have come; the case must move on first")
 )
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {

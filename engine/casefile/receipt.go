@@ -135,10 +135,10 @@ func postOf(m *procedure.Machine, org *organisation.View, officer string, roles 
 }
 
 var (
-	labelReceivedAt = text("Đã nhận hồ sơ lúc", "When the dossier was received")
+	labelReceivedAt = i18n.T("Đã nhận hồ sơ lúc", "When the dossier was received")
 
-	textReceiptTooLate = text("hồ sơ đã kết thúc nên không đổi được thời điểm nhận", "the case has ended, so its time of receipt cannot be changed")
-	textReceiptOfChild = text("hồ sơ thành phần tính từ lúc được yêu cầu; nếu cần, hãy ghi thời điểm nhận ở hồ sơ mẹ",
+	textReceiptTooLate = i18n.T("hồ sơ đã kết thúc nên không đổi được thời điểm nhận", "the case has ended, so its time of receipt cannot be changed")
+	textReceiptOfChild = i18n.T("hồ sơ thành phần tính từ lúc được yêu cầu; nếu cần, hãy ghi thời điểm nhận ở hồ sơ mẹ",
 		"a child case counts from when it was requested; state the earlier receipt in its parent if needed")
 )
 

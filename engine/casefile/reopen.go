@@ -261,25 +261,25 @@ func (c *Case) applyReopening(e *Entry) {
 }
 
 var (
-	labelCameAt = text("Người nộp đã đến lúc", "When the applicant came")
+	labelCameAt = i18n.T("Người nộp đã đến lúc", "When the applicant came")
 
-	textNotEnded         = text("hồ sơ chưa kết thúc nên không có gì để mở lại", "the case has not ended, so there is nothing to reopen")
-	textNothingToRestore = text("hồ sơ đã bị hủy hoặc kết thúc ngay khi tiếp nhận nên không mở lại được"+openAnew.VI,
+	textNotEnded         = i18n.T("hồ sơ chưa kết thúc nên không có gì để mở lại", "the case has not ended, so there is nothing to reopen")
+	textNothingToRestore = i18n.T("hồ sơ đã bị hủy hoặc kết thúc ngay khi tiếp nhận nên không mở lại được"+openAnew.VI,
 		"the case was voided or ended at its reception, so it cannot be reopened"+openAnew.EN)
-	textEndingWasTold = text("việc kết thúc đã được báo cho hồ sơ mẹ hoặc hồ sơ thành phần nên không mở lại được"+openAnew.VI,
+	textEndingWasTold = i18n.T("việc kết thúc đã được báo cho hồ sơ mẹ hoặc hồ sơ thành phần nên không mở lại được"+openAnew.VI,
 		"a parent or child case was told of the ending, so the case cannot be reopened"+openAnew.EN)
-	textFollowed = text("đã có hồ sơ khác tiếp nối hồ sơ này; hãy ghi thời điểm nhận sớm hơn cho hồ sơ đó",
+	textFollowed = i18n.T("đã có hồ sơ khác tiếp nối hồ sơ này; hãy ghi thời điểm nhận sớm hơn cho hồ sơ đó",
 		"another case follows this one; state the earlier receipt in that case")
-	textWaitRanOut = text("thời gian chờ đã hết; hãy ghi thời điểm người nộp đã đến trong thời gian chờ, kèm các giấy tờ được yêu cầu",
+	textWaitRanOut = i18n.T("thời gian chờ đã hết; hãy ghi thời điểm người nộp đã đến trong thời gian chờ, kèm các giấy tờ được yêu cầu",
 		"the wait has run out; state when the applicant came within it, and hand in the requested papers")
-	openAnew = text("; hãy tiếp nhận hồ sơ mới và ghi thời điểm nhận sớm hơn", "; open a new case and state its earlier receipt")
+	openAnew = i18n.T("; hãy tiếp nhận hồ sơ mới và ghi thời điểm nhận sớm hơn", "; open a new case and state its earlier receipt")
 )
 
 const minuteLayout = "15:04 02/01/2006"
 
 func textReopenTooLate(until time.Time) i18n.Text {
 	at := until.Format(minuteLayout)
-	return text("chỉ mở lại được trong 10 ngày làm việc, tức là đến "+at+openAnew.VI, "a case can be reopened for ten working days, which ended at "+at+openAnew.EN)
+	return i18n.T("chỉ mở lại được trong 10 ngày làm việc, tức là đến "+at+openAnew.VI, "a case can be reopened for ten working days, which ended at "+at+openAnew.EN)
 }
 
 func textOutsideWait(from, until time.Time) i18n.Text {

@@ -10,70 +10,68 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
-
 // Titles of the form fields that no procedure declares.
 var (
-	labelReason  = text("Lý do", "Reason")
-	labelLacks   = text("Giấy tờ còn thiếu", "Missing papers")
-	labelOfficer = text("Giao cho công chức", "Assign to officer")
-	labelUnit    = text("Đơn vị xử lý tiếp theo", "Next unit")
-	labelTwin    = text("Trùng với mã hồ sơ", "Duplicate of case number")
-	labelVisit   = text("Hạn của bước", "Step time limit")
+	labelReason  = i18n.T("Lý do", "Reason")
+	labelLacks   = i18n.T("Giấy tờ còn thiếu", "Missing papers")
+	labelOfficer = i18n.T("Giao cho công chức", "Assign to officer")
+	labelUnit    = i18n.T("Đơn vị xử lý tiếp theo", "Next unit")
+	labelTwin    = i18n.T("Trùng với mã hồ sơ", "Duplicate of case number")
+	labelVisit   = i18n.T("Hạn của bước", "Step time limit")
 )
 
 // Fixed reasons. Those that take arguments follow as functions.
 var (
-	textNotOpened = text("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
-	textSuspended = text("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết",
+	textNotOpened = i18n.T("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
+	textSuspended = i18n.T("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết",
 		"the case is suspended; you can only add a note or resume it")
-	textSupplied  = text("đã đủ giấy tờ được yêu cầu", "all requested papers have been supplied")
-	textUnclaimed = text("hồ sơ chưa có người nhận nên không có gì để trả lại",
+	textSupplied  = i18n.T("đã đủ giấy tờ được yêu cầu", "all requested papers have been supplied")
+	textUnclaimed = i18n.T("hồ sơ chưa có người nhận nên không có gì để trả lại",
 		"nobody has claimed the case, so there is nothing to release")
-	textNoReceiver = text("không có đơn vị nào khác để chuyển hồ sơ đến",
+	textNoReceiver = i18n.T("không có đơn vị nào khác để chuyển hồ sơ đến",
 		"there is no other unit to forward the case to")
-	textNoLastMove = text("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác",
+	textNoLastMove = i18n.T("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác",
 		"there is no recent move to take back, or the case has changed since")
-	textBinding = text("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được",
+	textBinding = i18n.T("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được",
 		"the last move issued a paper or sent a request to another office, so it cannot be taken back")
-	textReorganised = text("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được",
+	textReorganised = i18n.T("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được",
 		"the unit or post that made the move has changed, so the move cannot be taken back")
-	textTooLate  = text("chỉ lấy lại được trong 10 phút sau khi làm", "a move can only be taken back within ten minutes")
-	textHeadOnly = text("chỉ người đứng đầu đơn vị đang giữ hồ sơ hoặc đơn vị cấp trên được phân công",
+	textTooLate  = i18n.T("chỉ lấy lại được trong 10 phút sau khi làm", "a move can only be taken back within ten minutes")
+	textHeadOnly = i18n.T("chỉ người đứng đầu đơn vị đang giữ hồ sơ hoặc đơn vị cấp trên được phân công",
 		"only the head of the holding unit, or of a unit above it, may assign the case")
-	textMayNotNote = text("chỉ công chức có vai trò trong thủ tục này, hoặc người nộp hồ sơ, được ghi chú",
+	textMayNotNote = i18n.T("chỉ công chức có vai trò trong thủ tục này, hoặc người nộp hồ sơ, được ghi chú",
 		"only the applicant or an officer with a role in this procedure may add a note")
-	textNoUnit       = text("bước này không chuyển hồ sơ đi đâu nên không nêu đơn vị", "this move does not send the case to a unit; leave the unit out")
-	textNotConcerned = text("chỉ công chức liên quan đến dấu hiệu này, hoặc người đứng đầu đơn vị liên quan, được trả lời",
+	textNoUnit       = i18n.T("bước này không chuyển hồ sơ đi đâu nên không nêu đơn vị", "this move does not send the case to a unit; leave the unit out")
+	textNotConcerned = i18n.T("chỉ công chức liên quan đến dấu hiệu này, hoặc người đứng đầu đơn vị liên quan, được trả lời",
 		"only an officer involved in the finding, or the head of a unit involved, may answer it")
-	textNoFinding = text("hồ sơ này không có dấu hiệu ấy, hoặc dấu hiệu ấy không còn nữa",
+	textNoFinding = i18n.T("hồ sơ này không có dấu hiệu ấy, hoặc dấu hiệu ấy không còn nữa",
 		"the case has no such finding, or the finding no longer applies")
-	textMayNotErase = text("chỉ người đứng đầu đơn vị đang giữ, hoặc giữ cuối cùng, được xóa dữ liệu cá nhân",
+	textMayNotErase = i18n.T("chỉ người đứng đầu đơn vị đang giữ, hoặc giữ cuối cùng, được xóa dữ liệu cá nhân",
 		"only the head of the unit that holds the case, or held it last, may erase personal data")
-	textNoneToErase = text("không còn dữ liệu cá nhân nào mang tên ấy", "there is no personal data with that name")
+	textNoneToErase = i18n.T("không còn dữ liệu cá nhân nào mang tên ấy", "there is no personal data with that name")
 )
 
 // Reasons for refusing a correction.
 var (
-	textMayNotCorrect = text("chỉ đơn vị đã tiếp nhận hoặc người giữ hồ sơ được đề nghị sửa sai sót",
+	textMayNotCorrect = i18n.T("chỉ đơn vị đã tiếp nhận hoặc người giữ hồ sơ được đề nghị sửa sai sót",
 		"only the unit that received the case, or its holder, may ask for this correction")
-	textNothingPending = text("không có đề nghị sửa sai sót nào đang chờ xác nhận", "no correction is waiting to be confirmed")
-	textPending        = text("một đề nghị sửa khác đang chờ xác nhận; xác nhận hoặc rút đề nghị đó trước",
+	textNothingPending = i18n.T("không có đề nghị sửa sai sót nào đang chờ xác nhận", "no correction is waiting to be confirmed")
+	textPending        = i18n.T("một đề nghị sửa khác đang chờ xác nhận; xác nhận hoặc rút đề nghị đó trước",
 		"another correction is waiting to be confirmed; have it confirmed or withdraw it first")
-	textNoHead = text("việc sửa này cần người đứng đầu xác nhận, nhưng đơn vị giữ hồ sơ và cấp trên đều chưa có; bổ sung vào tệp địa phương",
+	textNoHead = i18n.T("việc sửa này cần người đứng đầu xác nhận, nhưng đơn vị giữ hồ sơ và cấp trên đều chưa có; bổ sung vào tệp địa phương",
 		"a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
-	textTwinVoided = text("hồ sơ được nêu là trùng nay cũng đã bị hủy; hãy từ chối đề nghị này để người nộp còn một hồ sơ",
+	textTwinVoided = i18n.T("hồ sơ được nêu là trùng nay cũng đã bị hủy; hãy từ chối đề nghị này để người nộp còn một hồ sơ",
 		"the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
-	textStatedAhead    = text("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
-	textVoided         = text("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
-	textNothingEntered = text("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or paper to correct")
-	textNameWhat       = text("nêu nội dung hoặc giấy tờ đúng", "give the right value or paper")
-	textUnwitnessed    = text("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
+	textStatedAhead    = i18n.T("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
+	textVoided         = i18n.T("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
+	textNothingEntered = i18n.T("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or paper to correct")
+	textNameWhat       = i18n.T("nêu nội dung hoặc giấy tờ đúng", "give the right value or paper")
+	textUnwitnessed    = i18n.T("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
 		"this move needs a second person, who must sign in themselves; this service may not make it for them")
-	textOtherTask   = text("tác vụ của bước này không giao cho dịch vụ này", "the task of this step is not one of this service's")
-	textWaitShrinks = text("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
-	textVoidTooLate = text("hồ sơ đã có kết quả hoặc đã kết thúc nên không hủy được", "the case has a result or has ended, so it cannot be voided")
-	textVoidChild   = text("không hủy riêng hồ sơ thành phần; hủy hồ sơ mẹ nếu cần", "a child case cannot be voided by itself; void its parent if needed")
+	textOtherTask   = i18n.T("tác vụ của bước này không giao cho dịch vụ này", "the task of this step is not one of this service's")
+	textWaitShrinks = i18n.T("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
+	textVoidTooLate = i18n.T("hồ sơ đã có kết quả hoặc đã kết thúc nên không hủy được", "the case has a result or has ended, so it cannot be voided")
+	textVoidChild   = i18n.T("không hủy riêng hồ sơ thành phần; hủy hồ sơ mẹ nếu cần", "a child case cannot be voided by itself; void its parent if needed")
 )
 
 func textNotConfirmer(heads []string) reasonFunc {
@@ -112,7 +110,7 @@ func textRanOut(at time.Time) i18n.Text {
 		"a time limit ran out at %s, after the move was made; taking it back would make the case late", clock)
 }
 
-var textEndingIsFinal = text("bước kết thúc hồ sơ không lấy lại được; nếu làm nhầm, hãy đề nghị mở lại hồ sơ",
+var textEndingIsFinal = i18n.T("bước kết thúc hồ sơ không lấy lại được; nếu làm nhầm, hãy đề nghị mở lại hồ sơ",
 	"a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
 
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
@@ -145,7 +143,7 @@ func textNoSuchMove(m *procedure.Machine, c *Case, event string) i18n.Text {
 func textFinal(m *procedure.Machine) i18n.Text {
 	forbids := func(mv *procedure.Move) bool { return mv.NoTakeBack }
 	if slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Moves, forbids) }) {
-		return text("bước vừa làm có hiệu lực ngay nên không lấy lại được", "the last move was final at once, so it cannot be taken back")
+		return i18n.T("bước vừa làm có hiệu lực ngay nên không lấy lại được", "the last move was final at once, so it cannot be taken back")
 	}
 	return textBinding
 }
@@ -157,13 +155,13 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 		case r != nil:
 			titles = append(titles, r.Title)
 		case b == procedure.ByHolder:
-			titles = append(titles, text("người đang giữ hồ sơ", "the holder of the case"))
+			titles = append(titles, i18n.T("người đang giữ hồ sơ", "the holder of the case"))
 		case b == procedure.ByApplicant:
-			titles = append(titles, text("người nộp hồ sơ", "the applicant"))
+			titles = append(titles, i18n.T("người nộp hồ sơ", "the applicant"))
 		case b == procedure.ByParent:
-			titles = append(titles, text("hồ sơ mẹ", "the parent case"))
+			titles = append(titles, i18n.T("hồ sơ mẹ", "the parent case"))
 		case b == procedure.ByProgram:
-			titles = append(titles, text("chương trình", "a program"))
+			titles = append(titles, i18n.T("chương trình", "a program"))
 		}
 	}
 	return i18n.Textf("không phải việc của người này; dành cho: %s", "this person may not make this move; it is for: %s", i18n.Join(titles, ", "))
@@ -294,7 +292,7 @@ func textNameOne(role i18n.Text) i18n.Text {
 
 func textBadForward(unit i18n.Text) i18n.Text {
 	if unit.IsZero() {
-		return text("nêu đơn vị nhận", "name the unit to forward the case to")
+		return i18n.T("nêu đơn vị nhận", "name the unit to forward the case to")
 	}
 	return i18n.Textf("không chuyển được cho «%s»; nêu một đơn vị khác trong số được phép",
 		"cannot forward to «%s»; choose another of the allowed units", unit)
@@ -331,7 +329,7 @@ func textAway(officer string, back time.Time, present []string) reasonFunc {
 
 func textPresent(present []string, nameOf func(string) string) i18n.Text {
 	if len(present) == 0 {
-		return text("hiện không có ai", "nobody is available now")
+		return i18n.T("hiện không có ai", "nobody is available now")
 	}
 	var names []string
 	for _, officer := range present {

@@ -37,6 +37,9 @@ type Text struct {
 	EN string `json:"en"` // the message in English
 }
 
+// T returns a text from its Vietnamese and English forms, which are not format strings.
+func T(vi, en string) Text { return Text{VI: vi, EN: en} }
+
 // Verbatim returns a text that is the same in both languages, such as a name or an id.
 func Verbatim(s string) Text { return Text{VI: s, EN: s} }
 

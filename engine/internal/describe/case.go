@@ -50,7 +50,7 @@ type Case struct {
 	hasFound bool
 }
 
-var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due date yet: it falls beyond the calendar")
+var unknownDue = i18n.T("chưa có hạn: lịch chưa tới ngày đó", "no due date yet: it falls beyond the calendar")
 
 // Summary says who holds the case, what they owe and by when. Given History, it also says where
 // the case became late.

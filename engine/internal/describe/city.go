@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -55,7 +56,7 @@ func (c *Case) Overdue() view.OverdueCase {
 			clocks = append(clocks, e.Deadline)
 		}
 	}
-	title := bilingual("hạn của bước", "this step")
+	title := i18n.T("hạn của bước", "this step")
 	for _, missed := range clocks {
 		isRunning := func(k casefile.Timer) bool {
 			return k.Name == missed.Timer && k.Run == missed.Run && k.Active && k.Expired

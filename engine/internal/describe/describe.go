@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // orNull returns a pointer to v, or nil if v is the zero value.
@@ -81,5 +79,3 @@ func inParentheses(items []string, sep string) string {
 
 // titleOf returns the title of name, or name itself if it has none.
 func titleOf(titles map[string]string, name string) string { return cmp.Or(titles[name], name) }
-
-func bilingual(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

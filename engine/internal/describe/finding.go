@@ -108,7 +108,7 @@ func (n findingNamer) Party(p finding.Party) i18n.Text {
 	case p.Unit == "":
 		return i18n.Verbatim(officer)
 	}
-	return bilingual(officer+" ("+title.VI+")", officer+" ("+title.EN+")")
+	return i18n.T(officer+" ("+title.VI+")", officer+" ("+title.EN+")")
 }
 
 // Timer returns the title of a clock or of the step's limit.
@@ -116,7 +116,7 @@ func (n findingNamer) Timer(name string) i18n.Text {
 	if k := n.machine.Clock(name); k != nil {
 		return k.Title
 	}
-	return bilingual("hạn của bước", "step time limit")
+	return i18n.T("hạn của bước", "step time limit")
 }
 
 // Local converts an instant to the district's local time.

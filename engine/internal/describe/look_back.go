@@ -182,7 +182,7 @@ func (l *LookBack) Document() view.LookBack {
 	})
 	particular := mapSlice(slices.Collect(maps.Keys(l.unknown)), func(t i18n.Text) string { return t.In(l.lang) })
 	slices.Sort(particular)
-	doc.Unknown = append([]string{bilingual("Mọi người sẽ làm khác đi thế nào: ở đây chỉ tính lại thời hạn trên các thời điểm đã ghi.",
+	doc.Unknown = append([]string{i18n.T("Mọi người sẽ làm khác đi thế nào: ở đây chỉ tính lại thời hạn trên các thời điểm đã ghi.",
 		"How people would have acted: only the limits are counted again, over the recorded times.").In(l.lang)}, particular...)
 	if l.open > 0 {
 		doc.Unknown = append(doc.Unknown, i18n.Textf("Hồ sơ đang giải quyết (%d) sẽ kết thúc ra sao; ở đây tính đến hiện tại.",

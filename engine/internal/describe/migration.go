@@ -55,7 +55,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 	}
 }
 
-var adviceOnStaying = bilingual(
+var adviceOnStaying = i18n.T(
 	"Hồ sơ ở lại vẫn chạy tiếp theo phiên bản cũ, kể cả khi phiên bản đó đã bị thu hồi; hãy báo ngay cho người đang giữ.\n"+
 		"Nếu hồ sơ không được phép kết thúc như vậy, hãy cho hủy rồi nhập lại; hồ sơ mới tính từ lúc tiếp nhận ban đầu.",
 	"A case that stays goes on under the old version, even if that is withdrawn; tell its holder now.\n"+
@@ -65,7 +65,7 @@ var adviceOnStaying = bilingual(
 func (c *Case) movedDues(e *casefile.Entry) (dues []string) {
 	for i := range e.TimerChanges {
 		t := &e.TimerChanges[i]
-		title := bilingual("Hạn của bước", "Limit of the step")
+		title := i18n.T("Hạn của bước", "Limit of the step")
 		if k := c.Machine.Clock(t.Timer); k != nil {
 			title = k.Title
 		}

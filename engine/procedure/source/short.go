@@ -138,7 +138,7 @@ func (s *shortForm) check(r *reader) {
 		handsOver := name == collectState && i == len(s.steps)-1
 		switch {
 		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != ""):
-			r.fault("C10 reserved", path).Hint = hint("collect là lúc chờ người nộp đến nhận, không tính thời gian",
+			r.fault("C10 reserved", path).Hint = i18n.T("collect là lúc chờ người nộp đến nhận, không tính thời gian",
 				"collect is the wait for the applicant, whose time is not counted")
 		case !handsOver && slices.Contains(templateNames, name):
 			r.fault("C10 reserved", path)
