@@ -19,8 +19,9 @@ const (
 	maxDistrictColumns = 4
 )
 
-// cityText returns the results, the worst loop and the overdue cases with their holders. With a census, it
-// has the counts by outcome and by state, and the journals of the most travelled cases too.
+// cityText returns the results, the worst loop and the overdue cases with their holders. If the overview
+// has a census, the text also has the counts by outcome and by state, and the journals of the cases with
+// the most handovers.
 func cityText(v view.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(v.Missing, lang))
@@ -88,8 +89,9 @@ func (p *Printer) writeResults(v *view.City) {
 	}
 }
 
-// Workbook writes an .xlsx workbook with three sheets: the totals, the results by unit or ward,
-// and the trend. It names the wards that it lacks. Errors are those of out.
+// Workbook writes an overview as an Excel file (.xlsx) with three sheets: the totals, the results by
+// district (by unit, for a single district), and the results by month. The first sheet names any districts
+// that could not be read. Workbook fails only if writing to out fails.
 func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
 	p, sum := NewPrinter(lang), v.Total()
 	scope := p.Count(len(v.Districts), "địa phương", "district", "districts")

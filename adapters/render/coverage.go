@@ -10,8 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// coverageText returns one row per procedure, followed by who lacks it, the differing versions and calendars, the schedule,
-// the open cases of each version, and the tightened allowances.
+// coverageText returns one row for each procedure. Below the table it lists the differences between
+// districts, the scheduled changes, the open cases of each version, and the time limits that districts
+// have shortened.
 func coverageText(c view.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(c.Missing, lang))
@@ -100,8 +101,10 @@ func (p *Printer) writeOpenCases(c view.Coverage) {
 	}
 }
 
-// CoverageCSV writes a table for Excel, with one row for each procedure in each district. The version
-// is empty where the district lacks it. A procedure that no district runs is left out.
+// CoverageCSV writes one row for each procedure in each district, with headings in lang. The version is
+// empty if the district does not run the procedure, and a procedure that no district runs is left out. The
+// file starts with a byte order mark, which Excel needs to read Vietnamese. CoverageCSV fails only if
+// writing to out fails.
 func CoverageCSV(out io.Writer, c view.Coverage, lang i18n.Lang) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil { // without it Excel garbles Vietnamese
 		return err

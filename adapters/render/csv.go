@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// CSV writes a table that is safe to open in a spreadsheet: no cell can be a formula. Every table
-// that motcua exports goes through it.
+// CSV writes comma-separated values that are safe to open in a spreadsheet, because no cell can be read as
+// a formula. Every CSV file that motcua exports is written with it.
 type CSV struct{ w *csv.Writer }
 
-// NewCSV returns a table that writes to out. The caller must flush it.
+// NewCSV returns a CSV that writes to out. Rows are buffered, so the caller must call [CSV.Flush].
 func NewCSV(out io.Writer) *CSV { return &CSV{csv.NewWriter(out)} }
 
 var (
@@ -21,13 +21,15 @@ var (
 	plainNumber  = regexp.MustCompile(`^-[0-9]+(\.[0-9]+)?$`)
 )
 
-// isFormulaSign reports whether formulaStart can end in a character. Most cells have none, and that is quick to see.
+// isFormulaSign reports whether c is one of the signs that formulaStart looks for. Most cells contain
+// none, so this check saves running the regular expression.
 func isFormulaSign(c rune) bool {
 	return c == '-' || c == '=' || c == '+' || c == '@' || c == '＝' || c == '＋' || c == '－' || c == '＠'
 }
 
-// Write writes a row, with an apostrophe before whatever could begin a formula. An error is also
-// returned by Flush.
+// Write writes one row. It puts an apostrophe before any text that could start a formula, but leaves
+// negative numbers unchanged. Flush also returns any error that Write returns, so checking Flush is
+// enough.
 func (t *CSV) Write(cells ...string) error {
 	row := make([]string, len(cells))
 	for i, cell := range cells {
@@ -38,7 +40,7 @@ func (t *CSV) Write(cells ...string) error {
 	return t.w.Write(row)
 }
 
-// Flush writes what is buffered, and returns the first error of the table.
+// Flush writes the buffered rows and returns the first error of any write.
 func (t *CSV) Flush() error {
 	t.w.Flush()
 	return t.w.Error()

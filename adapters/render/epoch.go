@@ -14,7 +14,7 @@ func epochText(e view.Epoch, lang i18n.Lang) string {
 	return p.String()
 }
 
-// epochsText returns a line for each.
+// epochsText returns one line for each epoch.
 func epochsText(v view.Epochs, lang i18n.Lang) string {
 	var b strings.Builder
 	for _, e := range v.Epochs {

@@ -23,8 +23,9 @@ func inspectionText(d view.Inspection, lang i18n.Lang) string {
 	return p.String()
 }
 
-// InspectionCSV writes the cases as a table for Excel: with a byte order mark, without which it garbles
-// Vietnamese, with headings in a language, and with local times.
+// InspectionCSV writes one row for each case of an inspection, with headings in lang and times in the
+// district's time zone. The file starts with a byte order mark, which Excel needs to read Vietnamese.
+// InspectionCSV fails only if writing to out fails.
 func InspectionCSV(out io.Writer, d view.Inspection, lang i18n.Lang) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil {
 		return err

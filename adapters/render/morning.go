@@ -28,8 +28,8 @@ type morningPrinter struct {
 	m view.Morning
 }
 
-// morningText returns the digest for a terminal, starting with any doubts and then the counts: "3 trễ, 7
-// phải xong hôm nay". It claims nothing that the lists cannot show.
+// morningText returns the daily report for a terminal. It starts with any doubts about the lists, followed
+// by the counts, as in "3 late, 7 due today".
 func morningText(m view.Morning, lang i18n.Lang) string {
 	p := &morningPrinter{NewPrinter(lang), m}
 	p.writeDoubts(m, maxWorkRows)
@@ -182,9 +182,10 @@ func listedHolder(h watch.Holder) string {
 // off.
 const maxMessageLength = 2000
 
-// ChatMessage returns the digest as plain text for a chat group: doubts, place, date, headline and each
-// holder's dossiers. Codes are given in full, because people search by them. If the message
-// would be too long, it names fewer dossiers and counts the rest.
+// ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the
+// place and date, the headline, and the dossiers of each holder. Codes are written in full, because people
+// search for them. If the message would exceed 2,000 characters, it names fewer dossiers and counts the
+// rest.
 func ChatMessage(m view.Morning, lang i18n.Lang) (text string) {
 	for _, limit := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
 		if text = chatMessage(m, lang, limit); utf8.RuneCountInString(text) <= maxMessageLength {

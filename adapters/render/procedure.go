@@ -14,8 +14,8 @@ type procedurePrinter struct {
 	phrases *view.ProcedurePhrases
 }
 
-// procedureText returns the procedure as a jurist reads it: the legal basis, the clocks, and each state
-// with its holder, duty, allowance and moves.
+// procedureText returns a procedure as a lawyer reads it: the legal basis, the clocks, and each state with
+// its holder, duty, time limit and moves.
 func procedureText(p view.Procedure, lang i18n.Lang) string {
 	w := &procedurePrinter{NewPrinter(lang), view.NewProcedurePhrases(lang, p)}
 	w.writeHeader(p)

@@ -1,73 +1,16 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// reportColumns is the CSV header. The first column gives the kind of each row.
-var reportColumns = []string{
-	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity",
-	"title", "from", "to", "working_seconds", "entries", "part", "whole", "value",
-	"number", "answer", "as_of",
-}
-
-// ReportCSV writes one row per finding, reading value and time account.
-func ReportCSV(out io.Writer, r view.Report) error {
-	w := NewCSV(out)
-	_ = w.Write(reportColumns...) // Flush reports failures at the end
-	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
-	row := func(cells ...string) {
-		cells = append(cells, make([]string, len(reportColumns)-1-len(cells))...)
-		_ = w.Write(append(cells, stamp(r.AsOf.At))...)
-	}
-	number := func(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
-	for _, d := range r.Districts {
-		for _, f := range d.Findings {
-			unit, officer := "", ""
-			if len(f.Parties) > 0 {
-				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
-			}
-			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator,
-				string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
-				number(f.WorkingSeconds), joinMapped(f.Entries, " ", formatSeq), "", "", "", f.CaseNumber, answerCell(&f))
-		}
-		for _, f := range d.Offices {
-			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity),
-				f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
-		}
-		for _, x := range d.Readings {
-			for _, v := range x.Values {
-				value := ""
-				if v.Value != nil {
-					value = number(*v.Value)
-				}
-				row("reading", d.District, r.Query.Unit, "", r.Query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title,
-					"", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
-			}
-		}
-		for _, x := range d.Accounts {
-			row("account", d.District, r.Query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To),
-				number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
-		}
-	}
-	return w.Flush()
-}
-
-// answerCell joins the answers to a finding into one cell.
-func answerCell(f *view.CaseFinding) string {
-	return joinMapped(f.Answers, "\n", func(e view.Entry) string { return e.By + ": " + e.ReasonText })
-}
 
 // reportPrinter writes a report as text.
 type reportPrinter struct {
@@ -80,7 +23,8 @@ type reportPrinter struct {
 // figures.
 func reportText(r view.Report, lang i18n.Lang) string { return printReport(&r, lang).String() }
 
-// IsAbridged reports whether the text leaves out lines that Query.Top or Query.All would show.
+// IsAbridged reports whether the text of a report leaves out lines, which a higher [view.ReportQuery.Top]
+// or [view.ReportQuery.All] would show.
 func IsAbridged(r view.Report) bool { return printReport(&r, i18n.EN).isAbridged }
 
 func printReport(r *view.Report, lang i18n.Lang) *reportPrinter {
@@ -182,162 +126,12 @@ func (p *reportPrinter) period(d *view.DistrictReport) string {
 	return p.Say("từ ", "from ") + view.FormatTime(*d.From, d.Zone) + p.Say(" đến ", " to ") + view.FormatTime(d.To, d.Zone)
 }
 
-var severityTexts = map[finding.Severity]i18n.Text{
-	finding.Serious: {VI: "nghiêm trọng", EN: "serious"},
-	finding.Warning: {VI: "cần chú ý", EN: "warning"},
-	finding.Note:    {VI: "để biết", EN: "note"},
-	finding.Praise:  {VI: "biểu dương", EN: "praise"},
-}
-
-// findingGroup holds the findings of one indicator.
-type findingGroup struct {
-	title    string
-	severity finding.Severity
-	seconds  float64 // working time lost or saved
-	findings []shownFinding
-}
-
-// shownFinding is a line of the text: praise, or the gravest finding of a case with its item.
-type shownFinding struct {
-	view.CaseFinding
-	item *view.Item // nil for praise
-}
-
-// maxFindingsPerDay limits the text to a unit's most serious items of each day, so that the
-// unit can answer them all.
-const maxFindingsPerDay = 5
-
-// visibleItems returns the items that the text shows, one for a case, and the number that it
-// hides. Unless the report is for one unit, a finding is part of its item only once it is ready.
-func (p *reportPrinter) visibleItems(d *view.DistrictReport) (list []shownFinding, hidden int) {
-	all := slices.DeleteFunc(slices.Clone(d.Findings), func(f view.CaseFinding) bool { return f.IsPraise() })
-	slices.SortStableFunc(all, func(a, b view.CaseFinding) int { return view.CompareGravity(a.Finding, b.Finding) })
-	type day struct{ unit, date string }
-	shown, visible := map[day]int{}, map[string][]view.Finding{}
-	for _, f := range all {
-		found := visible[f.Case]
-		if f.Ready || p.All || p.Unit != "" {
-			if found = append(found, f.Finding); len(found) == 1 {
-				key := day{f.Parties[0].Unit, view.FormatTime(f.Since, d.Zone)[:len("02/01/2006")]}
-				if shown[key]++; p.All || shown[key] <= maxFindingsPerDay {
-					list = append(list, shownFinding{CaseFinding: f})
-				}
-			}
-		}
-		visible[f.Case] = found
-	}
-	for i := range list {
-		list[i].item = view.ItemOf(visible[list[i].Case])
-	}
-	return list, len(visible) - len(list)
-}
-
-// groupByIndicator puts the most serious group first, and within a group the finding with the
-// most working time.
-func groupByIndicator(list []shownFinding) (all []findingGroup) {
-	for _, f := range list {
-		i := slices.IndexFunc(all, func(x findingGroup) bool { return x.findings[0].Indicator == f.Indicator })
-		if i < 0 {
-			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity})
-		}
-		all[i].findings = append(all[i].findings, f)
-		all[i].seconds += findingSeconds(&f.CaseFinding)
-	}
-	for _, x := range all {
-		slices.SortStableFunc(x.findings, func(a, b shownFinding) int {
-			return cmp.Compare(findingSeconds(&b.CaseFinding), findingSeconds(&a.CaseFinding))
-		})
-	}
-	slices.SortStableFunc(all, func(a, b findingGroup) int {
-		return cmp.Or(view.CompareSeverity(a.severity, b.severity), cmp.Compare(b.seconds, a.seconds))
-	})
-	return all
-}
-
-func (p *reportPrinter) findings(d *view.DistrictReport) {
-	list, hidden := p.visibleItems(d)
-	all := groupByIndicator(list)
-	switch {
-	case d.Indicators == nil:
-		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương.",
-			"This district has no indicators; load its file again.")
-	case len(all)+hidden == 0:
-		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There are no signs to check.")
-	default:
-		p.heading("DẤU HIỆU CẦN KIỂM TRA", "SIGNS TO CHECK")
-	}
-	p.groups(all, d.Zone)
-	if hidden > 0 {
-		p.isAbridged = true
-		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị",
-			"%d more await the unit's answer or exceed the limit of %d a day per unit"), hidden, maxFindingsPerDay)
-	}
-}
-
-func (p *reportPrinter) praise(d *view.DistrictReport) {
-	var list []shownFinding
-	for _, f := range d.Findings {
-		if f.IsPraise() {
-			list = append(list, shownFinding{CaseFinding: f})
-		}
-	}
-	if all := groupByIndicator(list); len(all) > 0 {
-		p.heading("BIỂU DƯƠNG", "WELL DONE")
-		p.groups(all, d.Zone)
-	}
-}
-
-// groups writes a summary table, then the top findings of each group with their evidence.
-func (p *reportPrinter) groups(all []findingGroup, at calendar.Zone) {
-	var rows Table
-	for _, x := range all {
-		rows.Row(x.title, fmt.Sprint(len(x.findings)), severityTexts[x.severity].In(p.Lang), p.timeNote(x.severity, x.seconds))
-	}
-	p.Table("  ", 1, rows...)
-	for _, x := range all {
-		p.Line("\n  %s", x.title)
-		for _, f := range firstN(x.findings, p.Top) {
-			p.Line("    %s", f.Message)
-			p.Line("      %s %s, %s; %s%s", p.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(f.CaseFinding))
-			if f.item != nil {
-				p.writeItem(f.item, "      ", at)
-			}
-		}
-		p.more(len(x.findings) - p.Top)
-	}
-}
-
 // more notes that n lines of a list were left out.
 func (p *reportPrinter) more(n int) {
 	if n > 0 {
 		p.isAbridged = true
 		p.Line("    "+p.Say("… còn %d", "… %d more"), n)
 	}
-}
-
-// findingSeconds returns the working time lost or, for praise, the time left before the due date.
-func findingSeconds(f *view.CaseFinding) float64 {
-	if f.Severity == finding.Praise && !f.To.After(f.At) {
-		return 0
-	}
-	return f.WorkingSeconds
-}
-
-// findingNotes returns the remarks that follow the citations of a finding.
-func (p *reportPrinter) findingNotes(f view.CaseFinding) string {
-	note := p.timeNote(f.Severity, findingSeconds(&f))
-	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; by design of the procedure"))
-}
-
-func (p *reportPrinter) timeNote(s finding.Severity, seconds float64) string {
-	if seconds == 0 {
-		return ""
-	}
-	span := finding.FormatWorkingTime(fromSeconds(seconds)).In(p.Lang)
-	if s == finding.Praise {
-		return p.Say("sớm ", "early by ") + span
-	}
-	return p.Say("mất ", "lost ") + span
 }
 
 func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
@@ -462,7 +256,7 @@ func (p *reportPrinter) items(d *view.DistrictReport) {
 	}
 }
 
-// caseHeads returns the column headings for [CaseFlow.cells].
+// caseHeads returns the column headings for flowCells.
 func (p *reportPrinter) caseHeads() []string {
 	return []string{p.Say("kỳ trước chuyển sang", "carried over"), p.Say("tiếp nhận mới", "new"),
 		p.Say("sớm", "early"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),

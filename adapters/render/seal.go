@@ -21,7 +21,8 @@ func sealsText(s view.Seals, lang i18n.Lang) string {
 	return joinMapped(s.Seals, "\n", func(s view.Seal) string { return sealText(s, lang) })
 }
 
-// witnessedText returns one line for each district. A witness has no calendars, so times are the machine's.
+// witnessedText returns one line for each district. A witness has no calendars, so times are in the
+// machine's time zone.
 func witnessedText(w view.Witnessed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }

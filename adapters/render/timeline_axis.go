@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// TimelineAxis maps instants to x coordinates. Closed hours have no width. The rows of a list share an
-// axis, so that equal instants line up.
+// TimelineAxis maps times to horizontal positions. Hours in which the office is closed have no width. The
+// rows of a list share one axis, so that equal times line up. Create one with [ListAxis] or [SpanAxis].
 type TimelineAxis struct {
 	cal     *calendar.Calendar
 	columns []column
@@ -34,13 +34,14 @@ type scale struct {
 	future      px // each day after today
 }
 
-// ListAxis returns the axis for daily lists: fourteen past days, today until now, the rest of
-// today and the next working day. It shows working days and the given days.
+// ListAxis returns an axis for the rows of a daily report. It has fourteen past days, today and the next
+// working day. A past day is on the axis if it is a working day or is among days.
 func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *TimelineAxis {
 	return newAxis(cal, days, now, scale{back: 14, past: 160, elapsed: 160, today: 580, ahead: 1, future: 220})
 }
 
-// SpanAxis returns an axis for a single case, without folds or day marks. width is in pixels.
+// SpanAxis returns an axis that spans the period between from and to, without marks for days. width is in
+// pixels.
 func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *TimelineAxis {
 	return &TimelineAxis{cal: cal, columns: []column{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
 }
@@ -127,8 +128,8 @@ const maxQuietDays = 3
 // foldWidth is the width of a fold, unless there are too many to fit.
 const foldWidth px = 520
 
-// timelineAxis returns the axis of a whole thread. Each day is as wide as its working time, and
-// long quiet periods are folded.
+// timelineAxis returns the axis of a whole timeline. Each day is as wide as its working time, and long
+// quiet periods are folded.
 func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *TimelineAxis {
 	busy := busyDates(t, cal)
 	a := &TimelineAxis{cal: cal, now: t.Now}

@@ -74,8 +74,8 @@ func escape(s string) string {
 	return b.String()
 }
 
-// StandaloneTimeline turns a drawing into an SVG file that includes its style. fonts is a style sheet
-// that provides Alegreya Sans; with a wider font, labels may overlap.
+// StandaloneTimeline turns the result of [Timeline] into an SVG file that includes its style. fonts is a
+// style sheet that provides Alegreya Sans; with a wider font, labels may overlap.
 func StandaloneTimeline(drawing, fonts string) string {
 	head, body, _ := strings.Cut(drawing, ">")
 	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + TimelineStyle + "</style>" + body + "\n"

@@ -18,13 +18,16 @@ type TimelineSize struct {
 	compact                         bool
 }
 
+// The layouts for [Timeline].
 var (
 	WideTimeline  = TimelineSize{width: 13100, gutter: 2360, pitch: 440, thickness: 80}              // 1310 pixels, the width of a page
 	PhoneTimeline = TimelineSize{width: 3580, gutter: 700, pitch: 340, thickness: 60, compact: true} // 358 pixels, with short names and no numbers
 )
 
-// Timeline renders a thread as SVG, with days, lanes, entries, limits and findings. The height
-// depends on the number of lanes.
+// Timeline draws the path of a case as an svg element, with days, lanes, entries, time limits and
+// findings. The size sets the width, and the height depends on the number of lanes. All text is escaped,
+// so the result can go into an HTML page, which must also include [TimelineStyle]. Lengths are computed in
+// whole tenths of a pixel, so the drawing is the same on every machine.
 func Timeline(t *view.Timeline, cal *calendar.Calendar, size TimelineSize, l i18n.Lang) string {
 	d := drawing{TimelineSize: size, t: t, lang: l, axis: timelineAxis(t, cal, size.gutter, size.width-80)}
 	d.assignLanes(cal)
@@ -47,7 +50,7 @@ func Timeline(t *view.Timeline, cal *calendar.Calendar, size TimelineSize, l i18
 // drawingTop is the y coordinate at which the lanes start, below the day headings.
 const drawingTop px = 300
 
-// drawing holds the state of one call of Draw.
+// drawing holds the state of one call of [Timeline].
 type drawing struct {
 	canvas
 	TimelineSize

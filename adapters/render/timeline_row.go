@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Row draws a thread as a row of a list, as wide as the axis and height pixels high. It shows
-// the past up to now and a thin line to the limit, without names or entries.
+// Row draws a timeline as an svg element for one row of a list, as wide as the axis and height pixels
+// high. It shows the path until now and a thin line to the time limit, without names or entries.
 func (a *TimelineAxis) Row(t *view.Timeline, height int) string {
 	const thick px = 50
 	var c canvas
@@ -97,7 +97,8 @@ func (a *TimelineAxis) drawLimit(c *canvas, line []view.TimelineSegment, y func(
 	c.path("due", "M%v %vv16", x, here-80)
 }
 
-// Header draws the day headings for a list of rows.
+// Header draws the headings of the days as an svg element, to be placed above the rows. The axis must come
+// from [ListAxis].
 func (a *TimelineAxis) Header(l i18n.Lang) string {
 	const height, line px = 320, 280
 	var c canvas

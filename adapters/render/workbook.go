@@ -22,7 +22,8 @@ const (
 	sheetType     = "application/vnd.openxmlformats-officedocument.spreadsheetml."
 )
 
-// writeWorkbook writes an .xlsx file (ECMA-376). Its texts are inline strings, which are never formulas.
+// writeWorkbook writes an .xlsx file (ECMA-376). Text is stored as inline strings, which are never read as
+// formulas.
 func writeWorkbook(out io.Writer, sheets ...sheet) error {
 	var types, names, links string
 	var parts [][2]string

@@ -83,7 +83,8 @@ func ItemOf(findings []Finding) *Item {
 	return item
 }
 
-// CompareGravity orders findings by severity, then by the time lost, the gravest first.
+// CompareGravity orders findings by severity and then by the working time lost. It returns a negative
+// number if a is graver than b.
 func CompareGravity(a, b Finding) int {
 	return cmp.Or(CompareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
 }
@@ -135,7 +136,7 @@ type DependencyCycle struct {
 	Message string `json:"message"`
 }
 
-// CompareSeverity orders severities from the most serious to the least.
+// CompareSeverity compares two of [Severities]. It returns a negative number if a is more serious than b.
 func CompareSeverity(a, b finding.Severity) int {
 	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
 }

@@ -292,7 +292,8 @@ func countUnits(seen []watch.Snapshot) int {
 	return len(names)
 }
 
-// JoinCodes lists the first limit codes and counts the rest.
+// JoinCodes joins the first limit codes with commas and counts the rest, as in "A-1, A-2 and 3 more". With
+// a limit of 0 it only counts them.
 func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 	more := len(codes) - limit
 	switch {
@@ -326,7 +327,8 @@ func (m Morning) Headline() []i18n.Text {
 	return parts
 }
 
-// CountToday counts the dossiers to finish today. It calls them due today only if all are.
+// CountToday says how many dossiers must be finished today. In English it reads "3 due today" if all of
+// them are due today, and "3 to finish today" if some are due later but must be finished today.
 func (m Morning) CountToday() i18n.Text {
 	if len(m.FinishToday) > len(m.DueToday) {
 		return i18n.Textf("%d phải xong hôm nay", "%d to finish today", len(m.FinishToday))

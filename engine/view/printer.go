@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Printer builds text in one language.
+// Printer builds the sentences of responses and notifications in one language.
 type Printer struct {
 	strings.Builder
 	Lang i18n.Lang

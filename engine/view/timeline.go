@@ -2,15 +2,10 @@ package view
 
 import "time"
 
-// Timeline is the path of one case, drawn in SVG as a thread: a line that runs from left to
-// right, in working time, through a lane for each unit that held the case. The style of the
-// line shows what the case was doing, and its colour whether it was late. Handovers are
-// vertical lines between lanes.
-//
-// Callers fill it from journals, foreign logs or daily lists; its fields refer to lanes by
-// index. [DrawTimeline] renders it for a page or a phone, and [TimelineAxis.Row] as a row of a
-// list. Pages need [TimelineStyle], and should also give every fact of a drawing as text.
-// Drawings are computed in whole tenths of a pixel, so they are the same on every machine.
+// Timeline is the path of one case, ready to be drawn as a line that runs from left to right, in working
+// time, through a lane for each unit that held the case. The style of the line shows what the case was
+// doing, and its colour shows whether the case was late. Handovers are vertical lines between lanes.
+// Package render draws it as SVG. Its fields refer to lanes by index.
 type Timeline struct {
 	// Lanes are the units, in the order in which the case first reached them.
 	Lanes []TimelineLane

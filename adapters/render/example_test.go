@@ -1,0 +1,51 @@
+package render_test
+
+import (
+	"fmt"
+	"log"
+	"os"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func ExampleText() {
+	// A program gets this page from Client.Cases.
+	page := view.Cases{Cases: []view.ListedCase{{Case: view.Case{
+		Number: "PP-0001", DistrictTitle: "Borough", Title: "Permit", StateTitle: "Validation",
+		Holder:  &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
+		DueText: "04/03/2026 17:00", Overdue: true,
+	}}}}
+
+	fmt.Print(render.Text(page, i18n.EN))
+	// Output:
+	// CASE     DISTRICT  PROCEDURE  STATE       HOLDER              DUE
+	// PP-0001  Borough   Permit     Validation  Alice (Front desk)  04/03/2026 17:00 OVERDUE
+}
+
+func ExamplePrinter_Table() {
+	p := render.NewPrinter(i18n.EN)
+	rows := render.Table{{p.Say("đơn vị", "unit"), p.Say("quá hạn", "late"), p.Say("đúng hạn", "on time")}}
+	rows.Row("Front desk", render.FormatCount(0), p.Percent(40, 40))
+	rows.Row("Highways", render.FormatCount(4), p.Percent(8, 12))
+	p.Table("", 1, rows...)
+
+	fmt.Print(p.String())
+	// Output:
+	// unit        late  on time
+	// Front desk     ·   100.0%
+	// Highways       4    66.7%
+}
+
+func ExampleCSV() {
+	w := render.NewCSV(os.Stdout)
+	_ = w.Write("case", "note", "days left") // Flush reports any error
+	_ = w.Write("PP-0001", "=1+1", "-3")
+	if err := w.Flush(); err != nil {
+		log.Fatal(err)
+	}
+	// Output:
+	// case,note,days left
+	// PP-0001,'=1+1,-3
+}

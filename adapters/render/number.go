@@ -1,0 +1,42 @@
+package render
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// FormatCount formats a count for a table. Zero is written as "·", so that the other numbers stand out.
+func FormatCount(n int) string {
+	if n == 0 {
+		return "·"
+	}
+	return fmt.Sprint(n)
+}
+
+// FormatHours formats a non-negative duration as hours and minutes, as in "7:05". It drops the seconds.
+func FormatHours(d time.Duration) string {
+	return fmt.Sprintf("%d:%02d", d/time.Hour, d%time.Hour/time.Minute)
+}
+
+// FormatPoints formats a non-negative number that is given in tenths. For example, 186 is "18.6" in
+// English and "18,6" in Vietnamese.
+func FormatPoints(n int, lang i18n.Lang) string {
+	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(lang), n/10, n%10)
+}
+
+// Percent formats part/whole as a percentage, rounded to one decimal place, as in "66.7%". It returns "-"
+// if whole is 0. Neither number may be negative.
+func (p *Printer) Percent(part, whole int64) string {
+	if whole == 0 {
+		return "-"
+	}
+	return FormatPoints(int((part*2000+whole)/(2*whole)), p.Lang) + "%"
+}
+
+// decimal formats f with one decimal place and the language's separator.
+func (p *Printer) decimal(f float64) string {
+	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say(",", "."), 1)
+}

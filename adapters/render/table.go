@@ -1,0 +1,48 @@
+package render
+
+import (
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Table holds rows of cells for [Printer.Table].
+type Table [][]string
+
+// Row appends a row.
+func (t *Table) Row(cells ...string) { *t = append(*t, cells) }
+
+// truncate shortens s to n columns, ending with an ellipsis.
+func truncate(s string, n int) string {
+	if text.StringWidth(s) <= n {
+		return s
+	}
+	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
+}
+
+// Table writes rows in aligned columns without borders, and starts each line with indent. The first left
+// columns are aligned left; the others hold numbers and are aligned right. Cells pass through
+// [view.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
+func (p *Printer) Table(indent string, left int, rows ...[]string) {
+	w := table.NewWriter()
+	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
+	w.SuppressTrailingSpaces()
+	var columns []table.ColumnConfig
+	for _, row := range rows {
+		cells := make(table.Row, len(row))
+		for i, cell := range row {
+			cells[i] = view.Sanitise(cell)
+			if i >= left && i >= len(columns)+left {
+				columns = append(columns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight})
+			}
+		}
+		w.AppendRow(cells)
+	}
+	w.SetColumnConfigs(columns)
+	for line := range strings.Lines(w.Render()) {
+		p.WriteString(strings.TrimRight(indent+line, " \n") + "\n")
+	}
+}
