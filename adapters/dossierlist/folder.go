@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/office"
-	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -325,7 +325,7 @@ func (f *Folder) Notes(err error) []i18n.Text {
 // Explain describes how each column was interpreted, once for consecutive lists with the
 // same columns.
 func (f *Folder) Explain(lang i18n.Lang) string {
-	p := render.NewPrinter(lang)
+	p := view.Printer{Lang: lang}
 	var last []Column
 	for _, l := range f.Lists {
 		p.Line(p.Say("%s, %s: %d hồ sơ", "%s, %s: dossiers: %d"), l.File, l.Day, len(l.Dossiers))
