@@ -1,22 +1,26 @@
-package finding
+package finding_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/finding"
+)
 
 func TestTenths(t *testing.T) {
 	for _, c := range []struct {
-		v    Value
+		v    finding.Value
 		want int64
 		ok   bool
 	}{
-		{Value{Unit: UnitPercent, Part: 127, Whole: 221}, 575, true},
-		{Value{Unit: UnitPercent, Part: 1, Whole: 8}, 125, true},
-		{Value{Unit: UnitPercent, Part: 1, Whole: 3}, 333, true},
-		{Value{Unit: UnitPercent, Part: 2, Whole: 3}, 667, true},
-		{Value{Unit: UnitPercent}, 0, false}, // of nothing there is no share
-		{Value{Unit: UnitPoints, Part: 5, Whole: 4}, 13, true},
-		{Value{Unit: UnitCases, Part: 7}, 70, true},
-		{Value{Unit: UnitCases}, 0, true}, // none is a number
-		{Value{Unit: UnitPoints, Unmeasurable: true}, 0, false},
+		{finding.Value{Unit: finding.UnitPercent, Part: 127, Whole: 221}, 575, true},
+		{finding.Value{Unit: finding.UnitPercent, Part: 1, Whole: 8}, 125, true},
+		{finding.Value{Unit: finding.UnitPercent, Part: 1, Whole: 3}, 333, true},
+		{finding.Value{Unit: finding.UnitPercent, Part: 2, Whole: 3}, 667, true},
+		{finding.Value{Unit: finding.UnitPercent}, 0, false}, // of nothing there is no share
+		{finding.Value{Unit: finding.UnitPoints, Part: 5, Whole: 4}, 13, true},
+		{finding.Value{Unit: finding.UnitCases, Part: 7}, 70, true},
+		{finding.Value{Unit: finding.UnitCases}, 0, true}, // none is a number
+		{finding.Value{Unit: finding.UnitPoints, Unmeasurable: true}, 0, false},
 	} {
 		if got, ok := c.v.Tenths(); got != c.want || ok != c.ok {
 			t.Errorf("%+v: %d, %v", c.v, got, ok)
