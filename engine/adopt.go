@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
@@ -91,12 +92,12 @@ func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 func (a *Adoption) check() error {
 	switch {
 	case (a.Procedure == "") == (a.Calendar == nil) || a.Version < 0:
-		return newError(ErrInvalid, "nêu một phiên bản của thủ tục, hoặc một lịch", "name either a version of a procedure or a calendar")
+		return errs.New(ErrInvalid, "nêu một phiên bản của thủ tục, hoặc một lịch", "name either a version of a procedure or a calendar")
 	case a.Cancel && (a.Withdraw || a.On != 0):
-		return newError(ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
+		return errs.New(ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
 	case a.Withdraw && a.Calendar != nil:
-		return newError(ErrInvalid, "không thu hồi được lịch làm việc", "a calendar cannot be withdrawn").
-			withHint("áp dụng bản đúng của lịch", "adopt the right edition instead")
+		return errs.New(ErrInvalid, "không thu hồi được lịch làm việc", "a calendar cannot be withdrawn").
+			WithHint("áp dụng bản đúng của lịch", "adopt the right edition instead")
 	}
 	return nil
 }
@@ -155,12 +156,12 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, declaredVersion(r.Procedure, r.config.Procedures))
 	file, err := r.findProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
 	if r.DryRun && r.Draft.Text != nil {
-		file, err = node.File{Name: r.Draft.Name, Text: r.Draft.Text}, nil
+		file, err = r.Draft, nil
 	}
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.node.Machines.Prepare(ctx, []node.File{file}, beside(r.Draft), r.config.Procedures)
+	compiled, publish, err := r.node.Machines.Prepare(ctx, []File{file}, beside(r.Draft), r.config.Procedures)
 	if err == nil && !r.DryRun {
 		err = publish(ctx)
 	}
@@ -179,7 +180,7 @@ func (r *rollout) findWards(ctx context.Context) error {
 	if own := r.client.district; own != "" && len(names) == 0 {
 		names = []string{own}
 	} else if r.client.isConfined && !slices.Equal(names, []string{own}) {
-		return newError(ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
+		return errs.New(ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
 	}
 	isNamed := len(names) > 0
 	r.isForAll = r.isCommon && !isNamed

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -29,7 +29,7 @@ func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, kept
 		cal, err = cal.Overlay(o)
 	}
 	if err != nil {
-		return nil, keptOverlay{}, invalid(err)
+		return nil, keptOverlay{}, errs.Invalid(err)
 	}
 	return cal, keptOverlay{Version: cal.Version(), Name: base.Name, Base: base, Overlay: o}, nil
 }
@@ -66,7 +66,7 @@ func (r *rollout) checkCalendar(ctx context.Context, w *wardRollout) (isSame boo
 
 // adoptedCalendar returns the base calendar that a file's ward has adopted, or nil. It warns if the file
 // names another calendar, or has a later edition beside it.
-func adoptedCalendar(file source.DistrictFile, local node.Lookup) (base *calendar.Data, warnings source.Faults) {
+func adoptedCalendar(file source.DistrictFile, local Lookup) (base *calendar.Data, warnings source.Faults) {
 	if base = file.Inherited[organisation.BaseCalendar].Calendar; base == nil {
 		return nil, nil
 	}

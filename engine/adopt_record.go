@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -114,7 +115,7 @@ func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, b
 		l.registerUpdate, err = e.appendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			if cal != nil {
 				if log == ward && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
-					return nil, newError(ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
+					return nil, errs.New(ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
 				}
 				return s.RecordsForCalendar(cal, a.facts(s), by, now)
 			}

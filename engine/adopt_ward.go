@@ -12,7 +12,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -43,7 +45,7 @@ type wardRollout struct {
 func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, error) {
 	state, err := r.node.Districts.Refresh(ctx, district)
 	if err != nil {
-		return nil, notFound(err, noDistrict(district))
+		return nil, notFound(err, errs.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
 	if by := org.ContinuedBy(); by != "" {
@@ -220,19 +222,19 @@ func (r *rollout) refusal(ctx context.Context) error {
 
 // wardLabel returns the title of a ward with its id.
 func (e *Engine) wardLabel(ctx context.Context, district string) i18n.Text {
-	return (&candidate{id: district, title: e.districtTitle(ctx, district)}).label()
+	return (&match.Candidate{Id: district, Title: e.districtTitle(ctx, district)}).Label()
 }
 
 // obstaclesText says in one line what keeps a ward from running a version.
 func obstaclesText(o source.Obstacles, p node.Published) i18n.Text {
 	var parts []i18n.Text
 	add := func(roles []string, vi, en string) {
-		var all candidates
+		var all match.Candidates
 		for _, role := range roles {
-			all.add(role, false, p.Role(role).Title)
+			all.Add(role, false, p.Role(role).Title)
 		}
 		if len(all) > 0 {
-			parts = append(parts, i18n.Textf(vi, en, all.list(len(all))))
+			parts = append(parts, i18n.Textf(vi, en, all.List(len(all))))
 		}
 	}
 	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")

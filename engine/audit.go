@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
@@ -92,7 +93,7 @@ func (a callersArchive) Seals(district string) ([]seal.Kept, error) {
 
 func orInvalid[T any](v T, err error) (T, error) {
 	if err != nil {
-		err = invalid(err)
+		err = errs.Invalid(err)
 	}
 	return v, err
 }
@@ -137,7 +138,7 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	s.machines = c.node.Machines
 	row, err := c.node.CaseRow(ctx, k)
 	if err != nil {
-		return doc, notFound(err, noCase(ref))
+		return doc, notFound(err, errs.NoCase(ref))
 	}
 	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
 		return doc, wrap(err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -41,7 +42,7 @@ func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions)
 		return BackupResult{}, wrap(err)
 	}
 	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
-		return BackupResult{}, newError(ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
+		return BackupResult{}, errs.New(ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
 			"only a ward that is named can leave, and only with a full copy")
 	}
 	logs, err := e.logsToCopy(ctx, opts.District)
@@ -73,7 +74,7 @@ func (e *Engine) Restore(ctx context.Context, backup store.Store, opts BackupOpt
 	}
 	info, err := copyInfo(ctx, backup)
 	if err == nil && info.ForAudit {
-		err = newError(ErrInvalid, "bản sao để kiểm tra thiếu dữ liệu cá nhân nên không khôi phục được", "an audit copy lacks personal values, and cannot be restored")
+		err = errs.New(ErrInvalid, "bản sao để kiểm tra thiếu dữ liệu cá nhân nên không khôi phục được", "an audit copy lacks personal values, and cannot be restored")
 	}
 	if err != nil {
 		return result, nil, wrap(err)
@@ -105,24 +106,24 @@ func (e *Engine) explainOccupied(ctx context.Context, backup store.Store, occupi
 		return copyError(occupied)
 	}
 	vi, en := "cơ sở dữ liệu đã có địa phương «"+name+"» nên không ghi gì: ", "the database already contains data of «"+name+"», and was not changed: "
-	refusal := newError(ErrInvalid, vi+"hai bản đã rẽ nhánh, mỗi bản có phần mà bản kia không có, và không gộp lại được",
+	refusal := errs.New(ErrInvalid, vi+"hai bản đã rẽ nhánh, mỗi bản có phần mà bản kia không có, và không gộp lại được",
 		en+"the two copies have diverged; each has a history that the other lacks, and they cannot be joined")
 	if isStale {
-		refusal = newError(ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
+		refusal = errs.New(ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
 	}
 	reopenVI, reopenEN := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi; việc đã làm ở nơi kia phải nhập lại",
 		"restore the file that this database wrote when the ward left; what was done in the other database must be entered again"
 	switch {
 	case isStale && state.HasLeft():
-		return refusal.withHint("dùng tệp được ghi khi địa phương rời nơi nó đang làm việc; nếu không có thì "+reopenVI,
+		return refusal.WithHint("dùng tệp được ghi khi địa phương rời nơi nó đang làm việc; nếu không có thì "+reopenVI,
 			"use the file that is written on leaving the database where the ward works now; failing that, "+reopenEN)
 	case state.HasLeft():
-		return refusal.withHint("để mở lại địa phương ở đây, "+reopenVI, "to open the ward here again, "+reopenEN)
+		return refusal.WithHint("để mở lại địa phương ở đây, "+reopenVI, "to open the ward here again, "+reopenEN)
 	case isStale:
-		return refusal.withHint("cứ làm việc tiếp ở đây; muốn quay về như trong tệp thì dùng cơ sở dữ liệu trống",
+		return refusal.WithHint("cứ làm việc tiếp ở đây; muốn quay về như trong tệp thì dùng cơ sở dữ liệu trống",
 			"go on working here; to go back to the state of the file, use an empty database")
 	}
-	return refusal.withHint("làm việc tiếp ở đây, cho địa phương rời nơi kia, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
+	return refusal.WithHint("làm việc tiếp ở đây, cho địa phương rời nơi kia, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
 		"go on working here, have the ward leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
 }
 
@@ -172,28 +173,28 @@ func (e *Engine) logsToCopy(ctx context.Context, district string) ([]string, err
 // copyError is wrap for a backup or a restore.
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
-		e := newError(ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
+		e := errs.New(ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
 			"the database already contains data of «"+occupied.District+"», and was not changed")
 		if occupied.IsOther {
-			return e.withHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the ward to add")
+			return e.WithHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the ward to add")
 		}
-		return e.withHint("dùng cơ sở dữ liệu trống", "use an empty database")
+		return e.WithHint("dùng cơ sở dữ liệu trống", "use an empty database")
 	}
 	if tied, ok := errors.AsType[*node.TiedError](err); ok {
-		return newError(ErrConflict, "hồ sơ "+tied.Number+" còn đang làm cùng «"+tied.Other+"» nên địa phương chưa chuyển đi được",
+		return errs.New(ErrConflict, "hồ sơ "+tied.Number+" còn đang làm cùng «"+tied.Other+"» nên địa phương chưa chuyển đi được",
 			"case "+tied.Number+" is still being worked on with «"+tied.Other+"», so the ward cannot leave yet").
-			withHint("kết thúc phần việc chung ấy trước", "finish that shared work first")
+			WithHint("kết thúc phần việc chung ấy trước", "finish that shared work first")
 	}
 	if locked, ok := errors.AsType[*node.LockedError](err); ok {
-		return invalid(locked)
+		return errs.Invalid(locked)
 	}
 	switch {
 	case errors.Is(err, node.ErrAhead):
-		return newError(ErrInvalid, "bản sao mang giờ sau giờ hiện tại", "the backup is dated in the future").
-			withHint("kiểm tra đồng hồ của cả hai máy", "check the clocks of both machines")
+		return errs.New(ErrInvalid, "bản sao mang giờ sau giờ hiện tại", "the backup is dated in the future").
+			WithHint("kiểm tra đồng hồ của cả hai máy", "check the clocks of both machines")
 	case errors.Is(err, node.ErrDiffers):
-		return newError(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
-			withHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
+		return errs.New(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
+			WithHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
 	}
 	return wrap(err)
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -60,7 +62,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 	if isApplicant {
 		doc = d.ApplicantDetail()
 	} else if doc, err = d.Detail(); err != nil {
-		return doc, invalid(err)
+		return doc, errs.Invalid(err)
 	}
 	if doc.Next, err = c.nextMoves(ctx, d); err != nil {
 		return doc, err
@@ -173,21 +175,21 @@ func (c *Client) Dues(ctx context.Context, ref, clock string) (doc view.CaseDues
 		return doc, err
 	}
 	if clock != "" {
-		var known candidates
-		known.add(procedure.VisitClock, false, i18n.T("Hạn của bước", "Step time limit"))
+		var known match.Candidates
+		known.Add(procedure.VisitClock, false, i18n.T("Hạn của bước", "Step time limit"))
 		for i := range d.Machine.Clocks {
-			known.add(d.Machine.Clocks[i].Name, false, d.Machine.Clocks[i].Title)
+			known.Add(d.Machine.Clocks[i].Name, false, d.Machine.Clocks[i].Title)
 		}
-		if clock, err = known.find(NounClock, clock); err != nil {
+		if clock, err = known.Find(NounClock, clock); err != nil {
 			return doc, err
 		}
 	}
 	doc.Case = d.Summary()
 	if doc.Dues, err = d.Dues(clock); err != nil {
-		return doc, invalid(err)
+		return doc, errs.Invalid(err)
 	}
 	if clock != "" && len(doc.Dues) == 0 {
-		return doc, newError(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "clock «"+clock+"» has never run in this case").about(NounClock)
+		return doc, errs.New(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "clock «"+clock+"» has never run in this case").About(NounClock)
 	}
 	doc.AsOf, err = q.asOf(ctx, doc.District)
 	return doc, err

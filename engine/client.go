@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -151,7 +152,7 @@ type call struct {
 func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 	s := c.who.Service
 	if !c.isOperator && (c.who.District == "" || s == nil && c.who.Officer == "" || s != nil && s.Name == "") {
-		return ctx, nil, newError(ErrUnauthenticated, "chưa biết ai đang hỏi", "the caller is not known").withHint("đăng nhập", "sign in")
+		return ctx, nil, errs.New(ErrUnauthenticated, "chưa biết ai đang hỏi", "the caller is not known").WithHint("đăng nhập", "sign in")
 	}
 	ctx, q := WithRegisterCache(ctx), &call{
 		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
@@ -174,7 +175,7 @@ func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error
 // beginUnheld is beginChange for a call that may write while the engine holds.
 func (c *Client) beginUnheld(ctx context.Context) (context.Context, *call, error) {
 	if c.isRewound() {
-		return ctx, nil, newError(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another instant can only read")
+		return ctx, nil, errs.New(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another instant can only read")
 	}
 	return c.begin(ctx)
 }
@@ -238,7 +239,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	then, err := present.Fold(ctx, k, entry.seq)
 	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
 		number := strconv.FormatInt(entry.seq, 10)
-		return newError(ErrNotFound, "hồ sơ không có mục nhật ký "+number, "the case has no entry "+number).about(NounEntry)
+		return errs.New(ErrNotFound, "hồ sơ không có mục nhật ký "+number, "the case has no entry "+number).About(NounEntry)
 	}
 	if err != nil {
 		return wrap(err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -95,7 +96,7 @@ func (c *call) unlessHidden(ctx context.Context, k store.Key, err error) error {
 	case failure != nil:
 		return failure
 	case isHidden:
-		return noCase(k.Case.String())
+		return errs.NoCase(k.Case.String())
 	}
 	return err
 }

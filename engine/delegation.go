@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -142,7 +143,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 func (o *organisations) checkKeepsOverseers(file *organisation.File, home, officer string) error {
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
-		return invalid(err)
+		return errs.Invalid(err)
 	}
 	own := append(o.allContinued(file), file.District)
 	for _, log := range own {
@@ -187,7 +188,7 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	before := timeline.Latest()
 	after, err := timeline.Preview(file)
 	if err != nil {
-		return nil, invalid(err)
+		return nil, errs.Invalid(err)
 	}
 	o.engine.names.Delete(file.District) // another engine may have changed a login
 	_, people := o.withNames(file.District)

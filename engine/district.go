@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -271,7 +272,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 			}
 		}
 	}
-	return nil, newError(ErrNotFound, "không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").about(NounCalendar)
+	return nil, errs.New(ErrNotFound, "không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").About(NounCalendar)
 }
 
 // Officers says who serves in districts, by the district's id. It is for code that signs people

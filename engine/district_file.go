@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -106,8 +107,8 @@ func checkPosition(position, changed, last int64) error {
 	if position == 0 || changed <= position && position <= last {
 		return nil
 	}
-	return newError(ErrConflict, "trong lúc đó đã có người khác thay đổi địa phương này", "somebody else has changed the district in the meantime").
-		withHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
+	return errs.New(ErrConflict, "trong lúc đó đã có người khác thay đổi địa phương này", "somebody else has changed the district in the meantime").
+		WithHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
 }
 
 // checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district from
@@ -119,7 +120,7 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 	}
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
-		return invalid(err)
+		return errs.Invalid(err)
 	}
 	keeps := slices.ContainsFunc(file.Units, func(u organisation.Unit) bool {
 		return slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
@@ -134,6 +135,6 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 	if keeps {
 		return nil
 	}
-	return newError(ErrInvalid, "không ai tự bỏ được quyền quản trị của mình: hãy giao quyền cho người khác, rồi để người đó thực hiện thay đổi này",
+	return errs.New(ErrInvalid, "không ai tự bỏ được quyền quản trị của mình: hãy giao quyền cho người khác, rồi để người đó thực hiện thay đổi này",
 		"nobody can give up their own administration: make somebody else an administrator, and let them make this change")
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -109,7 +110,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	}
 	defer tx.Close()
 	if isHidden, err := c.isHidden(ctx, tx.Loaded.Machine, tx.Loaded.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
-		return Result{}, cmp.Or[error](err, noCase(r.key.Case.String()))
+		return Result{}, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
 	}
 
 	if r.newCase != nil && !c.isTrial {
@@ -162,8 +163,8 @@ func checkInForce(m *procedure.Machine, today calendar.Date) error {
 	}
 	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s", "version %d of «%s» takes effect only on %s",
 		m.Version, m.Title, view.FormatDate(m.Legal.From))
-	return newError(ErrInvalid, t.VI, t.EN).
-		withHint("đề nghị quản trị viên áp dụng phiên bản đang có hiệu lực", "ask an administrator to put the current version in force")
+	return errs.New(ErrInvalid, t.VI, t.EN).
+		WithHint("đề nghị quản trị viên áp dụng phiên bản đang có hiệu lực", "ask an administrator to put the current version in force")
 }
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
@@ -183,7 +184,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		return Result{}, err
 	}
 	if o.Event != "" {
-		return Result{}, newError(ErrInvalid, "lệnh tiếp nhận hồ sơ không nêu sự kiện", "a command that opens a case must not name an event")
+		return Result{}, errs.New(ErrInvalid, "lệnh tiếp nhận hồ sơ không nêu sự kiện", "a command that opens a case must not name an event")
 	}
 	o.Event = casefile.EventOpen
 	r, err := q.newRequest(ctx, o.Command)
@@ -236,14 +237,14 @@ func (c *call) follow(ctx context.Context, r *request) error {
 		return err
 	}
 	if logs, err := c.logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
-		return cmp.Or[error](err, noCase(r.opening.Follows))
+		return cmp.Or[error](err, errs.NoCase(r.opening.Follows))
 	}
 	earlier, err := c.loadCase(ctx, k)
 	if err != nil {
 		return err
 	}
 	if earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure { // the new case would name it to everybody
-		return newError(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
+		return errs.New(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
 			"a confidential case can only be followed by a case of the same procedure")
 	}
 	if earlier.Voided { // the new case takes over its receipt and its lateness
@@ -252,8 +253,8 @@ func (c *call) follow(ctx context.Context, r *request) error {
 			return err
 		}
 		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
-			return newError(ErrInvalid, "hồ sơ đã hủy "+earlier.number+" ghi người nộp khác", "the voided case "+earlier.number+" names another applicant").
-				withHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the dossier was received")
+			return errs.New(ErrInvalid, "hồ sơ đã hủy "+earlier.number+" ghi người nộp khác", "the voided case "+earlier.number+" names another applicant").
+				WithHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the dossier was received")
 		}
 	}
 	r.opening.Follows, r.newCase.Follows = k.Case.String(), k.Case.String()
@@ -309,7 +310,7 @@ func (c *call) caseAfter(ctx context.Context, r *Result) (loadedCase, error) {
 		return loadedCase{}, err
 	}
 	if isHidden, err := c.hides(ctx, k); err != nil || isHidden {
-		return loadedCase{}, cmp.Or[error](err, noCase(r.Case))
+		return loadedCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
 	}
 	return c.foldAfter(ctx, r)
 }
@@ -329,7 +330,7 @@ func (c *call) foldAfter(ctx context.Context, r *Result) (loadedCase, error) {
 	}
 	folded, err := c.node.Fold(ctx, k, last)
 	if err != nil {
-		return loadedCase{}, notFound(err, noCase(r.Case))
+		return loadedCase{}, notFound(err, errs.NoCase(r.Case))
 	}
 	return loadedCase{folded.Case, folded.Machine, r.Number}, nil
 }
@@ -391,9 +392,9 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 		}
 		c.config.Log.WarnContext(ctx, "a command id was reused with different content",
 			"district", r.key.District, "case", first.Case.String(), "command", r.id.String())
-		return Result{}, newError(ErrConflict,
+		return Result{}, errs.New(ErrConflict,
 			"mã của lệnh này đã dùng cho một lệnh khác", "this command id was already used for a different command").
-			withHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
+			WithHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
 		return Result{}, c.loopPolicyError(ctx, r, &entry)
@@ -468,17 +469,17 @@ func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile
 func (e *Engine) requestError(ctx context.Context, r *request, err error) error {
 	switch {
 	case errors.Is(err, node.ErrOvertaken):
-		return newError(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
-			withHint("thử lại", "try again").withCause(err)
+		return errs.New(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
+			WithHint("thử lại", "try again").WithCause(err)
 	case r.newCase == nil:
-		return notFound(err, noCase(r.key.Case.String()))
+		return notFound(err, errs.NoCase(r.key.Case.String()))
 	case errors.Is(err, node.ErrNoDistrict):
-		return noDistrict(r.key.District)
+		return errs.NoDistrict(r.key.District)
 	case errors.Is(err, store.ErrNotFound):
 		district, name := e.districtTitle(ctx, r.key.District), r.opening.Procedure
-		return newError(ErrNotFound,
+		return errs.New(ErrNotFound,
 			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
-			withHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")
+			WithHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")
 	}
 	return wrap(err)
 }

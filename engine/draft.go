@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -57,8 +58,8 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	}
 	note := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
 	if len(note.Value) > maxDraftBytes {
-		return newError(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
-			withHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or hand in the long text as a file")
+		return errs.New(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
+			WithHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or hand in the long text as a file")
 	}
 	expired, err := q.makeRoomForDraft(ctx, k.District, name)
 	if err != nil {
@@ -79,7 +80,7 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 	}
 	next, err := q.nextMoves(ctx, d)
 	if err == nil && !slices.ContainsFunc(next, func(o view.Option) bool { return o.Event == event }) {
-		return newError(ErrInvalid, "hồ sơ hiện không có bước này nên không lưu nháp được", "the case has no such move now, so no draft can be kept for it")
+		return errs.New(ErrInvalid, "hồ sơ hiện không có bước này nên không lưu nháp được", "the case has no such move now, so no draft can be kept for it")
 	}
 	return err
 }

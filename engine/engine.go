@@ -13,8 +13,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -419,7 +421,7 @@ func (c Config) withDefaults() Config {
 		c.Procedures = func(string) ([]byte, error) { return nil, nil }
 	}
 	if c.Indicators == nil {
-		c.Indicators = Framework
+		c.Indicators = indicators.Framework
 	}
 	if c.Language == "" {
 		c.Language = i18n.VI
@@ -453,17 +455,17 @@ func (c Config) withDefaults() Config {
 
 func (c Config) validate() error {
 	if c.Store == nil {
-		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").withHint("đặt Config.Store", "set Config.Store")
+		return errs.New(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").WithHint("đặt Config.Store", "set Config.Store")
 	}
 	if c.Language != i18n.VI && c.Language != i18n.EN {
 		return errNoLanguage(c.Language)
 	}
 	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
-		return newError(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
+		return errs.New(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
 	}
 	return nil
 }
 
 func errNoLanguage(l i18n.Lang) error {
-	return newError(ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").withHint("chọn vi hoặc en", "choose vi or en")
+	return errs.New(ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").WithHint("chọn vi hoặc en", "choose vi or en")
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -58,10 +59,10 @@ func (e *Engine) guard() node.Guard {
 
 // errLeft is the error of a change in a district that has moved to another database.
 func errLeft(err error) *Error {
-	return newError(ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
+	return errs.New(ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
 		"the district has moved to another database, and can only be read here").
-		withHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
-			"work on its new server; the file that moves it must be restored first").withCause(err)
+		WithHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
+			"work on its new server; the file that moves it must be restored first").WithCause(err)
 }
 
 // LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.
@@ -81,9 +82,9 @@ func checkFeedID(state *register.State, end int64, id view.FeedID) error {
 		return nil
 	}
 	lost := &LostError{Shared: view.FeedID{Epoch: state.Epoch().ID, Position: shared}}
-	return newError(ErrGone, "cơ sở dữ liệu đã quay về một thời điểm trước, và vị trí này không còn", "the database has gone back in time, and has lost this position").
-		withHint("bỏ những gì đã đọc sau "+lost.Shared.String()+" rồi đọc tiếp từ đó", "drop what you have read after "+lost.Shared.String()+", and go on from there").
-		withCause(lost)
+	return errs.New(ErrGone, "cơ sở dữ liệu đã quay về một thời điểm trước, và vị trí này không còn", "the database has gone back in time, and has lost this position").
+		WithHint("bỏ những gì đã đọc sau "+lost.Shared.String()+" rồi đọc tiếp từ đó", "drop what you have read after "+lost.Shared.String()+", and go on from there").
+		WithCause(lost)
 }
 
 // lastEpoch describes the latest epoch of a district that has one.

@@ -9,8 +9,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -34,7 +36,7 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 	}
 	result, err := c.execute(ctx, r)
 	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(erasable) > 0 {
-		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; remaining: %v", refused.Refusal.Reason, erasable.list(len(erasable)))
+		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
 		refused.Detail.Reason = refused.Refusal.Reason.In(c.client.lang)
 	}
 	if err != nil {
@@ -52,18 +54,18 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	if err != nil {
 		return Result{}, err
 	}
-	d, erasable := found.dossier, candidates{}
+	d, erasable := found.dossier, match.Candidates{}
 	if may, err := c.mayReadDossier(ctx, d); err != nil || !may {
-		return Result{}, cmp.Or[error](err, errDenied(findRight(OpCasePersonal).Title))
+		return Result{}, cmp.Or[error](err, errs.Denied(findRight(OpCasePersonal).Title))
 	}
-	erasable.add(Applicant, false, i18n.T("Người nộp", "Applicant"))
-	erasable.add(procedure.Phone, false, i18n.T("Điện thoại", "Telephone"))
-	if _, err := erasable.find("", r.cmd.Field); err != nil {
-		return Result{}, newError(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
+	erasable.Add(Applicant, false, i18n.T("Người nộp", "Applicant"))
+	erasable.Add(procedure.Phone, false, i18n.T("Điện thoại", "Telephone"))
+	if _, err := erasable.Find("", r.cmd.Field); err != nil {
+		return Result{}, errs.New(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
 			"a watched dossier has only the personal values «applicant» and «phone»")
 	}
 	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
-		return Result{}, newError(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")
+		return Result{}, errs.New(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")
 	}
 	by, err := c.authorIn(ctx, found.District)
 	if err != nil {
@@ -100,14 +102,14 @@ func (c *call) watchedAnswer(ctx context.Context, r *Result) (view.Answer, error
 
 // selectErased sets r.erase to the values of the command's field. It returns everything that
 // could be erased.
-func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (candidates, error) {
+func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (match.Candidates, error) {
 	private, err := c.store.Private(ctx, r.key.District, r.key.Case)
 	if err != nil {
 		return nil, wrap(err)
 	}
 	field, nameField := r.cmd.Field, d.ApplicantField()
 	erasable := erasableValues(d.Machine, private, nameField)
-	if id, err := erasable.find("", field); err == nil {
+	if id, err := erasable.Find("", field); err == nil {
 		field = id
 	}
 	_, isItem := casefile.ItemTitle(field)
@@ -132,10 +134,10 @@ func erasedValue(m *procedure.Machine, p store.PrivateValue) casefile.Document {
 
 // erasableValues returns the remaining personal values of a case as candidates. nameField
 // is the field with the applicant's name.
-func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) (erasable candidates) {
+func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) (erasable match.Candidates) {
 	add := func(id string, title i18n.Text) {
-		if !slices.ContainsFunc(erasable, func(c candidate) bool { return c.id == id }) {
-			erasable.add(id, false, title)
+		if !slices.ContainsFunc(erasable, func(c match.Candidate) bool { return c.Id == id }) {
+			erasable.Add(id, false, title)
 		}
 	}
 	for _, p := range private {

@@ -4,142 +4,58 @@ import (
 	"errors"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
-// The errors of this package match one of these with errors.Is, and have a Text method that
-// returns the message in both languages. Only a failure of Config.Random is a plain error.
+// Every error of the engine and its features matches one of these with errors.Is. They are the
+// errors of package errs, repeated here so that most programs need only one import.
 var (
-	// ErrNotFound means that there is no such district, case or procedure.
-	ErrNotFound = errors.New("not found")
-	// ErrConflict means that someone else changed the case after Command.Expect, or that the
-	// command's id was used for another command.
-	ErrConflict = errors.New("conflict")
-	// ErrRefused means that the procedure does not allow the command. A *RefusedError says
-	// why, and what would be allowed.
-	ErrRefused = errors.New("refused")
-	// ErrUnauthenticated means that the caller is not known: the Identity is zero, or a
-	// credential was never issued, has expired, was revoked, or belongs to someone who left.
-	ErrUnauthenticated = errors.New("unknown identity")
-	// ErrDenied means that the officer is known but lacks the right.
-	ErrDenied = errors.New("denied")
-	// ErrInvalid means that the command, file or configuration itself is faulty.
-	ErrInvalid = errors.New("invalid")
-	// ErrQuota means that the officer has as many uploads or drafts as one person may have.
-	ErrQuota = errors.New("quota exceeded")
-	// ErrGone means that a position in a log belongs to a history that is lost. The error wraps a
-	// *LostError.
-	ErrGone = errors.New("lost history")
-	// ErrCorrupt means that the stored data is inconsistent or unreadable.
-	ErrCorrupt = errors.New("corrupt")
-	// ErrUnavailable means that the store failed or the context ended. The outcome of a
-	// command is then unknown: send it again with the same id.
-	ErrUnavailable = errors.New("store unavailable")
+	ErrNotFound        = errs.ErrNotFound        // there is no such district, case or procedure
+	ErrConflict        = errs.ErrConflict        // someone else changed it first, or the command's id is in use
+	ErrRefused         = errs.ErrRefused         // the procedure does not allow the command; see [RefusedError]
+	ErrUnauthenticated = errs.ErrUnauthenticated // the caller is not known
+	ErrDenied          = errs.ErrDenied          // the caller lacks the right
+	ErrInvalid         = errs.ErrInvalid         // the command, file or configuration is faulty
+	ErrQuota           = errs.ErrQuota           // the caller has too many uploads or drafts
+	ErrGone            = errs.ErrGone            // a position in a log was lost in a restore; see [LostError]
+	ErrCorrupt         = errs.ErrCorrupt         // the stored data is inconsistent or unreadable
+	ErrUnavailable     = errs.ErrUnavailable     // the store failed; send the command again with the same id
 )
 
-// Error is any error of this package other than a refusal.
-type Error struct {
-	// Kind is one of the errors above, or one that a package built on this one defines.
-	Kind error
-	// Message says what happened. Hint says what to do, and may be empty. Neither names a
-	// command, flag or address, because the engine does not know through which door it is asked.
-	Message i18n.Text
-	Hint    i18n.Text
-	// Noun is the kind of thing that is unknown or must be named, or "". A door can tell from
-	// it where its user finds the names.
-	Noun Noun
-	// Err is the cause, or nil.
-	Err error
-}
+type (
+	// Error is any error other than a refusal. It has a message and a hint in both languages.
+	Error = errs.Error
+	// RefusedError reports that the procedure refused a command, and what it would allow.
+	RefusedError = errs.RefusedError
+	// Noun is a kind of thing that people refer to by name; see [Client.Resolve].
+	Noun = errs.Noun
+)
 
-// Error returns the message, hint and cause in English.
-func (e *Error) Error() string {
-	s := e.Text().EN
-	if e.Err != nil && e.Err.Error() != e.Message.EN {
-		s += ": " + e.Err.Error()
-	}
-	return s
-}
-
-// Text returns the message and hint in both languages, without the cause.
-func (e *Error) Text() i18n.Text {
-	if e.Hint.IsZero() {
-		return e.Message
-	}
-	return i18n.Text{VI: e.Message.VI + "; " + e.Hint.VI, EN: e.Message.EN + "; " + e.Hint.EN}
-}
-
-// Unwrap returns the kind and the cause.
-func (e *Error) Unwrap() []error {
-	if e.Err == nil {
-		return []error{e.Kind}
-	}
-	return []error{e.Kind, e.Err}
-}
-
-// RefusedError reports that the procedure refused a command. The command changed nothing,
-// though a refusal by the loop policy is journalled. Whatever fell due before it was committed.
-type RefusedError struct {
-	District string
-	Case     string
-	// Refusal has the code, the reason and the events that would be allowed.
-	Refusal *casefile.Refusal
-	// Detail is the refusal as a document, in the client's language. If the command was
-	// overtaken, it has the entries after Command.Expect.
-	Detail view.RefusalDetail
-}
-
-// Error returns the case and the reason in English.
-func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Refusal.Error() }
-
-// Text returns the reason in both languages.
-func (e *RefusedError) Text() i18n.Text { return e.Refusal.Text() }
-
-// Unwrap returns the refusal.
-func (e *RefusedError) Unwrap() error { return e.Refusal }
-
-// Is matches ErrConflict if someone else changed the case first, and ErrRefused otherwise.
-func (e *RefusedError) Is(target error) bool {
-	if e.Refusal.Code == casefile.CodeStale {
-		return target == ErrConflict
-	}
-	return target == ErrRefused
-}
-
-func newError(kind error, vi, en string) *Error {
-	return &Error{Kind: kind, Message: i18n.T(vi, en)}
-}
-
-func (e *Error) withHint(vi, en string) *Error {
-	e.Hint = i18n.T(vi, en)
-	return e
-}
-
-func (e *Error) about(noun Noun) *Error {
-	e.Noun = noun
-	return e
-}
-
-func (e *Error) withCause(err error) *Error {
-	e.Err = err
-	return e
-}
-
-// invalid returns an ErrInvalid with the message of its cause.
-func invalid(err error) error {
-	return &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
-}
+// The nouns. [Client.Resolve] takes those from NounDistrict to NounFinding. The others occur only in errors.
+const (
+	NounDistrict  = errs.NounDistrict
+	NounUnit      = errs.NounUnit
+	NounOfficer   = errs.NounOfficer
+	NounProcedure = errs.NounProcedure
+	NounState     = errs.NounState
+	NounCase      = errs.NounCase
+	NounMove      = errs.NounMove
+	NounFinding   = errs.NounFinding
+	NounClock     = errs.NounClock
+	NounDocument  = errs.NounDocument
+	NounEntry     = errs.NounEntry
+	NounCalendar  = errs.NounCalendar
+	NounTime      = errs.NounTime
+)
 
 // errNotVirtual rejects a given instant on a store with a real clock.
 func errNotVirtual() error {
-	return newError(ErrInvalid,
+	return errs.New(ErrInvalid,
 		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "a time can be given only if the database has a virtual clock").
-		withHint("bỏ thời điểm", "leave the time out").withCause(store.ErrNotVirtual)
+		WithHint("bỏ thời điểm", "leave the time out").WithCause(store.ErrNotVirtual)
 }
 
 // wrap converts an error of the store or the node into an *Error.
@@ -160,30 +76,30 @@ func wrap(err error) error {
 		return errLeft(err)
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
-		return newError(ErrUnavailable,
+		return errs.New(ErrUnavailable,
 			"đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)",
 			"this machine's clock is ahead of the database's by "+by+" (behind if negative)").
-			withHint("chỉnh lại đồng hồ của máy sai", "correct the clock that is wrong").withCause(err)
+			WithHint("chỉnh lại đồng hồ của máy sai", "correct the clock that is wrong").WithCause(err)
 	case errors.Is(err, store.ErrNotFound):
-		return newError(ErrNotFound, "không có trong cơ sở dữ liệu này", "not found in this database").
-			withCause(err)
+		return errs.New(ErrNotFound, "không có trong cơ sở dữ liệu này", "not found in this database").
+			WithCause(err)
 	case errors.Is(err, store.ErrCorrupt):
-		return newError(ErrCorrupt, "dữ liệu lưu không đọc được", "the stored data cannot be read").
-			withHint("kiểm tra lại nhật ký để tìm chỗ hỏng", "audit the journals to find the damage").withCause(err)
+		return errs.New(ErrCorrupt, "dữ liệu lưu không đọc được", "the stored data cannot be read").
+			WithHint("kiểm tra lại nhật ký để tìm chỗ hỏng", "audit the journals to find the damage").WithCause(err)
 	case errors.Is(err, store.ErrFull):
-		return newError(ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
-			withHint("tiếp nhận vào ngày mai", "open the case tomorrow").withCause(err)
+		return errs.New(ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
+			WithHint("tiếp nhận vào ngày mai", "open the case tomorrow").WithCause(err)
 	case errors.Is(err, store.ErrNotVirtual):
 		return errNotVirtual()
 	case errors.Is(err, store.ErrInvalid):
-		return newError(ErrInvalid, "cơ sở dữ liệu không nhận", "the database rejected the data").
-			withCause(err)
+		return errs.New(ErrInvalid, "cơ sở dữ liệu không nhận", "the database rejected the data").
+			WithCause(err)
 	}
 	if missing, _ := node.Missing(err); missing != nil {
-		return errMissing(missing).withCause(err)
+		return errMissing(missing).WithCause(err)
 	}
-	return newError(ErrUnavailable, "cơ sở dữ liệu không trả lời", "the database did not respond").
-		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").withCause(err)
+	return errs.New(ErrUnavailable, "cơ sở dữ liệu không trả lời", "the database did not respond").
+		WithHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").WithCause(err)
 }
 
 // notFound is wrap with a specific error for ErrNotFound.
@@ -192,12 +108,4 @@ func notFound(err error, specific *Error) error {
 		return specific
 	}
 	return wrap(err)
-}
-
-func noCase(ref string) *Error {
-	return newError(ErrNotFound, "không có hồ sơ «"+ref+"»", "no case «"+ref+"»").about(NounCase)
-}
-
-func noDistrict(name string) *Error {
-	return newError(ErrNotFound, "chưa có địa phương «"+name+"»", "no district «"+name+"»").about(NounDistrict)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -31,7 +32,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		return nil, err
 	}
 	if limit < 1 {
-		return nil, newError(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
+		return nil, errs.New(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
 	}
 	state, err := q.register(ctx, district) // before the log, so that no lost entry gets a later epoch
 	if err == nil {
@@ -93,7 +94,7 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	}
 	ends, err := q.store.Districts(ctx, district)
 	if err != nil || len(ends) == 0 {
-		return view.FeedID{}, cmp.Or[error](wrap(err), noDistrict(district))
+		return view.FeedID{}, cmp.Or[error](wrap(err), errs.NoDistrict(district))
 	}
 	if after == nil {
 		return view.FeedID{Epoch: state.Epoch().ID, Position: ends[0].Log}, nil

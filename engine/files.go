@@ -14,8 +14,10 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
@@ -65,10 +67,10 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 		return own.add(File{Name: name, Text: text})
 	})
 	if err != nil {
-		return nil, invalid(err)
+		return nil, errs.Invalid(err)
 	}
 	if found == 0 {
-		return nil, newError(ErrInvalid, "Config.Files không có tệp .yaml nào", "Config.Files has no .yaml file")
+		return nil, errs.New(ErrInvalid, "Config.Files không có tệp .yaml nào", "Config.Files has no .yaml file")
 	}
 	return own, nil
 }
@@ -87,7 +89,7 @@ func (own *ownFiles) add(f File) error {
 		own.calendars[cal.Data().Name] = f
 		return own.declare(source.KindCalendar, cal.Data().Name, f)
 	case source.KindFramework:
-		framework, err := ReadFramework(f.Name, f.Text)
+		framework, err := indicators.Read(f.Name, f.Text)
 		if err != nil {
 			return err
 		}
@@ -110,7 +112,7 @@ func (own *ownFiles) declare(kind source.Kind, name string, f File) error {
 // offer makes a configuration find the calendars and frameworks among the files before any other.
 func (own *ownFiles) offer(config *Config) {
 	config.Files, config.Definitions = nil, nil // an engine that is derived from this one loads nothing
-	calendars, indicators := config.Calendars, config.Indicators
+	calendars, frameworkOf := config.Calendars, config.Indicators
 	if len(own.calendars) > 0 {
 		config.Calendars = func(name string) (*calendar.Calendar, error) {
 			if f, ok := own.calendars[name]; ok {
@@ -127,10 +129,10 @@ func (own *ownFiles) offer(config *Config) {
 			if framework, ok := own.frameworks[name]; ok {
 				return framework, nil
 			}
-			if indicators == nil {
-				return Framework(name)
+			if frameworkOf == nil {
+				return indicators.Framework(name)
 			}
-			return indicators(name)
+			return frameworkOf(name)
 		}
 	}
 }
@@ -147,10 +149,10 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 	for _, f := range own.districts {
 		d := ownDistrict{f, source.District(f.Name, f.Text)}
 		if err := d.parsed.Faults().Err(); err != nil {
-			return invalid(err)
+			return errs.Invalid(err)
 		}
 		if err := own.declare(source.KindDistrict, d.parsed.District, f); err != nil {
-			return invalid(err)
+			return errs.Invalid(err)
 		}
 		if districts = append(districts, d.parsed.District); len(d.parsed.Continues) == 0 {
 			first = append(first, d)
@@ -222,7 +224,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 
 func errOlderFile(revision, inForce int) error {
 	t := i18n.Textf("tệp là lần sửa đổi %d, mà địa phương đã có lần sửa đổi %d", "the file is revision %d, but the district has had revision %d", revision, inForce)
-	return newError(ErrConflict, t.VI, t.EN).withHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
+	return errs.New(ErrConflict, t.VI, t.EN).WithHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
 }
 
 // ownOptions returns how a district file of Config.Files is loaded. One that lists no officer leaves
@@ -240,3 +242,10 @@ func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bo
 	}
 	return o, err
 }
+
+type (
+	// File is a procedure file or a district file, with a way to find the files that it refers to.
+	File = source.File
+	// Lookup finds a file by the name of what it declares; see [LookupIn].
+	Lookup = source.Lookup
+)

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -314,7 +315,7 @@ func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]
 	}
 	names, err := c.visibleLogs(ctx, logs)
 	for _, log := range names {
-		ids, err := c.store.CasesByNumberEnd(ctx, log, end, maxSuggestions+1)
+		ids, err := c.store.CasesByNumberEnd(ctx, log, end, match.MaxSuggestions+1)
 		if err != nil {
 			return nil, wrap(err)
 		}
@@ -357,14 +358,14 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 		labels = append(labels, row.Number.String()+" ("+m.District+")")
 	}
 	slices.Sort(labels)
-	if len(labels) > maxSuggestions {
-		labels = append(labels[:maxSuggestions], "…")
+	if len(labels) > match.MaxSuggestions {
+		labels = append(labels[:match.MaxSuggestions], "…")
 	}
 	err := &Error{Kind: ErrInvalid, Message: i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", ref, strings.Join(labels, ", "))}
 	if strings.HasPrefix(labels[0], ref+" ") {
-		return err.withHint("nêu địa phương", "name the district").about(NounDistrict)
+		return err.WithHint("nêu địa phương", "name the district").About(NounDistrict)
 	}
-	return err.withHint("nêu mã đầy đủ", "specify one by its full number").about(NounCase)
+	return err.WithHint("nêu mã đầy đủ", "specify one by its full number").About(NounCase)
 }
 
 // unknownCase returns the error for a ref that fits no case, with the nearest codes of dossiers.
@@ -376,13 +377,13 @@ func (c *call) unknownCase(ctx context.Context, ref string) error {
 	if err != nil {
 		return err
 	}
-	var codes candidates
+	var codes match.Candidates
 	for i := range dossiers {
 		if code := dossiers[i].Code(); i18n.IsNear(i18n.Fold(ref), i18n.Fold(code)) {
-			codes.add(code, false, i18n.Text{})
+			codes.Add(code, false, i18n.Text{})
 		}
 	}
-	return codes.unknown(NounCase, ref)
+	return codes.Unknown(NounCase, ref)
 }
 
 // keyOf returns the key of a case that a journal names. Such an id is always a UUID.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -83,17 +84,17 @@ func (c *Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func
 // checkStated checks that there is a hold, and that a stated time bears out the machine's clock.
 func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated time.Time) error {
 	if hold == nil {
-		return newError(ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")
+		return errs.New(ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")
 	}
 	format := func(t time.Time) string { return view.FormatTime(t, hold.Zone) }
 	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
-		return newError(ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
+		return errs.New(ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
 			"the machine's clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, put it right")
 	}
 	districts, err := c.store.Districts(ctx)
 	for _, d := range districts {
 		if d.Last.After(hold.Seen) {
-			return newError(ErrInvalid, "nhật ký đã có mục ghi lúc "+format(d.Last)+", sau giờ này; nếu mục ấy sai giờ thì phải khôi phục bản sao lưu trước đó",
+			return errs.New(ErrInvalid, "nhật ký đã có mục ghi lúc "+format(d.Last)+", sau giờ này; nếu mục ấy sai giờ thì phải khôi phục bản sao lưu trước đó",
 				"the journal has an entry of "+format(d.Last)+", which is later; if a wrong clock made it, restore an earlier backup")
 		}
 	}

@@ -3,8 +3,10 @@ package engine
 import (
 	"context"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -51,12 +53,12 @@ func (c *Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc v
 func (c *call) resolveInspection(ctx context.Context, d *describe.District, q *view.InspectionQuery) (err error) {
 	switch one, other := &q.Between[0], &q.Between[1]; {
 	case q.Finding != "" && *one+*other == "":
-		var known candidates
+		var known match.Candidates
 		for _, x := range d.CaseIndicators() {
-			known.add(x.ID, false, x.Title)
+			known.Add(x.ID, false, x.Title)
 		}
-		q.Finding, err = known.find(NounFinding, q.Finding)
-		return asInvalid(err)
+		q.Finding, err = known.Find(NounFinding, q.Finding)
+		return errs.AsInvalid(err)
 	case q.Finding == "" && *one != "" && *other != "":
 		for i := 0; i < 2 && err == nil; i++ {
 			err = c.resolveFilters(ctx, d.Register.District, new(""), new(""), &q.Between[i], new(""))
@@ -65,5 +67,5 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, q *v
 			return err
 		}
 	}
-	return newError(ErrInvalid, "nêu một dấu hiệu, hoặc hai đơn vị khác nhau", "name either a finding or two different units")
+	return errs.New(ErrInvalid, "nêu một dấu hiệu, hoặc hai đơn vị khác nhau", "name either a finding or two different units")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -111,16 +112,16 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 func (c *call) checkKey(ctx context.Context, district, key, commandID string) error {
 	switch {
 	case !isKey(key):
-		return newError(ErrInvalid, "mã tham chiếu không hợp lệ", "the key of the case is not valid").
-			withHint("dùng tối đa 128 byte ký tự in được, có chữ hoặc số, không có dấu cách ở đầu và cuối",
+		return errs.New(ErrInvalid, "mã tham chiếu không hợp lệ", "the key of the case is not valid").
+			WithHint("dùng tối đa 128 byte ký tự in được, có chữ hoặc số, không có dấu cách ở đầu và cuối",
 				"use at most 128 bytes of printable text with a letter or digit, and no space at either end")
 	case commandID != "":
-		return newError(ErrInvalid, "lệnh tiếp nhận có cả mã tham chiếu và mã lệnh", "the opening has both a key and a command id").
-			withHint("bỏ mã lệnh; có mã tham chiếu là gửi lại được an toàn", "leave out the id; the key alone makes a retry safe")
+		return errs.New(ErrInvalid, "lệnh tiếp nhận có cả mã tham chiếu và mã lệnh", "the opening has both a key and a command id").
+			WithHint("bỏ mã lệnh; có mã tham chiếu là gửi lại được an toàn", "leave out the id; the key alone makes a retry safe")
 	}
 	state, err := c.node.Districts.Get(ctx, district)
 	if err != nil {
-		return notFound(err, noDistrict(district))
+		return notFound(err, errs.NoDistrict(district))
 	}
 	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
 	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
@@ -131,7 +132,7 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 	}
 	if isTaken || len(found) > 0 {
 		t := i18n.Textf("mã tham chiếu «%s» có thể lẫn với mã của hồ sơ khác ở đây", "the key «%s» could be the number or id of another case here", key)
-		return newError(ErrInvalid, t.VI, t.EN).withHint("thêm tiền tố riêng", "give it a prefix of your own")
+		return errs.New(ErrInvalid, t.VI, t.EN).WithHint("thêm tiền tố riêng", "give it a prefix of your own")
 	}
 	return nil
 }
@@ -142,7 +143,7 @@ var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.\d+)*$`)
 func errKeyInUse(key string) error {
 	t := i18n.Textf("đã có hồ sơ mang mã tham chiếu «%s», do người khác tiếp nhận hoặc có nội dung khác",
 		"a case with the key «%s» exists, and was opened by someone else or with other content", key)
-	return newError(ErrConflict, t.VI, t.EN).withHint("xem hồ sơ ấy, hoặc dùng mã khác", "read that case, or use another key")
+	return errs.New(ErrConflict, t.VI, t.EN).WithHint("xem hồ sơ ấy, hoặc dùng mã khác", "read that case, or use another key")
 }
 
 // withKeyed adds to the ids that a search found the case whose key is the text, if the district has one.

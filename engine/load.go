@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -113,7 +115,7 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 	case o.On != 0:
 		l, err = q.planFile(ctx, o, &f)
 	case o.DryRun:
-		l, err = q.load(ctx, o, f.Name, f.Text, node.Lookup(f.Beside))
+		l, err = q.load(ctx, o, f.Name, f.Text, f.Beside)
 	default:
 		l, err = q.loadNow(ctx, o, &f)
 	}
@@ -160,7 +162,7 @@ func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error)
 	district := cmp.Or(file.District, client.district, client.who.District) // a faulty file may name none
 	switch {
 	case client.isConfined && district != client.district:
-		return "", newError(ErrInvalid, "tệp mô tả một địa phương khác", "the file describes another district")
+		return "", errs.New(ErrInvalid, "tệp mô tả một địa phương khác", "the file describes another district")
 	case client.isOperator:
 		return cmp.Or(by, register.CommandLine), nil
 	case by != "" && by != client.who.Officer:
@@ -193,7 +195,7 @@ func (e *Engine) loadNow(ctx context.Context, opts LoadOptions, f *File) (loaded
 		return loaded{}, err
 	}
 	e.tryApplyPlans(ctx, now)
-	l, err := e.load(ctx, opts, f.Name, f.Text, node.Lookup(f.Beside))
+	l, err := e.load(ctx, opts, f.Name, f.Text, f.Beside)
 	if err == nil {
 		err = e.reviewPlans(ctx, &l, now)
 	}
@@ -254,7 +256,7 @@ func faultTexts(faults source.Faults, lang i18n.Lang) []string {
 
 // load checks a district file, publishes its procedures, and records it in the registers
 // of the district and of those that it continues.
-func (e *Engine) load(ctx context.Context, opts LoadOptions, name string, file []byte, local node.Lookup) (loaded, error) {
+func (e *Engine) load(ctx context.Context, opts LoadOptions, name string, file []byte, local Lookup) (loaded, error) {
 	parsed := source.District(name, file)
 	if opts.amend != nil {
 		opts.amend(&parsed)
@@ -296,7 +298,7 @@ func (e *Engine) load(ctx context.Context, opts LoadOptions, name string, file [
 	if by := opts.By; by != register.CommandLine && !opts.isPlanned && !orgs.maySign(f, by) {
 		if opts.By, err = e.Operator().Within(f.District).Resolve(ctx, NounOfficer, Scope{}, by); err != nil || !orgs.serves(f.District, opts.By) {
 			title := e.districtTitle(ctx, f.District)
-			return loaded{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
+			return loaded{}, errs.New(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
 		}
 	}
 	if err := orgs.checkDelegation(f, opts.By); err != nil {
@@ -416,10 +418,10 @@ func (e *Engine) correctOpenCases(ctx context.Context, l *loaded) error {
 // with Config.Procedures, or in the store. It leaves missing ones to the checks of the
 // file. Calling publish stores the new ones, once the file has passed those checks.
 func (e *Engine) compileProcedures(
-	ctx context.Context, f *organisation.File, local node.Lookup,
+	ctx context.Context, f *organisation.File, local Lookup,
 ) (found map[string]node.Published, publish func(context.Context) error, err error) {
 	found = map[string]node.Published{}
-	var files []node.File
+	var files []File
 	for _, p := range f.Procedures {
 		if _, seen := found[p.Name]; seen {
 			continue
@@ -451,9 +453,9 @@ func (e *Engine) compileProcedures(
 
 // findProcedureFile returns the file of the procedure version that a district names, or
 // the zero File.
-func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) (node.File, error) {
+func (e *Engine) findProcedureFile(p organisation.Procedure, local Lookup) (File, error) {
 	for _, try := range []struct {
-		look node.Lookup
+		look Lookup
 		name string
 	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {e.config.Procedures, p.Name}} {
 		if try.look == nil {
@@ -461,25 +463,25 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, local node.Lookup) 
 		}
 		b, err := try.look(try.name)
 		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
-			return node.File{}, err
+			return File{}, err
 		}
 		if err != nil || b == nil {
 			continue
 		}
-		f := node.File{Name: p.Name, Text: b}
+		f := File{Name: p.Name, Text: b}
 		name, version := e.node.Machines.Declares(f)
 		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
 		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
 			return f, nil
 		}
 	}
-	return node.File{}, nil
+	return File{}, nil
 }
 
 // loadRules returns the calendar and the indicators of a district file. If it keeps them, they are the
 // calendar in force and nil.
 func (e *Engine) loadRules(
-	ctx context.Context, f *organisation.File, local node.Lookup, adopted *calendar.Data, keeps bool,
+	ctx context.Context, f *organisation.File, local Lookup, adopted *calendar.Data, keeps bool,
 ) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
 	if state := e.node.Districts.Cached(f.District); keeps && state != nil {
 		kept, err = e.overlayOf(ctx, state)
@@ -495,7 +497,7 @@ func (e *Engine) loadRules(
 // one, which may be nil; else the one beside the file; else one of that name that was beside an earlier
 // file; else that of Config.Calendars.
 func (e *Engine) loadCalendar(
-	ctx context.Context, f *organisation.File, local node.Lookup, adopted *calendar.Data,
+	ctx context.Context, f *organisation.File, local Lookup, adopted *calendar.Data,
 ) (_ *calendar.Calendar, kept keptOverlay, err error) {
 	if adopted != nil {
 		return overlaid(adopted, f.Overlay())
@@ -515,16 +517,16 @@ func (e *Engine) loadCalendar(
 		}
 	}
 	if find == nil {
-		return nil, kept, newError(ErrInvalid, "không có bộ lịch nào", "no calendars are configured").
-			withHint("đặt Config.Calendars", "set Config.Calendars")
+		return nil, kept, errs.New(ErrInvalid, "không có bộ lịch nào", "no calendars are configured").
+			WithHint("đặt Config.Calendars", "set Config.Calendars")
 	}
 	base, err := find(f.Calendar)
 	if err != nil {
-		return nil, kept, invalid(err)
+		return nil, kept, errs.Invalid(err)
 	}
 	cal, err := base.Overlay(f.Overlay())
 	if err != nil {
-		return nil, kept, invalid(err)
+		return nil, kept, errs.Invalid(err)
 	}
 	if kept = (keptOverlay{Version: cal.Version(), Name: f.Calendar, Overlay: f.Overlay()}); isOwn {
 		kept.Base = new(base.Data())
@@ -535,11 +537,11 @@ func (e *Engine) loadCalendar(
 // loadIndicators returns the framework that a district file names, or the default for its calendar.
 func (e *Engine) loadIndicators(f *organisation.File, cal *calendar.Calendar) (*finding.Framework, error) {
 	framework, err := e.config.Indicators(f.Indicators)
-	if standard, _ := Framework(""); f.Indicators == "" && framework == standard && !cal.Zone().IsVietnam() {
-		framework, err = generalFramework()
+	if standard, _ := indicators.Framework(""); f.Indicators == "" && framework == standard && !cal.Zone().IsVietnam() {
+		framework, err = indicators.General()
 	}
 	if err != nil {
-		return nil, invalid(err)
+		return nil, errs.Invalid(err)
 	}
 	return framework, nil
 }
@@ -605,8 +607,8 @@ func (e *Engine) appendAt(
 			return out, errors.Join(e.advancePast(ctx, next.ChangedAt), e.alertOfPowers(ctx, state, next, records[0].By))
 		}
 	}
-	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
-		withHint("thử lại", "try again")
+	return out, errs.New(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
+		WithHint("thử lại", "try again")
 }
 
 // registerToChange reads a district's register afresh. That of a new district is empty.

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -36,12 +36,12 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	p, err := q.node.Machines.Check(ctx, node.File{Name: draft.Name, Text: draft.Text}, beside(draft, File{Beside: q.config.Procedures}))
+	p, err := q.node.Machines.Check(ctx, draft, beside(draft, File{Beside: q.config.Procedures}))
 	if err != nil {
 		return view.LookBack{}, wrap(err)
 	}
 	if p.Machine == nil {
-		return view.LookBack{}, invalid(p.Warnings.Err())
+		return view.LookBack{}, errs.Invalid(p.Warnings.Err())
 	}
 	if o.To == 0 {
 		if o.To, err = q.dateIn(ctx, wards); err != nil {
@@ -49,7 +49,7 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 		}
 	}
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
-		return view.LookBack{}, newError(ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
+		return view.LookBack{}, errs.New(ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
 	}
 	sum, n := describe.NewLookBack(p.Machine, p.Definition, c.lang), 0
 	for _, ward := range wards {

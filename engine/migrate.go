@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -95,12 +96,12 @@ type migrator struct {
 func (x *migrator) prepare(ctx context.Context) error {
 	switch {
 	case x.From < 1 || x.To < 1 || x.From == x.To:
-		return newError(ErrInvalid, "cần hai phiên bản khác nhau, đánh số từ 1", "two different versions are needed, numbered from 1")
+		return errs.New(ErrInvalid, "cần hai phiên bản khác nhau, đánh số từ 1", "two different versions are needed, numbered from 1")
 	case strings.TrimSpace(x.Reason) == "":
-		return newError(ErrInvalid, "chưa nêu lý do chuyển phiên bản", "the migration has no reason").
-			withHint("nêu phiên bản cũ sai ở đâu", "say what is wrong with the old version")
+		return errs.New(ErrInvalid, "chưa nêu lý do chuyển phiên bản", "the migration has no reason").
+			WithHint("nêu phiên bản cũ sai ở đâu", "say what is wrong with the old version")
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
-		return newError(ErrInvalid, "lý do dài quá 4 KB hoặc không phải UTF-8", "the reason is longer than 4 KB, or is not UTF-8")
+		return errs.New(ErrInvalid, "lý do dài quá 4 KB hoặc không phải UTF-8", "the reason is longer than 4 KB, or is not UTF-8")
 	}
 	from, err := x.published(ctx, x.Procedure, x.From)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -181,7 +182,7 @@ func (m *titleMemory) recall(district string) i18n.Text {
 // errMissing is the error of a call that needs districts which do not answer.
 func errMissing(districts []string) *Error {
 	var names []i18n.Text
-	for _, name := range firstN(districts, maxSuggestions) {
+	for _, name := range firstN(districts, match.MaxSuggestions) {
 		names = append(names, i18n.Verbatim(name))
 	}
 	if len(districts) > len(names) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
@@ -47,15 +48,15 @@ func (c *Client) SetNoticeSettings(ctx context.Context, s view.NoticeSettings) (
 	choice := noticeChoice{Off: otherTopics(s.Topics), Language: s.Language, Phone: parseContact(s.Phone).Phone}
 	for _, topic := range s.Topics {
 		if !slices.Contains(view.OfficerTopics, topic) {
-			return doc, newError(ErrInvalid, "không có loại thông báo «"+string(topic)+"»", "there is no topic «"+string(topic)+"»").
-				withHint("chọn trong reminder, returned, due, digest, late", "choose among reminder, returned, due, digest and late")
+			return doc, errs.New(ErrInvalid, "không có loại thông báo «"+string(topic)+"»", "there is no topic «"+string(topic)+"»").
+				WithHint("chọn trong reminder, returned, due, digest, late", "choose among reminder, returned, due, digest and late")
 		}
 	}
 	if !slices.Contains([]i18n.Lang{"", i18n.VI, i18n.EN}, s.Language) {
 		return doc, errNoLanguage(s.Language)
 	}
 	if choice.Phone != phoneMarks.Replace(strings.TrimSpace(s.Phone)) {
-		return doc, newError(ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
+		return doc, errs.New(ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
 	if err := kv.Choice.Put(ctx, q.store, district, officer, choice); err != nil {
 		return doc, wrap(err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -144,7 +145,7 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 func (o *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
 	org, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
-		return nil, invalid(err)
+		return nil, errs.Invalid(err)
 	}
 	var faults source.Faults
 	for _, m := range older {

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -39,8 +40,8 @@ type wardResults struct {
 func parsePeriod(p view.Period) (first, last calendar.Date, err error) {
 	first, last, ok := p.Dates()
 	if !ok {
-		return 0, 0, newError(ErrInvalid, "không đọc được kỳ «"+string(p)+"»", "cannot read the period «"+string(p)+"»").
-			withHint("viết tháng như 2026-11, quý như 2026-Q4, năm như 2026", "write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
+		return 0, 0, errs.New(ErrInvalid, "không đọc được kỳ «"+string(p)+"»", "cannot read the period «"+string(p)+"»").
+			WithHint("viết tháng như 2026-11, quý như 2026-Q4, năm như 2026", "write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
 	}
 	return first, last, nil
 }

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -137,7 +138,7 @@ func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Re
 			return "", err
 		}
 		if size == 0 {
-			return "", newError(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty")
+			return "", errs.New(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty")
 		}
 		p.Digest = sum.Sum(nil)
 		return node.PaperName(p.Commitment()), nil
@@ -161,8 +162,8 @@ func paperStoreError(err error) error {
 	if _, known := errors.AsType[*Error](err); known || err == nil {
 		return err
 	}
-	return newError(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
-		withHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").about(NounDocument).withCause(err)
+	return errs.New(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
+		WithHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").About(NounDocument).WithCause(err)
 }
 
 // errorReader remembers the error of a reader, to tell it from an error of the paper store.
@@ -253,17 +254,17 @@ func (r *request) paper(name string) (paper casefile.Document, err error) {
 	files, ok := parsePaper(r.cmd.Documents[name])
 	switch {
 	case !ok:
-		return paper, newError(ErrInvalid,
+		return paper, errs.New(ErrInvalid,
 			"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
-			withHint("gửi tệp lên trước", "upload the file first")
+			WithHint("gửi tệp lên trước", "upload the file first")
 	case len(files) > record.MaxFiles:
 		most := strconv.Itoa(record.MaxFiles)
-		return paper, newError(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
-			withHint("gộp các trang vào một tệp PDF", "join its pages into one PDF")
+		return paper, errs.New(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
+			WithHint("gộp các trang vào một tệp PDF", "join its pages into one PDF")
 	case len(files) == 0 && r.cmd.Actor == Applicant:
-		return paper, newError(ErrInvalid,
+		return paper, errs.New(ErrInvalid,
 			"chỉ công chức mới ghi được là đã nhận bản giấy của «"+name+"»", "only an officer can mark «"+name+"» as received on paper").
-			withHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the paper to the desk")
+			WithHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the paper to the desk")
 	}
 	value, public := record.EncodeFiles(files)
 	paper = casefile.Document{Name: name, Files: public}
@@ -288,8 +289,8 @@ func (r *request) addItems(cmd *casefile.Command, before int) error {
 			continue // it counts as absent, like a blank value
 		}
 		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
-			return newError(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other papers, each in up to 300 characters").
-				withHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each paper, and explain in the reason")
+			return errs.New(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other papers, each in up to 300 characters").
+				WithHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each paper, and explain in the reason")
 		}
 		name := casefile.ItemName(before + len(cmd.Items) + 1)
 		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
@@ -310,8 +311,8 @@ func (c *call) checkPapers(ctx context.Context, r *request) error {
 	}
 	for name, file := range r.files() {
 		if !c.mayHandIn(file) {
-			return newError(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was not uploaded by the one who hands it in").
-				withHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
+			return errs.New(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was not uploaded by the one who hands it in").
+				WithHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
 		}
 		message := i18n.T("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
 			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
@@ -368,7 +369,7 @@ func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error
 	name, place, isLater := strings.Cut(name, ".")
 	i := slices.IndexFunc(current.Documents, func(doc casefile.Document) bool { return doc.Name == name })
 	if i < 0 || c.who.isApplicant() && !d.IsApplicantsPaper(name) {
-		return nil, newError(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
+		return nil, errs.New(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
 	}
 	files, _, isKept := record.DecodeFiles(record.Find(d.Private, current.Documents[i].Commitment))
 	nth := 1
@@ -377,18 +378,18 @@ func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error
 	}
 	switch count := strconv.Itoa(len(files)); {
 	case !isKept:
-		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
 	case len(files) == 0:
-		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» nhận bản giấy, không có tệp", "the document «"+name+"» was received on paper and has no file")
+		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» nhận bản giấy, không có tệp", "the document «"+name+"» was received on paper and has no file")
 	case nth < 1 || nth > len(files):
-		return nil, newError(ErrNotFound, "giấy tờ «"+name+"» chỉ có tệp từ 1 đến "+count, "the document «"+name+"» has only the files 1 to "+count)
+		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» chỉ có tệp từ 1 đến "+count, "the document «"+name+"» has only the files 1 to "+count)
 	}
 	file, err := q.openPaperFile(ctx, files[nth-1].Commitment(), files[nth-1].Name)
 	if err != nil {
 		return nil, err
 	}
 	if file == nil {
-		return nil, newError(ErrNotFound, "tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
+		return nil, errs.New(ErrNotFound, "tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
 	}
 	file.Case, file.SaveAs = current.ID, d.Number+"-"+name
 	if len(files) > 1 {

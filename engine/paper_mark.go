@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -145,9 +146,9 @@ func (p *markedPapers) find(ctx context.Context, marks []string) error {
 			return err
 		}
 		if !has {
-			return newError(ErrInvalid, "giấy tờ của cơ sở dữ liệu này không nằm ở đây", "the papers of this database are not in this place").
-				withHint("mọi máy của một cơ sở dữ liệu phải dùng chung một nơi giữ giấy tờ", "all machines of one database must share one place for papers").
-				about(NounDocument)
+			return errs.New(ErrInvalid, "giấy tờ của cơ sở dữ liệu này không nằm ở đây", "the papers of this database are not in this place").
+				WithHint("mọi máy của một cơ sở dữ liệu phải dùng chung một nơi giữ giấy tờ", "all machines of one database must share one place for papers").
+				About(NounDocument)
 		}
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -76,8 +77,8 @@ func (e *Engine) planFile(ctx context.Context, opts LoadOptions, f *File) (loade
 	}
 	opts.instead = func(l *loaded, by string) error {
 		if p.By, p.At, p.Changes = by, l.foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
-			return newError(ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
-				withHint("nạp mà không nêu ngày", "load the file without a date")
+			return errs.New(ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
+				WithHint("nạp mà không nêu ngày", "load the file without a date")
 		}
 		if opts.DryRun {
 			return nil
@@ -178,7 +179,7 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 	}
 	i := slices.IndexFunc(plans, func(p plan) bool { return p.note.Name == id && p.File != nil })
 	if i < 0 {
-		return newError(ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
+		return errs.New(ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
 	}
 	for _, other := range plans[i].Rights {
 		if err := q.check(ctx, OpDistrictLoad, other, ""); err != nil {
@@ -451,7 +452,7 @@ func (e *Engine) loadPlan(ctx context.Context, p *plan, opts LoadOptions) (loade
 		read := func(text []byte) *organisation.File { return source.District(p.Name, text).File }
 		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // read alike, to be compared
 		if err != nil {
-			return loaded{}, invalid(err)
+			return loaded{}, errs.Invalid(err)
 		}
 		if revision := read(p.File).Revision; revision > e.node.Districts.Cached(p.note.District).Revision {
 			merged.Revision = revision

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -39,7 +40,7 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 		month = cmp.Or(month, d.Calendar().Local(q.now).Format("2006-01"))
 		first, ok := calendar.ParseDate(month + "-01")
 		if !ok {
-			return doc, newError(ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
+			return doc, errs.New(ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
 		}
 		year, m, _ := first.Civil()
 		products, err := q.products(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -62,7 +63,7 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
 	}
 	if len(doc.Entries) == 0 {
-		return view.CaseProof{}, noCase(ref)
+		return view.CaseProof{}, errs.NoCase(ref)
 	}
 	trees, s, err := q.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
 	if err != nil {
@@ -95,7 +96,7 @@ func (c *call) disclose(ctx context.Context, k store.Key, found loadedCase, name
 		return values, nil
 	}
 	if ok, err := c.mayRead(ctx, found.machine, found.Case); !ok {
-		return nil, cmp.Or[error](err, errDenied(findRight(OpCasePersonal).Title))
+		return nil, cmp.Or[error](err, errs.Denied(findRight(OpCasePersonal).Title))
 	}
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	if err != nil {
@@ -110,8 +111,8 @@ func (c *call) disclose(ctx context.Context, k store.Key, found loadedCase, name
 			}
 		}
 		if len(values) == before {
-			return nil, newError(ErrInvalid, "hồ sơ không lưu dữ liệu cá nhân «"+name+"»", "the case has no personal value «"+name+"» stored").
-				withHint("có thể đã bị xóa, hoặc đây là bản sao để kiểm tra; dữ liệu không phải cá nhân thì đã có sẵn trong các mục",
+			return nil, errs.New(ErrInvalid, "hồ sơ không lưu dữ liệu cá nhân «"+name+"»", "the case has no personal value «"+name+"» stored").
+				WithHint("có thể đã bị xóa, hoặc đây là bản sao để kiểm tra; dữ liệu không phải cá nhân thì đã có sẵn trong các mục",
 					"it may be erased, or this may be an audit copy; values that are not personal are in the entries already")
 		}
 	}
@@ -144,12 +145,12 @@ func (e *Engine) sealCovering(ctx context.Context, district string, position int
 			zone, _ := e.Zone(ctx, district) // UTC will do for a message
 			return nil, seal.Seal{}, (&Error{Kind: ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
 				"the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
-				withHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
+				WithHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
 		}
 	}
-	return nil, seal.Seal{}, newError(ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
+	return nil, seal.Seal{}, errs.New(ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
 		"no seal covers the case's last entry without being newer than this database").
-		withHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
+		WithHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
 }
 
 // addInclusions adds to a proof the inclusion proofs of its entries, and the calendars with the given

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
@@ -17,25 +18,6 @@ import (
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// File is a procedure file or a district file.
-type File struct {
-	// Name identifies the file in faults, such as "ward.yaml".
-	Name string
-	Text []byte
-	// Beside finds the files that this one refers to: procedures, and a district's own calendar.
-	// It may be nil.
-	Beside Lookup
-	// IsNational asks of a procedure what the catalogue of all districts does: every state has
-	// the status code that the national portal shows (C44). Only the operator may publish without,
-	// unless the procedure has no Vietnamese texts.
-	IsNational bool
-}
-
-// Lookup returns a file by the name of what it declares, and nil bytes or an error if there is
-// none. It may be called concurrently. For a district file it is first called with NAME@VERSION,
-// which it may answer with a *source.DuplicateError.
-type Lookup func(name string) ([]byte, error)
 
 // LookupIn returns a Lookup for the procedures among files. NAME is the first file that
 // declares it. The files are read once, on first use, because a folder may hold those of a
@@ -97,11 +79,7 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 }
 
 func (e *Engine) publish(ctx context.Context, files []File, faults ...source.Fault) ([]node.Published, error) {
-	texts := make([]node.File, len(files))
-	for i, f := range files {
-		texts[i] = node.File{Name: f.Name, Text: f.Text}
-	}
-	compiled, put, err := e.node.Machines.Prepare(ctx, texts, beside(files...), e.config.Procedures, faults...)
+	compiled, put, err := e.node.Machines.Prepare(ctx, files, beside(files...), e.config.Procedures, faults...)
 	if err == nil {
 		err = put(ctx)
 	}
@@ -112,7 +90,7 @@ func (e *Engine) publish(ctx context.Context, files []File, faults ...source.Fau
 }
 
 // beside returns a lookup that finds a name beside any of the files.
-func beside(files ...File) node.Lookup {
+func beside(files ...File) Lookup {
 	return func(name string) ([]byte, error) {
 		for _, f := range files {
 			if f.Beside == nil {
@@ -137,7 +115,7 @@ func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.node.Machines.Check(ctx, node.File{Name: f.Name, Text: f.Text}, q.config.Procedures)
+	found, err := q.node.Machines.Check(ctx, f, q.config.Procedures)
 	if err != nil {
 		return doc, wrap(err)
 	}
@@ -182,5 +160,5 @@ func publishError(err error) error {
 	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
 		return wrap(err)
 	}
-	return invalid(err)
+	return errs.Invalid(err)
 }

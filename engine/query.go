@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/procedure"
@@ -135,7 +136,7 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 		c.actAs(q.Mine)
 	} else if _, err = c.wardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
-		err = asInvalid(err)
+		err = errs.AsInvalid(err)
 	}
 	if err != nil {
 		return "", err
@@ -203,7 +204,7 @@ func (q *Query) isCirculating() bool { return q.Circulating || q.Between != [2]s
 func (l *lister) parseSettled() error {
 	q := l.q
 	if q.Settled == "" && (q.SettledBy != "" || q.OnTime || q.Late) {
-		return newError(ErrInvalid, "lọc theo kết quả giải quyết thì cần nêu kỳ", "a filter on how cases were settled needs a period")
+		return errs.New(ErrInvalid, "lọc theo kết quả giải quyết thì cần nêu kỳ", "a filter on how cases were settled needs a period")
 	}
 	if q.Settled == "" {
 		return nil
@@ -289,7 +290,7 @@ func (s DateFilters) Apply(q *Query, at calendar.Zone) (err error) {
 	q.Opened = Span{From: read(s.OpenedFrom, 0, 0), Until: until(s.OpenedUntil, 1, -calendar.Tick)}
 	q.Changed = Span{From: read(s.ChangedFrom, 0, 0), Until: until(s.ChangedUntil, 1, -calendar.Tick)}
 	if err != nil {
-		return invalid(err)
+		return errs.Invalid(err)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
@@ -44,7 +45,7 @@ func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (loadedCase, err
 
 // caseNotFound explains a missing case. In the past, it says when the case was opened.
 func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
-	err = notFound(err, noCase(k.Case.String()))
+	err = notFound(err, errs.NoCase(k.Case.String()))
 	if e.present == nil || !errors.Is(err, ErrNotFound) {
 		return err
 	}
@@ -54,7 +55,7 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 		return err
 	}
 	day := reg.LatestCalendar().Local(later.Opened).Format("02/01/2006 15:04")
-	return newError(ErrNotFound,
+	return errs.New(ErrNotFound,
 		"lúc đó chưa tiếp nhận hồ sơ «"+later.number+"»: hồ sơ vào sổ "+day,
 		"the case «"+later.number+"» had not been received at that time: it was opened on "+day)
 }
@@ -74,7 +75,7 @@ func (c *call) describeFully(ctx context.Context, l loadedCase) (*describe.Case,
 	return d, c.addProcedure(ctx, d)
 }
 
-// addProcedure adds the definition of a case's procedure, its labels and those of its children.
+// AddProcedure adds the definition of a case's procedure, its labels and those of its children.
 func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	if d.Definition != nil {
 		return nil
@@ -200,10 +201,10 @@ func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 		return err
 	}
 	if may, err := c.mayRead(ctx, d.Machine, d.File); err != nil || !may {
-		return cmp.Or[error](err, newError(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ và lãnh đạo cấp trên mới xem được dữ liệu cá nhân và giấy tờ",
+		return cmp.Or[error](err, errs.New(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ và lãnh đạo cấp trên mới xem được dữ liệu cá nhân và giấy tờ",
 			"only units that have worked on the case, and their leaders, can see its personal values and papers"))
 	}
-	return newError(ErrNotFound,
+	return errs.New(ErrNotFound,
 		"bản sao này để kiểm tra, không kèm dữ liệu cá nhân, giấy tờ", "this is an audit copy, which contains no personal values or documents")
 }
 

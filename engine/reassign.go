@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -66,7 +67,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	names, err := q.displayNames(ctx, district)
 	person := func(typed string) (p view.Person) {
 		if err == nil && typed == "" {
-			err = newError(ErrInvalid, "chưa nêu đủ người giao lại, người đang giữ và người nhận hồ sơ",
+			err = errs.New(ErrInvalid, "chưa nêu đủ người giao lại, người đang giữ và người nhận hồ sơ",
 				"name who reassigns the cases, who holds them and who gets them")
 		}
 		if err == nil {
@@ -83,7 +84,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	}
 	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
 	if err == nil && doc.From == doc.To {
-		err = newError(ErrInvalid, "người nhận phải khác người đang giữ hồ sơ", "the cases must go to somebody other than their holder")
+		err = errs.New(ErrInvalid, "người nhận phải khác người đang giữ hồ sơ", "the cases must go to somebody other than their holder")
 	}
 	return leader, doc, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
@@ -150,6 +151,6 @@ func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Cal
 	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s, nên không dùng được cho hồ sơ đã nhận ngày %s",
 		"version %d of «%s» applies only from %s, so it cannot take a dossier that was received on %s",
 		m.Version, m.Title, view.FormatDate(m.Legal.From), view.FormatDate(cal.DateOf(cmd.Stated)))
-	return newError(ErrInvalid, t.VI, t.EN).withHint("đề nghị quản trị viên tạm áp dụng lại phiên bản của ngày ấy để tiếp nhận hồ sơ này",
+	return errs.New(ErrInvalid, t.VI, t.EN).WithHint("đề nghị quản trị viên tạm áp dụng lại phiên bản của ngày ấy để tiếp nhận hồ sơ này",
 		"ask an administrator to put the version of that day back in force while you enter this dossier")
 }

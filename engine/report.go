@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -60,7 +61,7 @@ func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Repor
 	}
 	if !isKnown {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
-		return view.Report{}, newError(ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").about(NounUnit)
+		return view.Report{}, errs.New(ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").About(NounUnit)
 	}
 	describe.RankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = q.asOf(ctx, c.district)
@@ -142,9 +143,9 @@ func period(q *view.ReportQuery, local calendar.Zone, now time.Time) (from, to t
 	}
 	switch {
 	case err != nil:
-		return from, to, invalid(err)
+		return from, to, errs.Invalid(err)
 	case !to.IsZero() && to.Before(from):
-		return from, to, newError(ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
+		return from, to, errs.New(ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
 	case to.IsZero() || to.After(now):
 		to = now
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -99,7 +100,7 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.Add(5*time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	f, err := engine.ReadFramework("strict.yaml", []byte(strict))
+	f, err := indicators.Read("strict.yaml", []byte(strict))
 	if err != nil {
 		t.Fatal(err)
 	}

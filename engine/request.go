@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -87,14 +88,14 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
 		return nil, errImpersonation()
 	case cmd.Expect < 0:
-		return nil, newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
+		return nil, errs.New(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
 	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
 		return nil, c.refused(c.client.district, "", &casefile.Refusal{
 			Code: casefile.CodeNotYours, Event: cmd.Event,
 			Reason: i18n.Text{VI: "không ai được làm thay hồ sơ mẹ", EN: "nobody can act as the parent case"},
 		})
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
-		return nil, newError(ErrInvalid, "không có lối vào ấy", "unknown channel").withHint("để trống Channel", "leave Channel empty")
+		return nil, errs.New(ErrInvalid, "không có lối vào ấy", "unknown channel").WithHint("để trống Channel", "leave Channel empty")
 	}
 	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.actor()), normalise(cmd.Values)
 	c.actAs(cmd.Actor)
@@ -144,8 +145,8 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 		switch {
 		case m.Field(name) != nil:
 		case m.Document(name) != nil:
-			return newError(ErrInvalid, "«"+name+"» là giấy tờ, không phải một trường", "«"+name+"» is a document, not a field").
-				withHint("nộp tệp của giấy tờ ấy", "hand in its file").about(NounDocument)
+			return errs.New(ErrInvalid, "«"+name+"» là giấy tờ, không phải một trường", "«"+name+"» is a document, not a field").
+				WithHint("nộp tệp của giấy tờ ấy", "hand in its file").About(NounDocument)
 		case name == procedure.VisitClock || m.Clock(name) != nil:
 			amounts := map[string]string{name: c.Values[name]} // the caller's maps stay as they are
 			maps.Copy(amounts, c.Amounts)
@@ -175,8 +176,8 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 	}
 	now, err := e.Now(ctx)
 	if err == nil && now.IsZero() {
-		return now, newError(ErrInvalid, "đồng hồ ảo chưa chạy", "the virtual clock has not started").
-			withHint("nêu thời điểm của lệnh", "give the command a time")
+		return now, errs.New(ErrInvalid, "đồng hồ ảo chưa chạy", "the virtual clock has not started").
+			WithHint("nêu thời điểm của lệnh", "give the command a time")
 	}
 	return now, err
 }
@@ -220,8 +221,8 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		if name == Stated && casefile.IsCorrection(cmd.Event) && cmd.Event != Correct {
 			var ok bool
 			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Zone()); !ok {
-				return nil, newError(ErrInvalid, "không đọc được thời điểm đã nêu", "the stated time cannot be read").
-					withHint("viết như 2026-03-02T09:00", "write it like 2026-03-02T09:00")
+				return nil, errs.New(ErrInvalid, "không đọc được thời điểm đã nêu", "the stated time cannot be read").
+					WithHint("viết như 2026-03-02T09:00", "write it like 2026-03-02T09:00")
 			}
 			continue
 		}

@@ -7,37 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 )
-
-// Noun is a kind of thing that people refer to by name.
-type Noun string
-
-// The nouns. [Client.Resolve] takes all but the last four, which only errors name.
-const (
-	NounDistrict  Noun = "district"
-	NounUnit      Noun = "unit"
-	NounOfficer   Noun = "officer"
-	NounProcedure Noun = "procedure"
-	NounState     Noun = "state"
-	NounCase      Noun = "case"
-	NounMove      Noun = "move"
-	NounFinding   Noun = "finding"
-	NounClock     Noun = "time limit"
-	NounDocument  Noun = "document"
-	NounEntry     Noun = "entry"
-	NounCalendar  Noun = "calendar"
-	NounTime      Noun = "time" // of the machine, when it is not believed
-	nounTask      Noun = "task"
-)
-
-// nounsInVietnamese translates the nouns, whose values are English.
-var nounsInVietnamese = map[Noun]string{
-	NounDistrict: "địa phương", NounUnit: "đơn vị", NounOfficer: "công chức", NounProcedure: "thủ tục", NounState: "trạng thái",
-	NounCase: "hồ sơ", NounMove: "bước", NounFinding: "dấu hiệu", NounClock: "thời hạn", NounDocument: "giấy tờ", nounTask: "tác vụ",
-}
 
 // Scope limits where a name is looked up, besides the client's district. An empty field does not
 // limit it.
@@ -84,7 +59,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	case noun == NounMove || noun == NounFinding:
 		return q.resolveInCase(ctx, noun, in.Case, typed)
 	case !slices.Contains([]Noun{NounUnit, NounOfficer, NounProcedure, NounState}, noun):
-		return "", newError(ErrInvalid, "không tra được «"+string(noun)+"» theo tên", "cannot resolve a «"+string(noun)+"»")
+		return "", errs.New(ErrInvalid, "không tra được «"+string(noun)+"» theo tên", "cannot resolve a «"+string(noun)+"»")
 	}
 	district := cmp.Or(c.district, c.who.District)
 	if in.Case != "" {
@@ -125,9 +100,9 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	if err != nil {
 		return "", wrap(err)
 	}
-	var all candidates
+	var all match.Candidates
 	for _, name := range missing {
-		all.add(name, false, e.lastTitle(name))
+		all.Add(name, false, e.lastTitle(name))
 	}
 	outlines, err := e.outlines(ctx, logs)
 	if err != nil {
@@ -135,16 +110,16 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	}
 	title := c.client.engine.titlesOfWards(ctx, len(outlines))
 	for _, o := range outlines {
-		all.add(o.District, o.ContinuedBy != "", title(o.District))
+		all.Add(o.District, o.ContinuedBy != "", title(o.District))
 	}
 	plans, err := e.notesOf(ctx, kv.Plan, "")
 	if _, err := node.Missing(err); err != nil {
 		return "", wrap(err)
 	}
 	for _, n := range plans { // the command that names a planned district may be the one that creates it
-		all.add(n.District, false, i18n.Text{})
+		all.Add(n.District, false, i18n.Text{})
 	}
-	return all.find(NounDistrict, typed)
+	return all.Find(NounDistrict, typed)
 }
 
 // resolveInCase resolves a move or a finding.
@@ -157,9 +132,9 @@ func (c *call) resolveInCase(ctx context.Context, noun Noun, ref, typed string) 
 		return "", err
 	}
 	if noun == NounMove {
-		return moveCandidates(d).find(noun, typed)
+		return moveCandidates(d).Find(noun, typed)
 	}
-	return findingCandidates(d).find(noun, typed)
+	return findingCandidates(d).Find(noun, typed)
 }
 
 // resolve resolves a unit, officer, procedure or state in a ward, or in all that the caller may
@@ -175,7 +150,7 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 	if err != nil {
 		return "", err
 	}
-	var all candidates
+	var all match.Candidates
 	isStaff := noun == NounUnit || noun == NounOfficer
 	for _, log := range logs {
 		if isStaff {
@@ -187,7 +162,7 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 			return "", err
 		}
 	}
-	if id, err := all.find(noun, typed); !errors.Is(err, ErrNotFound) {
+	if id, err := all.Find(noun, typed); !errors.Is(err, ErrNotFound) {
 		return id, err
 	}
 	if isStaff {
@@ -198,7 +173,7 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 	if err != nil {
 		return "", err
 	}
-	return all.find(noun, typed)
+	return all.Find(noun, typed)
 }
 
 // isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
@@ -238,7 +213,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 	if err != nil {
 		return "", "", err
 	}
-	var matches candidates // wards, each named after its matching officer
+	var matches match.Candidates // wards, each named after its matching officer
 	for _, ward := range wards {
 		id, err := c.resolve(ctx, NounOfficer, ward, "", typed)
 		if errors.Is(err, ErrNotFound) {
@@ -252,17 +227,17 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 			return "", "", err
 		}
 		district, officer = ward, id
-		matches.add(ward, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
+		matches.Add(ward, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions
 		_, err := c.resolve(ctx, NounOfficer, "", "", typed)
-		return "", "", cmp.Or(err, candidates{}.unknown(NounOfficer, typed))
+		return "", "", cmp.Or(err, match.Candidates{}.Unknown(NounOfficer, typed))
 	case 1:
 		return district, officer, nil
 	}
 	return "", "", &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", typed, matches.list(maxSuggestions)),
+		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
 		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
 }
@@ -290,19 +265,10 @@ func (c *call) resolveFilters(ctx context.Context, district string, procedure, s
 		}
 		id, err := c.resolve(ctx, f.noun, district, ofProcedure, strings.TrimSpace(*f.typed))
 		if err != nil {
-			return asInvalid(err)
+			return errs.AsInvalid(err)
 		}
 		*f.typed = id
 		ofProcedure = *procedure
 	}
 	return nil
-}
-
-// asInvalid turns the error for an unknown name into ErrInvalid. What a query asks for exists,
-// and is empty; it is the filter that is wrong.
-func asInvalid(err error) error {
-	if unknown, ok := errors.AsType[*Error](err); ok && unknown.Kind == ErrNotFound && unknown.Noun != NounDistrict {
-		unknown.Kind = ErrInvalid
-	}
-	return err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -170,11 +171,11 @@ func (c *call) check(ctx context.Context, op Operation, district, officer string
 	r := findRight(op)
 	switch {
 	case r == nil:
-		return errDenied(i18n.Verbatim(string(op)))
+		return errs.Denied(i18n.Verbatim(string(op)))
 	case c.client.who.Service != nil && !IsOpenToServices(op):
-		return newError(ErrDenied, "không dịch vụ nào có quyền này: "+r.Title.VI, "no service has this right: "+r.Title.EN)
+		return errs.New(ErrDenied, "không dịch vụ nào có quyền này: "+r.Title.VI, "no service has this right: "+r.Title.EN)
 	case (op == OpTokenNew || op == OpPasswordReset) && c.client.who.Channel == WithToken: // the result would outlive the token
-		return newError(ErrDenied, "khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
+		return errs.New(ErrDenied, "khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
 			"a token cannot be used to issue tokens or password links; sign in instead")
 	}
 	districts, err := c.districtsConcerned(ctx, r, district, officer)
@@ -187,7 +188,7 @@ func (c *call) check(ctx context.Context, op Operation, district, officer string
 			return err
 		}
 		if !p.allows(r, officer) {
-			return errDenied(r.Title)
+			return errs.Denied(r.Title)
 		}
 	}
 	return nil
@@ -348,12 +349,7 @@ func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, e
 }
 
 func errImpersonation() error {
-	return newError(ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
-}
-
-func errDenied(what i18n.Text) *Error {
-	return newError(ErrDenied, "không có quyền ở đây: "+what.VI, "you do not have this right here: "+what.EN).
-		withHint("quyền theo vị trí công tác; hỏi quản trị viên", "rights depend on your post; ask an administrator")
+	return errs.New(ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
 }
 
 // post holds the kinds of post that an officer has in a district.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/seal"
@@ -50,8 +51,8 @@ func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
 			return nil, wrap(err)
 		}
 		if then.Log != sealed.Log {
-			return nil, newError(ErrConflict, "nhật ký của «"+sealed.District+"» không khớp niêm phong", "the log of «"+sealed.District+"» disagrees with the seal").
-				withHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
+			return nil, errs.New(ErrConflict, "nhật ký của «"+sealed.District+"» không khớp niêm phong", "the log of «"+sealed.District+"» disagrees with the seal").
+				WithHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
 		}
 	}
 	s.UpTo = upTo
@@ -64,13 +65,13 @@ func (c *call) checkSample(q *Query) error {
 		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || q.isCirculating()
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
-		return newError(ErrInvalid, "chọn mẫu thì cần số hồ sơ và chuỗi gieo", "a sample needs a size and a seed")
+		return errs.New(ErrInvalid, "chọn mẫu thì cần số hồ sơ và chuỗi gieo", "a sample needs a size and a seed")
 	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.Watched:
-		return newError(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
+		return errs.New(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
 			"a sample has its own order and no pages, and is not drawn from a search or from watched dossiers")
 	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:
-		return newError(ErrInvalid, "điều kiện lọc này còn thay đổi được sau khi niêm phong", "this filter can still change after the seal").
-			withHint("hỏi tại một thời điểm trước niêm phong", "ask as of an instant before the seal")
+		return errs.New(ErrInvalid, "điều kiện lọc này còn thay đổi được sau khi niêm phong", "this filter can still change after the seal").
+			WithHint("hỏi tại một thời điểm trước niêm phong", "ask as of an instant before the seal")
 	}
 	return nil
 }
@@ -157,7 +158,7 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 		}
 	}
 	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
-		return nil, newError(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal is of none of the districts asked about")
+		return nil, errs.New(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal is of none of the districts asked about")
 	}
 	return bounds, wrap(err)
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -58,7 +59,7 @@ func (e *Engine) trees(ctx context.Context, district string) (t *node.Trees, isA
 		}
 	}
 	if len(found) == 0 {
-		return nil, false, noDistrict(district)
+		return nil, false, errs.NoDistrict(district)
 	}
 	info, err := copyInfo(ctx, e.store)
 	if err == nil {

@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/google/uuid"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -98,7 +99,7 @@ func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, e
 	who := &c.client.who
 	secret, err := c.secret(ctx, who.District)
 	if err != nil {
-		return uuid.Nil, notFound(err, noDistrict(who.District))
+		return uuid.Nil, notFound(err, errs.NoDistrict(who.District))
 	}
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprintf(mac, "command %q %q", who.person(), id)
@@ -121,18 +122,18 @@ func (c *call) checkService(ctx context.Context) error {
 	who, s := &c.client.who, c.client.who.Service
 	switch {
 	case who.Officer != "" && who.Applicant != "":
-		return newError(ErrInvalid, "dịch vụ chỉ làm thay một người mỗi lần", "a service acts for one person at a time")
+		return errs.New(ErrInvalid, "dịch vụ chỉ làm thay một người mỗi lần", "a service acts for one person at a time")
 	case who.Officer != "" && !s.ForOfficers && !s.ForHeads:
-		return newError(ErrDenied, "dịch vụ này không được làm thay công chức", "this service may not act for officers")
+		return errs.New(ErrDenied, "dịch vụ này không được làm thay công chức", "this service may not act for officers")
 	case who.Officer != "":
 		return c.checkServedOfficer(ctx)
 	case who.Applicant != "" && !s.ForApplicants:
-		return newError(ErrDenied, "dịch vụ này không được làm thay người nộp", "this service may not act for applicants")
+		return errs.New(ErrDenied, "dịch vụ này không được làm thay người nộp", "this service may not act for applicants")
 	case who.Applicant == "" && len(s.Tasks) == 0:
-		return newError(ErrDenied, "dịch vụ này không có tác vụ nào của riêng mình", "this service has no task of its own").
-			withHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
+		return errs.New(ErrDenied, "dịch vụ này không có tác vụ nào của riêng mình", "this service has no task of its own").
+			WithHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
 	case !c.client.admitsOutsiders || c.client.isRewound():
-		return newError(ErrDenied, "dịch vụ chỉ làm được việc này khi làm thay một công chức", "a service may do this only for an officer")
+		return errs.New(ErrDenied, "dịch vụ chỉ làm được việc này khi làm thay một công chức", "a service may do this only for an officer")
 	}
 	return nil
 }
@@ -145,17 +146,17 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 		return err
 	}
 	if !p.isOfficer && !p.isHead {
-		return newError(ErrDenied, "không có công chức nào mang mã ấy xử lý hồ sơ ở đây", "no officer with that id works on cases here").
-			withHint("dùng đúng mã công chức của địa phương", "use the officer's id as the district has it")
+		return errs.New(ErrDenied, "không có công chức nào mang mã ấy xử lý hồ sơ ở đây", "no officer with that id works on cases here").
+			WithHint("dùng đúng mã công chức của địa phương", "use the officer's id as the district has it")
 	}
 	if who.Service.ForHeads {
 		return nil
 	}
 	now, err := c.Now(ctx)
 	if err == nil && (p.isHead || slices.ContainsFunc(p.org.StandsInFor(who.Officer, now), p.org.HeadsAnyUnit)) {
-		return newError(ErrDenied, "dịch vụ này không được làm thay người đứng đầu đơn vị, hay người đang thay họ",
+		return errs.New(ErrDenied, "dịch vụ này không được làm thay người đứng đầu đơn vị, hay người đang thay họ",
 			"this service may not act for the head of a unit, or for a head's substitute").
-			withHint("người ấy tự đăng nhập, hoặc người vận hành cho dịch vụ làm thay cả người đứng đầu",
+			WithHint("người ấy tự đăng nhập, hoặc người vận hành cho dịch vụ làm thay cả người đứng đầu",
 				"they must sign in themselves, unless the operator lets the service act for heads")
 	}
 	return err
@@ -186,7 +187,7 @@ func (s *Service) does(task string) bool { return task != "" && slices.Contains(
 // checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
 func (c *call) checkOpening(m *procedure.Machine) error {
 	if s := c.client.who.Service; s != nil && !s.covers(m) {
-		return newError(ErrDenied, "dịch vụ này không được tiếp nhận hồ sơ của thủ tục ấy", "this service may not open cases of that procedure")
+		return errs.New(ErrDenied, "dịch vụ này không được tiếp nhận hồ sơ của thủ tục ấy", "this service may not open cases of that procedure")
 	}
 	return nil
 }
@@ -199,8 +200,8 @@ func (c *call) nameApplicant(o *Opening) error {
 		return nil
 	}
 	if !c.client.who.isApplicant() {
-		return newError(ErrDenied, "dịch vụ chỉ tiếp nhận hồ sơ khi làm thay một người", "a service opens a case only for a person").
-			withHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
+		return errs.New(ErrDenied, "dịch vụ chỉ tiếp nhận hồ sơ khi làm thay một người", "a service opens a case only for a person").
+			WithHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
 	}
 	own := norm.NFC.String(c.client.who.Applicant)
 	if o.Applicant != "" && o.Applicant != own {
@@ -275,13 +276,13 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 		return nil
 	}
 	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
-		return newError(ErrDenied, "dịch vụ chỉ tra cứu được như vậy khi làm thay một công chức", "a service may search like this only for an officer")
+		return errs.New(ErrDenied, "dịch vụ chỉ tra cứu được như vậy khi làm thay một công chức", "a service may search like this only for an officer")
 	}
 	if who.isApplicant() {
 		q.IDs, err = c.applicantsCases(ctx)
 	} else if !who.Service.does(q.Task) {
-		err = newError(ErrDenied, "dịch vụ chỉ xem được danh sách của từng tác vụ của mình", "a service lists only the cases of one of its own tasks").
-			withHint("nêu tác vụ, hoặc người mà dịch vụ làm thay", "name the task, or say whom it acts for")
+		err = errs.New(ErrDenied, "dịch vụ chỉ xem được danh sách của từng tác vụ của mình", "a service lists only the cases of one of its own tasks").
+			WithHint("nêu tác vụ, hoặc người mà dịch vụ làm thay", "name the task, or say whom it acts for")
 	}
 	return err
 }

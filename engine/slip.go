@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
@@ -49,7 +50,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	if err != nil {
 		return s, err
 	}
-	noSlip := newError(ErrNotFound, "hồ sơ này không có giấy tờ ấy", "this case has no such slip")
+	noSlip := errs.New(ErrNotFound, "hồ sơ này không có giấy tờ ấy", "this case has no such slip")
 	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
 	if err == nil {
 		err = q.useLanguageOfForms(ctx, found.District)
@@ -183,8 +184,8 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 		}
 		return d, err
 	}
-	return nil, newError(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
-		withHint("xem lại trên giấy hẹn, và nhập cả phần đầu của mã", "check the receipt, and type the whole number")
+	return nil, errs.New(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
+		WithHint("xem lại trên giấy hẹn, và nhập cả phần đầu của mã", "check the receipt, and type the whole number")
 }
 
 // shortCount matches a number whose count lacks its leading zeros, as in "261201-7".

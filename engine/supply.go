@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,7 +44,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 	}
 	wanted, mv := d.Progress().Uploads, casefile.SupplyMove(d.Machine, d.File)
 	if mv == nil {
-		return doc, newError(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any paper that can be sent online")
+		return doc, errs.New(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any paper that can be sent online")
 	}
 	sender, documents, count := d.File.District+" "+d.File.ID, map[string]string{}, 0
 	for file, err := range files {
@@ -54,7 +55,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("mỗi lần chỉ gửi được %d tệp", "at most %d files can be sent", MaxSupplyFiles)}
 		}
 		if !slices.ContainsFunc(wanted, func(c view.Choice) bool { return c.Value == file.Document }) {
-			return doc, newError(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that paper")
+			return doc, errs.New(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that paper")
 		}
 		paper, err := e.receiveScan(ctx, sender, file)
 		if err != nil {
@@ -64,7 +65,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 	}
 	for _, paper := range wanted {
 		if documents[paper.Value] == "" {
-			return doc, newError(ErrInvalid, "chưa có tệp nào cho «"+paper.Title+"»; các giấy tờ phải gửi cùng một lần",
+			return doc, errs.New(ErrInvalid, "chưa có tệp nào cho «"+paper.Title+"»; các giấy tờ phải gửi cùng một lần",
 				"there is no file for «"+paper.Title+"»; all papers must be sent together")
 		}
 	}
@@ -88,7 +89,7 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p
 	}
 	_, _ = head.Write(first) // never fails
 	if _, isScan := head.contentType(); !isScan {
-		return p, newError(ErrInvalid, "tệp «"+name+"» không phải ảnh (JPEG, PNG) hay PDF", "the file «"+name+"» is not a picture (JPEG, PNG) or a PDF")
+		return p, errs.New(ErrInvalid, "tệp «"+name+"» không phải ảnh (JPEG, PNG) hay PDF", "the file «"+name+"» is not a picture (JPEG, PNG) or a PDF")
 	}
 	tooLarge := &Error{Kind: ErrInvalid, Message: i18n.Textf("tệp «%s» lớn hơn %d MB", "the file «%s» is larger than %d MB", name, MaxSupplyFileSize>>20)}
 	p, err = e.receiveWithinQuota(ctx, sender, MaxSupplySize, readerFunc(func(b []byte) (int, error) {

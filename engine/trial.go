@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -42,7 +41,7 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 	if err != nil {
 		return nil, err
 	}
-	name, _ := e.node.Machines.Declares(node.File{Name: draft.Name, Text: draft.Text})
+	name, _ := e.node.Machines.Declares(draft)
 	others, err := e.copyTrialData(ctx, in, district, name)
 	if err != nil {
 		return nil, wrap(err)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -67,7 +67,7 @@ func (o *organisations) inForce(f *organisation.File) (versions map[string]int, 
 
 // chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
 // those that were withdrawn. It warns where the file says otherwise. isAlone is as in LoadOptions.
-func (o *organisations) chooseVersions(file source.DistrictFile, local node.Lookup, isAlone bool) (warnings source.Faults) {
+func (o *organisations) chooseVersions(file source.DistrictFile, local Lookup, isAlone bool) (warnings source.Faults) {
 	f := file.File
 	running, adoptions := o.inForce(f)
 	f.Inherited = maps.Clone(adoptions)
@@ -114,7 +114,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local node.Look
 	}
 	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), func(name string) bool { return running[name] == 0 })
 	if len(unlisted) > 0 && len(f.Procedures) > 0 {
-		names := strings.Join(firstN(unlisted, maxSuggestions), ", ") + strings.Repeat(", …", min(1, max(0, len(unlisted)-maxSuggestions)))
+		names := strings.Join(firstN(unlisted, match.MaxSuggestions), ", ") + strings.Repeat(", …", min(1, max(0, len(unlisted)-match.MaxSuggestions)))
 		warn("", "không có trong tệp, nhưng đã được áp dụng và còn hiệu lực đến khi bị thu hồi: %s",
 			"not in the file, but adopted and in force until withdrawn: %s", names)
 	}
@@ -137,7 +137,7 @@ func (o *organisations) publishedVersions(name string) []int {
 
 // unpublishedVersion returns the version of a procedure's file, beside a district's or shipped, if that is
 // above all that are published. Otherwise it returns 0.
-func (o *organisations) unpublishedVersion(name string, local node.Lookup) int {
+func (o *organisations) unpublishedVersion(name string, local Lookup) int {
 	version := cmp.Or(declaredVersion(name, local), declaredVersion(name, o.engine.config.Procedures))
 	if version <= slices.Max(append(o.publishedVersions(name), 0)) {
 		return 0
@@ -172,7 +172,7 @@ func (o *organisations) mayTakeAlone(name string, from, to int) bool {
 
 // usualVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
 // isGone is set if all that exist were withdrawn.
-func (o *organisations) usualVersion(name string, local node.Lookup) (version int, isGone bool) {
+func (o *organisations) usualVersion(name string, local Lookup) (version int, isGone bool) {
 	versions := o.publishedVersions(name)
 	if later := o.unpublishedVersion(name, local); later != 0 {
 		versions = append(versions, later)

@@ -8,7 +8,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -19,7 +21,7 @@ import (
 func (e *Engine) register(ctx context.Context, district string) (*register.State, error) {
 	state, err := e.node.Districts.Recent(ctx, district)
 	if err != nil {
-		return nil, notFound(err, noDistrict(district))
+		return nil, notFound(err, errs.NoDistrict(district))
 	}
 	return state, nil
 }
@@ -159,17 +161,17 @@ func (c *call) oneDistrict(ctx context.Context) (string, error) {
 	case len(all) == 1:
 		return all[0], nil
 	case len(all) == 0:
-		return "", newError(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").about(NounDistrict)
+		return "", errs.New(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").About(NounDistrict)
 	}
 	var titles []i18n.Text
-	for _, name := range all[:min(len(all), maxSuggestions)] {
+	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
 		title := c.districtTitle(ctx, name)
 		if title.VI != name {
 			title = i18n.Textf("%s: %v", "%s: %v", name, title)
 		}
 		titles = append(titles, title)
 	}
-	if len(all) > maxSuggestions {
+	if len(all) > match.MaxSuggestions {
 		titles = append(titles, i18n.Verbatim("…"))
 	}
 	return "", &Error{

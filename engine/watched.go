@@ -11,7 +11,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -57,7 +59,7 @@ func (c *call) watch(ctx context.Context, system string, lists []watch.List, sto
 	}
 	for _, l := range lists {
 		if !c.client.isOperator && l.Day > d.Calendar().DateOf(c.now) {
-			return doc, newError(ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
+			return doc, errs.New(ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
 		}
 	}
 	incoming, err := mergeLists(norm.NFC.String(system), lists)
@@ -109,7 +111,7 @@ func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 	lists, notes := currentLists(stored)
 	m, err := readLists(lists, d, time.Time{})
 	if err != nil {
-		return doc, newError(ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
+		return doc, errs.New(ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
 	}
 	m.Place, m.Notes = d.Title(), notes
 	return view.NewMorning(m), nil
@@ -117,7 +119,7 @@ func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 
 // readLists is [watch.Read] with the calendar of a district and the shipped indicators.
 func readLists(lists []watch.List, d *describe.District, at time.Time) (*watch.Morning, error) {
-	framework, _ := Framework("lists") // embedded: cannot fail
+	framework, _ := indicators.Framework("lists") // embedded: cannot fail
 	return watch.Read(lists, d.Calendar(), framework, at)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/view"
@@ -31,7 +32,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 		if all := listsOf(after, n.System); effect != view.ListUnchanged && latestDay(all) == n.Day {
 			m, err := readLists(all, d, time.Time{})
 			if err != nil {
-				return nil, invalid(err)
+				return nil, errs.Invalid(err)
 			}
 			for _, doubt := range m.Doubts {
 				if doubt.Kind == watch.DoubtList {

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -81,7 +82,7 @@ func mergeLists(system string, lists []watch.List) ([]listNote, error) {
 	merged := map[register.List]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
-			return nil, newError(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
+			return nil, errs.New(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
 		}
 		n := listNote{cmp.Or(system, l.Source()), l}
 		n.Dossiers = slices.Concat(merged[n.id()].Dossiers, l.Dossiers)
@@ -102,7 +103,7 @@ func (e *Engine) storeLists(ctx context.Context, district, by string, lists []li
 		for _, n := range lists {
 			stored, err := n.encode(erased)
 			if err != nil {
-				return nil, invalid(err)
+				return nil, errs.Invalid(err)
 			}
 			id := n.id()
 			id.Dossiers, id.Digest = len(n.Dossiers), stored.Digest()
@@ -187,8 +188,8 @@ func (c *Client) List(ctx context.Context, digest string) (doc view.StoredList, 
 		n.Dossiers = append([]watch.Dossier{}, n.Dossiers...) // never nil
 		return view.StoredList{District: log, System: n.System, Digest: notes[i].Name, List: n.List}, nil
 	}
-	return doc, cmp.Or[error](err, newError(ErrNotFound, "không có danh sách mang mã băm ấy", "no list has that digest").
-		withHint("lấy mã băm trong các thay đổi của địa phương", "take the digest from the district's history"))
+	return doc, cmp.Or[error](err, errs.New(ErrNotFound, "không có danh sách mang mã băm ấy", "no list has that digest").
+		WithHint("lấy mã băm trong các thay đổi của địa phương", "take the digest from the district's history"))
 }
 
 // listCache caches the decoded lists of districts. A ward that stores one list a day has a

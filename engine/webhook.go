@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -76,12 +77,12 @@ func (c *Client) AddWebhook(ctx context.Context, w Webhook) (doc view.Webhook, e
 func (c *call) newWebhook(ctx context.Context, district string, w Webhook) (hook storedWebhook, err error) {
 	u, err := url.Parse(w.URL)
 	if err != nil || len(w.URL) > maxWebhookURL || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || u.Fragment != "" {
-		return hook, newError(ErrInvalid, "không dùng được địa chỉ của webhook", "the address of the webhook cannot be used").
-			withHint("viết như https://cong.tinh.example/motcua, không kèm tên và mật khẩu", "write it like https://portal.example/motcua, without a user or a password")
+		return hook, errs.New(ErrInvalid, "không dùng được địa chỉ của webhook", "the address of the webhook cannot be used").
+			WithHint("viết như https://cong.tinh.example/motcua, không kèm tên và mật khẩu", "write it like https://portal.example/motcua, without a user or a password")
 	}
 	if c.config.Webhooks != nil {
 		if err := c.config.Webhooks.Check(w.URL); err != nil {
-			return hook, invalid(err)
+			return hook, errs.Invalid(err)
 		}
 	}
 	var random [6 + 32]byte
@@ -93,7 +94,7 @@ func (c *call) newWebhook(ctx context.Context, district string, w Webhook) (hook
 	for _, typed := range w.Procedures {
 		name, err := c.client.Resolve(ctx, NounProcedure, Scope{}, typed)
 		if err != nil {
-			return hook, asInvalid(err)
+			return hook, errs.AsInvalid(err)
 		}
 		hook.Procedures = append(hook.Procedures, name)
 	}
@@ -245,8 +246,8 @@ func (c *Client) beginWebhookChange(ctx context.Context, id string) (_ context.C
 	if i := slices.IndexFunc(hooks, func(h storedWebhook) bool { return h.id == id }); i >= 0 {
 		return ctx, q, hooks[i], nil
 	}
-	return ctx, nil, hook, newError(ErrNotFound, "không có webhook «"+id+"»", "no webhook «"+id+"»").
-		withHint("lấy mã trong danh sách webhook", "take the id from the list of webhooks")
+	return ctx, nil, hook, errs.New(ErrNotFound, "không có webhook «"+id+"»", "no webhook «"+id+"»").
+		WithHint("lấy mã trong danh sách webhook", "take the id from the list of webhooks")
 }
 
 // webhooksFor returns the webhooks of the wards that a call is about, if the caller may perform op there.

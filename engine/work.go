@@ -6,7 +6,9 @@ import (
 	"fmt"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -59,7 +61,7 @@ func (e *Engine) checkTask(ctx context.Context, task string) error {
 	if err != nil {
 		return wrap(err)
 	}
-	var known candidates
+	var known match.Candidates
 	for _, identity := range all {
 		m, err := e.node.Machines.Get(ctx, identity)
 		if err != nil {
@@ -69,11 +71,11 @@ func (e *Engine) checkTask(ctx context.Context, task string) error {
 			if s.Task == task {
 				return nil
 			} else if s.Task != "" {
-				known.add(s.Task, false, i18n.Text{})
+				known.Add(s.Task, false, i18n.Text{})
 			}
 		}
 	}
-	return known.unknown(nounTask, task)
+	return known.Unknown(errs.NounTask, task)
 }
 
 // concernsTask reports whether an entry may give a program a task, change its input or end its time.
@@ -96,7 +98,7 @@ func (e *Engine) runTask(ctx context.Context, d node.Delivery, task string, h fu
 		c, err := client.Case(ctx, d.Case.String())
 		switch {
 		case err == nil && c.Seq < d.Seq: // a query sees no entry that is later than this engine's clock
-			return newError(ErrUnavailable, "đồng hồ của máy này chưa đến thời điểm của mục nhật ký", "this engine's clock has not reached the entry yet")
+			return errs.New(ErrUnavailable, "đồng hồ của máy này chưa đến thời điểm của mục nhật ký", "this engine's clock has not reached the entry yet")
 		case err != nil || c.Task != task:
 			return err
 		case c.Seq == seen || run == maxTaskRuns:

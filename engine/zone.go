@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // Zone returns the local time of a district, in which people read and type times. For "" it
@@ -12,7 +13,7 @@ import (
 func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
 	zone, err := e.node.Zone(ctx, district)
 	if err != nil {
-		return zone, notFound(err, noDistrict(district))
+		return zone, notFound(err, errs.NoDistrict(district))
 	}
 	return zone, nil
 }

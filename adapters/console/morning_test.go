@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/console"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
@@ -72,7 +72,7 @@ func BenchmarkMorning(b *testing.B) {
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := engine.Framework("lists")
+	framework, err := indicators.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

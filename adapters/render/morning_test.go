@@ -8,10 +8,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
@@ -35,7 +35,7 @@ func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...w
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := engine.Framework("lists")
+	framework, err := indicators.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 )
 
 // simulate is `motcua-lab simulate`.
@@ -67,7 +67,7 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 		return s.run(c.Context())
 	})
 	_ = c.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		framework, err := engine.Framework("")
+		framework, err := indicators.Framework("")
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveError
 		}
@@ -77,7 +77,7 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 }
 
 func (s *simulate) check() (err error) {
-	if s.framework, err = engine.Framework(""); err != nil {
+	if s.framework, err = indicators.Framework(""); err != nil {
 		return err
 	}
 	known := scorableIndicators(s.framework)

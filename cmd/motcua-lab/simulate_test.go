@@ -17,12 +17,13 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 )
 
 // simulation runs a city in memory.
 func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	t.Helper()
-	framework, err := engine.Framework("")
+	framework, err := indicators.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +148,7 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
 // mistakes and controls. Only a reopening and a correction that postpones a due are always reported.
 func TestSimulatedHonestCity(t *testing.T) {
-	framework, err := engine.Framework("")
+	framework, err := indicators.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -185,7 +186,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
 func TestSimulatedDisruptions(t *testing.T) {
-	framework, err := engine.Framework("")
+	framework, err := indicators.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
@@ -116,7 +117,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 
 // loadIndicators returns the shipped framework of that name, or else reads the name as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
-	f, err := engine.Framework(name)
+	f, err := indicators.Framework(name)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return f, err
 	}
@@ -124,7 +125,7 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	if err != nil {
 		return nil, err
 	}
-	return engine.ReadFramework(name, b)
+	return indicators.Read(name, b)
 }
 
 // firstOf returns a lookup that tries each lookup in turn.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -45,7 +45,7 @@ func (r *listReader) readMorning(names []string, now string) (*watch.Morning, er
 	if err != nil {
 		return nil, err
 	}
-	framework, err := engine.Framework("lists")
+	framework, err := indicators.Framework("lists")
 	if err != nil {
 		return nil, err
 	}

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -77,7 +77,7 @@ func newTown(t testing.TB) *town {
 	if w.calendar, err = procedures.Calendar("vietnam"); err != nil {
 		t.Fatal(err)
 	}
-	if w.framework, err = engine.Framework(""); err != nil {
+	if w.framework, err = indicators.Framework(""); err != nil {
 		t.Fatal(err)
 	}
 	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), calendar.Vietnam.Zone(), f.Facts()); err != nil {

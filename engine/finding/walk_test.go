@@ -11,10 +11,10 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -108,7 +108,7 @@ var editions = sync.OnceValue(func() []*finding.Framework {
 	stricter := strings.NewReplacer("5 working days", "2 working days", "16 working hours", "3 working hours", "returns: 2", "returns: 1").Replace(string(text))
 	var list []*finding.Framework
 	for _, text := range []string{string(text), stricter} {
-		f, err := engine.ReadFramework("standard.yaml", []byte(text))
+		f, err := indicators.Read("standard.yaml", []byte(text))
 		if err != nil {
 			panic(err)
 		}

@@ -10,11 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/organisation"
@@ -84,7 +84,7 @@ func newWorld(t testing.TB, name string, framework string) *world {
 		t.Fatal(err)
 	}
 	w.calendars = map[string]*calendar.Calendar{w.calendar.Version(): w.calendar}
-	if w.framework, err = engine.ReadFramework("framework.yaml", []byte(framework)); err != nil {
+	if w.framework, err = indicators.Read("framework.yaml", []byte(framework)); err != nil {
 		t.Fatal(err)
 	}
 	w.file.District = "d1"

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
@@ -102,7 +102,7 @@ func TestEvidence(t *testing.T) {
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := engine.Framework("lists")
+	framework, err := indicators.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
@@ -16,7 +16,7 @@ func ExampleRead() {
 	if err != nil {
 		panic(err)
 	}
-	framework, err := engine.Framework("lists")
+	framework, err := indicators.Framework("lists")
 	if err != nil {
 		panic(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -184,7 +185,7 @@ source: [Mẫu]
 func engineOn(c engine.Config) engine.Config {
 	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
 	c.Indicators = func(string) (*finding.Framework, error) {
-		return engine.ReadFramework("hurried.yaml", []byte(quickIndicators))
+		return indicators.Read("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = readProcedure
 	return c

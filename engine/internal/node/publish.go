@@ -15,10 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Lookup returns the file of a procedure by name, and nil bytes or an error if there is
-// none. It may be called concurrently.
-type Lookup func(name string) ([]byte, error)
-
 // LockedError is fault C40: the store has the same procedure and version with another identity.
 type LockedError struct {
 	Procedure string
@@ -33,12 +29,6 @@ func (e *LockedError) Text() i18n.Text {
 	return i18n.Textf("%s, phiên bản %d: C40 %s", "%s, version %d: C40 %s", e.Procedure, e.Version, f.Text())
 }
 
-// File is the file of a procedure. Name identifies it in faults.
-type File struct {
-	Name string
-	Text []byte
-}
-
 // Prepare compiles files of procedures and of their children. Calling put then stores
 // them, children first, all or none. Children are looked up among the files, with local,
 // in the store, and with shipped, in that order.
@@ -46,7 +36,7 @@ type File struct {
 // The error is a *source.DuplicateError, a *LockedError, or a *source.Error with the faults of
 // all files after those that the caller passes in.
 func (m *Machines) Prepare(
-	ctx context.Context, files []File, local, shipped Lookup, knownFaults ...source.Fault,
+	ctx context.Context, files []source.File, local, shipped source.Lookup, knownFaults ...source.Fault,
 ) (compiled []Published, put func(context.Context) error, err error) {
 	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
 		return known, func(context.Context) error { return nil }, nil
@@ -74,7 +64,7 @@ func (m *Machines) Prepare(
 
 // Check compiles the file of a procedure without storing it. Children are looked up in the
 // store, then with shipped. The machine is nil if the file has errors.
-func (m *Machines) Check(ctx context.Context, f File, shipped Lookup) (Published, error) {
+func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Lookup) (Published, error) {
 	all, err := m.definitions(ctx)
 	if err != nil {
 		return Published{}, err
@@ -84,8 +74,8 @@ func (m *Machines) Check(ctx context.Context, f File, shipped Lookup) (Published
 }
 
 // Declares returns the procedure and version that a file declares, without compiling it.
-func (m *Machines) Declares(f File) (name string, version int) {
-	if published := m.alreadyPublished([]File{f}); published != nil {
+func (m *Machines) Declares(f source.File) (name string, version int) {
+	if published := m.alreadyPublished([]source.File{f}); published != nil {
 		return published[0].Name, published[0].Version
 	}
 	d, _, _ := source.Parse(f.Name, f.Text)
@@ -94,7 +84,7 @@ func (m *Machines) Declares(f File) (name string, version int) {
 
 // alreadyPublished returns the procedures of files if this process has published all of
 // them, else nil.
-func (m *Machines) alreadyPublished(files []File) []Published {
+func (m *Machines) alreadyPublished(files []source.File) []Published {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	found := make([]Published, len(files))
@@ -140,7 +130,7 @@ func checkLocked(all, put []store.Definition) error {
 type publication struct {
 	existing  []store.Definition
 	parsed    sync.Map // func() *source.Parsed, by text
-	lookup    Lookup
+	lookup    source.Lookup
 	compiling map[[32]byte]func() Published // by file hash
 	done      map[[32]byte]Published        // by file hash
 	pending   []store.Definition            // to be stored, children first
@@ -149,8 +139,8 @@ type publication struct {
 	workers   sync.WaitGroup // parse and compile ahead
 }
 
-// lookupIn returns a Lookup for the highest version of each procedure among files.
-func (p *publication) lookupIn(files []File) (Lookup, error) {
+// lookupIn returns a lookup for the highest version of each procedure among files.
+func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 	for _, f := range files {
 		p.workers.Go(func() { p.parse(f.Text) }) // fills the cache in parallel
 	}
@@ -179,7 +169,7 @@ func (p *publication) lookupIn(files []File) (Lookup, error) {
 }
 
 // startCompiling compiles files in parallel.
-func (p *publication) startCompiling(files []File) {
+func (p *publication) startCompiling(files []source.File) {
 	p.compiling = make(map[[32]byte]func() Published, len(files))
 	for _, f := range files {
 		compiled := sync.OnceValue(func() Published { return p.compile(f) })
@@ -194,7 +184,7 @@ func (p *publication) parse(text []byte) *source.Parsed {
 	return once.(func() *source.Parsed)()
 }
 
-func (p *publication) compile(f File) Published {
+func (p *publication) compile(f source.File) Published {
 	m, def, faults := p.parse(f.Text).Compile(f.Name, func(name string) *source.Parsed {
 		text, err := p.lookup(name)
 		if err != nil {
@@ -206,7 +196,7 @@ func (p *publication) compile(f File) Published {
 }
 
 // visit adds a compiled file to p.pending, after the files of its children.
-func (p *publication) visit(f File) (Published, error) {
+func (p *publication) visit(f source.File) (Published, error) {
 	text := sha256.Sum256(f.Text)
 	if published, ok := p.done[text]; ok {
 		return published, nil
@@ -229,7 +219,7 @@ func (p *publication) visit(f File) (Published, error) {
 		if err != nil {
 			return Published{}, err
 		}
-		if _, err := p.visit(File{child, text}); err != nil {
+		if _, err := p.visit(source.File{Name: child, Text: text}); err != nil {
 			return Published{}, err
 		}
 	}
@@ -256,9 +246,9 @@ func childProcedures(m *procedure.Machine) []string {
 	return names
 }
 
-// latestIn returns a Lookup for the highest version of each procedure among definitions,
+// latestIn returns a lookup for the highest version of each procedure among definitions,
 // in its latest wording.
-func latestIn(all []store.Definition) Lookup {
+func latestIn(all []store.Definition) source.Lookup {
 	return func(name string) (text []byte, err error) {
 		last := 0
 		for _, d := range all {
@@ -272,8 +262,8 @@ func latestIn(all []store.Definition) Lookup {
 
 var errNoProcedure = errors.New("no such procedure")
 
-// firstOf returns a Lookup that tries lookups in turn. It skips those that are nil.
-func firstOf(lookups ...Lookup) Lookup {
+// firstOf returns a lookup that tries lookups in turn. It skips those that are nil.
+func firstOf(lookups ...source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, lookup := range lookups {
 			if lookup == nil {

@@ -1,4 +1,8 @@
-package engine
+// Package indicators ships the indicator frameworks, and reads those of other authors. A framework
+// says which findings motcua looks for, and sets their thresholds. A district's file names its
+// framework under the key "indicators". The YAML files in this folder are the shipped frameworks,
+// and can serve as templates for your own.
+package indicators
 
 import (
 	"cmp"
@@ -6,12 +10,13 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed indicators/*.yaml
+//go:embed *.yaml
 var frameworkFiles embed.FS
 
 // shippedFrameworks caches frameworks by name. They are immutable.
@@ -27,14 +32,14 @@ func Framework(name string) (*finding.Framework, error) {
 		return f.(*finding.Framework), nil
 	}
 	if name == "general" {
-		return generalFramework()
+		return General()
 	}
-	b, err := frameworkFiles.ReadFile("indicators/" + name + ".yaml")
+	b, err := frameworkFiles.ReadFile(name + ".yaml")
 	if err != nil {
 		const have = "general, lists, logs, standard"
-		return nil, newError(ErrNotFound, "không có bộ chỉ số «"+name+"»; có: "+have, "no indicator framework «"+name+"»; available: "+have)
+		return nil, errs.New(errs.ErrNotFound, "không có bộ chỉ số «"+name+"»; có: "+have, "no indicator framework «"+name+"»; available: "+have)
 	}
-	f, err := ReadFramework(name+".yaml", b)
+	f, err := Read(name+".yaml", b)
 	if err == nil {
 		shippedFrameworks.Store(name, f)
 	}
@@ -48,10 +53,10 @@ var vietnameseIndicators = []string{
 	"task-statuses", "progress-766", "one-door-9",
 }
 
-// generalFramework returns "standard" without those, its legal sources and its manifestations.
-var generalFramework = sync.OnceValues(func() (*finding.Framework, error) {
-	b, _ := frameworkFiles.ReadFile("indicators/standard.yaml") // embedded: cannot fail
-	standard, err := ReadFramework("standard.yaml", b)
+// General returns "standard" without those, its legal sources and its manifestations.
+var General = sync.OnceValues(func() (*finding.Framework, error) {
+	b, _ := frameworkFiles.ReadFile("standard.yaml") // embedded: cannot fail
+	standard, err := Read("standard.yaml", b)
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +71,9 @@ var generalFramework = sync.OnceValues(func() (*finding.Framework, error) {
 	return f, nil
 })
 
-// ReadFramework reads the file of an indicator framework. file is used only to label faults.
+// Read reads the file of an indicator framework. file is used only to label faults.
 // The error is a *source.Error with all faults.
-func ReadFramework(file string, b []byte) (f *finding.Framework, err error) {
+func Read(file string, b []byte) (f *finding.Framework, err error) {
 	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
 		f, faults = finding.NewFramework(d)
 		return faults

@@ -1,4 +1,4 @@
-package engine_test
+package indicators_test
 
 import (
 	"errors"
@@ -8,12 +8,13 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 	for _, name := range []string{"lists", "logs", "standard"} {
-		f, err := engine.Framework(name)
+		f, err := indicators.Framework(name)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -22,7 +23,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 			t.Errorf("%s has no indicators", name)
 		}
 	}
-	if _, err := engine.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := indicators.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a framework that is not there: %v", err)
 	}
 }
@@ -30,7 +31,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 // All 25 manifestations of the directive are listed. Each one that is measured fully has an
 // indicator, and only those with an official number are marked official.
 func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
-	f, err := engine.Framework("")
+	f, err := indicators.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}

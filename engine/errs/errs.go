@@ -1,0 +1,137 @@
+// Package errs defines the errors that the engine and its features return.
+//
+// Test an error's kind with errors.Is and one of the Err variables. To show it to a person, use
+// errors.As to get the [Error] or [RefusedError], and call its Text method, which returns the message
+// in Vietnamese and English. Package engine repeats the kinds and the types, so a program needs this
+// package only to create such errors itself.
+package errs
+
+import (
+	"errors"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// The kinds of error. Every error of the engine matches one of them with errors.Is, except a failure
+// of engine.Config.Random.
+var (
+	// ErrNotFound means that there is no such district, case or procedure.
+	ErrNotFound = errors.New("not found")
+	// ErrConflict means that someone else changed the case after Command.Expect, or that the
+	// command's id was used for another command.
+	ErrConflict = errors.New("conflict")
+	// ErrRefused means that the procedure does not allow the command. A *RefusedError says
+	// why, and what would be allowed.
+	ErrRefused = errors.New("refused")
+	// ErrUnauthenticated means that the caller is not known: the Identity is zero, or a
+	// credential was never issued, has expired, was revoked, or belongs to someone who left.
+	ErrUnauthenticated = errors.New("unknown identity")
+	// ErrDenied means that the officer is known but lacks the right.
+	ErrDenied = errors.New("denied")
+	// ErrInvalid means that the command, file or configuration itself is faulty.
+	ErrInvalid = errors.New("invalid")
+	// ErrQuota means that the officer has as many uploads or drafts as one person may have.
+	ErrQuota = errors.New("quota exceeded")
+	// ErrGone means that a position in a log belongs to a history that is lost. The error wraps a
+	// *LostError.
+	ErrGone = errors.New("lost history")
+	// ErrCorrupt means that the stored data is inconsistent or unreadable.
+	ErrCorrupt = errors.New("corrupt")
+	// ErrUnavailable means that the store failed or the context ended. The outcome of a
+	// command is then unknown: send it again with the same id.
+	ErrUnavailable = errors.New("store unavailable")
+)
+
+// Error is any error of the engine other than a refusal.
+type Error struct {
+	// Kind is one of the errors above, or one that a package built on this one defines.
+	Kind error
+	// Message says what happened. Hint says what to do, and may be empty. Neither names a
+	// command, flag or address, because the engine does not know which front end called it.
+	Message i18n.Text
+	Hint    i18n.Text
+	// Noun is the kind of thing that is unknown or must be named, or "". A front end can use
+	// it to tell its user where to find the valid names.
+	Noun Noun
+	// Err is the cause, or nil.
+	Err error
+}
+
+// Error returns the message, hint and cause in English.
+func (e *Error) Error() string {
+	s := e.Text().EN
+	if e.Err != nil && e.Err.Error() != e.Message.EN {
+		s += ": " + e.Err.Error()
+	}
+	return s
+}
+
+// Text returns the message and hint in both languages, without the cause.
+func (e *Error) Text() i18n.Text {
+	if e.Hint.IsZero() {
+		return e.Message
+	}
+	return i18n.Text{VI: e.Message.VI + "; " + e.Hint.VI, EN: e.Message.EN + "; " + e.Hint.EN}
+}
+
+// Unwrap returns the kind and the cause.
+func (e *Error) Unwrap() []error {
+	if e.Err == nil {
+		return []error{e.Kind}
+	}
+	return []error{e.Kind, e.Err}
+}
+
+// WithHint sets the hint in both languages, and returns e.
+func (e *Error) WithHint(vi, en string) *Error {
+	e.Hint = i18n.T(vi, en)
+	return e
+}
+
+// About sets the noun, and returns e.
+func (e *Error) About(noun Noun) *Error {
+	e.Noun = noun
+	return e
+}
+
+// WithCause sets the cause, and returns e.
+func (e *Error) WithCause(err error) *Error {
+	e.Err = err
+	return e
+}
+
+// New returns an error of a kind, with its message in Vietnamese and in English.
+func New(kind error, vi, en string) *Error {
+	return &Error{Kind: kind, Message: i18n.T(vi, en)}
+}
+
+// Invalid returns an ErrInvalid with the message of its cause.
+func Invalid(err error) error {
+	return &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+}
+
+// AsInvalid turns the ErrNotFound for an unknown name into an ErrInvalid, and returns err. Use it
+// when the name is a filter or an argument, and not the thing that was asked for. An unknown district
+// stays an ErrNotFound.
+func AsInvalid(err error) error {
+	if unknown, ok := errors.AsType[*Error](err); ok && unknown.Kind == ErrNotFound && unknown.Noun != NounDistrict {
+		unknown.Kind = ErrInvalid
+	}
+	return err
+}
+
+// NoCase returns the ErrNotFound for a case that does not exist, or that the caller may not see.
+func NoCase(ref string) *Error {
+	return New(ErrNotFound, "không có hồ sơ «"+ref+"»", "no case «"+ref+"»").About(NounCase)
+}
+
+// NoDistrict returns the ErrNotFound for a district that was never loaded.
+func NoDistrict(name string) *Error {
+	return New(ErrNotFound, "chưa có địa phương «"+name+"»", "no district «"+name+"»").About(NounDistrict)
+}
+
+// Denied returns the ErrDenied for a missing right. what is the title of that right.
+func Denied(what i18n.Text) *Error {
+	return New(ErrDenied, "không có quyền ở đây: "+what.VI, "you do not have this right here: "+what.EN).
+		WithHint("quyền theo vị trí công tác; hỏi quản trị viên", "rights depend on your post; ask an administrator")
+}

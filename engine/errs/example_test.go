@@ -1,0 +1,23 @@
+package errs_test
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+func Example() {
+	var err error = errs.NoCase("PP-1234567").WithHint("kiểm tra lại số hồ sơ", "check the case number")
+
+	fmt.Println(errors.Is(err, errs.ErrNotFound))
+	if e, ok := errors.AsType[*errs.Error](err); ok {
+		fmt.Println(e.Text().In(i18n.EN))
+		fmt.Println(e.Text().In(i18n.VI))
+	}
+	// Output:
+	// true
+	// no case «PP-1234567»; check the case number
+	// không có hồ sơ «PP-1234567»; kiểm tra lại số hồ sơ
+}

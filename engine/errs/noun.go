@@ -1,0 +1,22 @@
+package errs
+
+// Noun is a kind of thing that people refer to by name.
+type Noun string
+
+// The nouns. Their values are the English words that messages use.
+const (
+	NounDistrict  Noun = "district"
+	NounUnit      Noun = "unit"
+	NounOfficer   Noun = "officer"
+	NounProcedure Noun = "procedure"
+	NounState     Noun = "state"
+	NounCase      Noun = "case"
+	NounMove      Noun = "move"
+	NounFinding   Noun = "finding"
+	NounClock     Noun = "time limit"
+	NounDocument  Noun = "document"
+	NounEntry     Noun = "entry"
+	NounCalendar  Noun = "calendar"
+	NounTime      Noun = "time" // of the machine, when it is not trusted
+	NounTask      Noun = "task"
+)

@@ -1,0 +1,36 @@
+package errs
+
+import (
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// RefusedError reports that the procedure refused a command. The command changed nothing,
+// though a refusal by the loop policy is journalled. Whatever fell due before it was committed.
+type RefusedError struct {
+	District string
+	Case     string
+	// Refusal has the code, the reason and the events that would be allowed.
+	Refusal *casefile.Refusal
+	// Detail is the refusal as a document, in the client's language. If the command was
+	// overtaken, it has the entries after Command.Expect.
+	Detail view.RefusalDetail
+}
+
+// Error returns the case and the reason in English.
+func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Refusal.Error() }
+
+// Text returns the reason in both languages.
+func (e *RefusedError) Text() i18n.Text { return e.Refusal.Text() }
+
+// Unwrap returns the refusal.
+func (e *RefusedError) Unwrap() error { return e.Refusal }
+
+// Is matches ErrConflict if someone else changed the case first, and ErrRefused otherwise.
+func (e *RefusedError) Is(target error) bool {
+	if e.Refusal.Code == casefile.CodeStale {
+		return target == ErrConflict
+	}
+	return target == ErrRefused
+}

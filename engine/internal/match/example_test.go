@@ -1,0 +1,22 @@
+package match_test
+
+import (
+	"fmt"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
+)
+
+func Example() {
+	var units match.Candidates
+	units.Add("justice", false, i18n.T("Tư pháp", "Justice"))
+	units.Add("land", false, i18n.T("Địa chính", "Land registry"))
+
+	fmt.Println(units.Find(errs.NounUnit, "tu phap"))
+	_, err := units.Find(errs.NounUnit, "lamd")
+	fmt.Println(err)
+	// Output:
+	// justice <nil>
+	// no unit «lamd»; nearest: Land registry («land»), Justice («justice»)
+}

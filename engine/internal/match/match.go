@@ -1,0 +1,150 @@
+// Package match finds the thing that a person means by what they typed: an id, a title or a name,
+// with or without diacritics. If nothing fits, the error suggests the nearest names.
+package match
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// MaxSuggestions is how many candidates an error lists.
+const MaxSuggestions = 5
+
+// Candidate is something that people may mean, with the names that they may use for it.
+type Candidate struct {
+	Id      string
+	Title   i18n.Text // zero if it has none
+	aliases []string  // other names
+	gone    bool      // it no longer exists
+}
+
+// names returns everything that people may call the candidate.
+func (c *Candidate) names() []string {
+	return append([]string{c.Id, c.Title.VI, c.Title.EN}, c.aliases...)
+}
+
+// Label returns the candidate's title with its id.
+func (c *Candidate) Label() i18n.Text {
+	withID := func(title string) string {
+		if title == "" || title == c.Id {
+			return "«" + c.Id + "»"
+		}
+		return title + " («" + c.Id + "»)"
+	}
+	return i18n.T(withID(c.Title.VI), withID(c.Title.EN))
+}
+
+// hasName reports whether a folded text is the candidate's id or one of its names.
+func (c *Candidate) hasName(folded string) bool {
+	return folded != "" && slices.ContainsFunc(c.names(), func(n string) bool { return i18n.Fold(n) == folded })
+}
+
+// Candidates are the things among which a name is looked up. The zero value is an empty list.
+type Candidates []Candidate
+
+// Add adds a candidate. gone says that it no longer exists, so that an existing one takes precedence.
+func (all *Candidates) Add(id string, gone bool, title i18n.Text, aliases ...string) {
+	*all = append(*all, Candidate{Id: id, Title: title, aliases: aliases, gone: gone})
+}
+
+// AddProcedure adds a procedure or, for NounState, its states.
+func (all *Candidates) AddProcedure(noun errs.Noun, m *procedure.Machine, gone bool) {
+	if noun == errs.NounProcedure {
+		all.Add(m.Name, gone, m.Title)
+		return
+	}
+	for _, s := range m.States {
+		all.Add(s.Name, gone, s.Title)
+	}
+}
+
+// Find returns the id of the one candidate that typed names. An id beats a name, and an
+// existing candidate beats one that is gone.
+func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
+	folded := i18n.Fold(typed)
+	for _, fits := range []func(*Candidate) bool{
+		func(c *Candidate) bool { return c.Id == typed },
+		func(c *Candidate) bool { return !c.gone && c.hasName(folded) },
+		func(c *Candidate) bool { return c.hasName(folded) },
+	} {
+		var matches Candidates
+		for i := range all {
+			if fits(&all[i]) && !slices.ContainsFunc(matches, func(c Candidate) bool { return c.Id == all[i].Id }) {
+				matches = append(matches, all[i])
+			}
+		}
+		if len(matches) == 1 {
+			return matches[0].Id, nil
+		}
+		if len(matches) > 1 {
+			message := i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", typed, matches.List(MaxSuggestions))
+			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("nêu mã", "specify one by its id")}
+		}
+	}
+	return "", all.Unknown(noun, typed)
+}
+
+// Unknown returns the error for a name that fits no candidate, with the nearest ones.
+func (all Candidates) Unknown(noun errs.Noun, typed string) error {
+	err := errs.New(errs.ErrNotFound, "không có "+nounsInVietnamese[noun]+" «"+typed+"»", "no "+string(noun)+" «"+typed+"»").About(noun)
+	if suggestions := all.nearest(i18n.Fold(typed)); len(suggestions) > 0 {
+		err.Hint = i18n.Textf("gần nhất: %s", "nearest: %s", suggestions.List(MaxSuggestions))
+	}
+	return err
+}
+
+// nearest returns the candidates that may have been meant, the closest first: few letters
+// differ, or one name contains the other. If there are few candidates, it returns all.
+func (all Candidates) nearest(folded string) Candidates {
+	const contained, unrelated = 1 << 8, 1 << 10 // distances beyond any edit distance
+	distance := func(c Candidate) int {
+		best := unrelated
+		for _, name := range c.names() {
+			switch name = i18n.Fold(name); {
+			case name == "" || folded == "":
+			case i18n.IsNear(folded, name):
+				best = min(best, i18n.Distance(folded, name))
+			case len(folded) > 2 && strings.Contains(name, folded) || len(name) > 2 && strings.Contains(folded, name):
+				best = min(best, contained)
+			}
+		}
+		return best
+	}
+	var distinct Candidates
+	for _, c := range all {
+		if !slices.ContainsFunc(distinct, func(x Candidate) bool { return x.Id == c.Id }) {
+			distinct = append(distinct, c)
+		}
+	}
+	slices.SortStableFunc(distinct, func(a, b Candidate) int {
+		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.Id, b.Id))
+	})
+	if len(distinct) > MaxSuggestions {
+		distinct = slices.DeleteFunc(distinct, func(c Candidate) bool { return distance(c) == unrelated })
+	}
+	return distinct[:min(len(distinct), MaxSuggestions)]
+}
+
+// List joins the labels of the candidates, up to limit of them.
+func (all Candidates) List(limit int) i18n.Text {
+	var labels []i18n.Text
+	for i := range all {
+		if i == limit {
+			labels = append(labels, i18n.Verbatim("…"))
+			break
+		}
+		labels = append(labels, all[i].Label())
+	}
+	return i18n.Join(labels, ", ")
+}
+
+// nounsInVietnamese translates the nouns, whose values are English.
+var nounsInVietnamese = map[errs.Noun]string{
+	errs.NounDistrict: "địa phương", errs.NounUnit: "đơn vị", errs.NounOfficer: "công chức", errs.NounProcedure: "thủ tục", errs.NounState: "trạng thái",
+	errs.NounCase: "hồ sơ", errs.NounMove: "bước", errs.NounFinding: "dấu hiệu", errs.NounClock: "thời hạn", errs.NounDocument: "giấy tờ", errs.NounTask: "tác vụ",
+}
