@@ -134,9 +134,8 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 			return wrap(err)
 		}
 		if r.Version = slices.Max(append(r.withdrawn.without(r.Procedure, versions), 0)); !r.isCommon {
-			orgs := &organisations{engine: r.Engine, ctx: ctx, withdrawn: r.withdrawn}
-			if r.Version, _ = orgs.usualVersion(r.Procedure, nil); orgs.err != nil {
-				return wrap(orgs.err)
+			if r.Version, err = r.usualVersionOf(ctx, r.Procedure, r.withdrawn); err != nil {
+				return err
 			}
 		}
 	}
@@ -227,7 +226,7 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
-			awaits[p.note.District] += fmt.Sprintln(a.To, r.replaces(a))
+			awaits[p.district] += fmt.Sprintln(a.To, r.replaces(a))
 		}
 	}
 	withPost, seen := namesOf(scope), map[string]bool{}

@@ -163,7 +163,7 @@ func (e *Engine) checkStillFits(ctx context.Context, s *register.State, a *adopt
 
 // applyAdoption records a planned adoption, in the ward that its district is part of by now.
 func (e *Engine) applyAdoption(ctx context.Context, p *plan) error {
-	state, err := e.wardRegister(ctx, p.note.District)
+	state, err := e.wardRegister(ctx, p.district)
 	if err == nil && !p.Adoption.isOvertaken(state) {
 		_, err = e.recordAdoption(ctx, state.District, p.Adoption, p.By)
 	}
@@ -196,7 +196,7 @@ func (e *Engine) holdUp(ctx context.Context, s *register.State, a *adoption) (i1
 
 // checkKeepsSchedule returns an ErrInvalid if a file would hold up a scheduled adoption. One that is held
 // up already does not count, so that the ward can still change other things.
-func (o *organisations) checkKeepsSchedule(f checkedFile, by string) error {
+func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 	for _, log := range append([]string{f.District}, f.Continues...) {
 		if o.find(log) == nil {
 			continue
@@ -204,7 +204,7 @@ func (o *organisations) checkKeepsSchedule(f checkedFile, by string) error {
 		plans, err := o.engine.loadPlans(o.ctx, log)
 		for i := 0; err == nil && i < len(plans); i++ {
 			if a := plans[i].Adoption; a != nil && a.To != 0 {
-				err = o.engine.checkKeepsPlan(o.ctx, f, by, &plans[i])
+				err = o.engine.checkKeepsPlan(o.ctx, f, &plans[i])
 			}
 		}
 		if err != nil {
@@ -214,15 +214,15 @@ func (o *organisations) checkKeepsSchedule(f checkedFile, by string) error {
 	return wrap(o.err)
 }
 
-func (e *Engine) checkKeepsPlan(ctx context.Context, f checkedFile, by string, p *plan) error {
-	before, err := e.wardRegister(ctx, p.note.District)
+func (e *Engine) checkKeepsPlan(ctx context.Context, f *checkedFile, p *plan) error {
+	before, err := e.wardRegister(ctx, p.district)
 	if err != nil {
 		return err
 	}
 	if why, err := e.holdUp(ctx, before, p.Adoption); err != nil || !why.IsZero() {
 		return err
 	}
-	_, after, _, err := e.tryFile(ctx, f, f.District, by)
+	_, after, _, err := e.tryFile(ctx, f, f.District)
 	if err != nil {
 		return err
 	}

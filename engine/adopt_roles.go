@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 
 // checkRoles returns an ErrInvalid if Roles names a role that the version does not have.
 func (r *rollout) checkRoles(context.Context) error {
-	for _, role := range sortedKeys(r.Roles) {
+	for _, role := range slices.Sorted(maps.Keys(r.Roles)) {
 		if r.Calendar != nil || r.subject.Role(role) == nil {
 			return &Error{Kind: ErrInvalid, Message: i18n.Textf("%v không có vai trò «%s»", "%v has no role «%s»", r.subjectText(), role)}
 		}
@@ -83,7 +84,7 @@ func (r *rollout) describeRoles(ctx context.Context, w *wardRollout) (lines []st
 		return nil, err
 	}
 	org := w.state.Timeline.Latest()
-	for _, role := range sortedKeys(r.Roles) {
+	for _, role := range slices.Sorted(maps.Keys(r.Roles)) {
 		isGiven := slices.Contains(w.toFill, role)
 		var people []string
 		for _, u := range org.Units() {

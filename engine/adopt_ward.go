@@ -54,7 +54,10 @@ func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, 
 			Hint: i18n.T("nêu địa phương đó", "name that district"),
 		}
 	}
-	w := &wardRollout{district: district, state: state, last: deref(state.Timeline.Adoption(r.Procedure))}
+	w := &wardRollout{district: district, state: state}
+	if last := state.Timeline.Adoption(r.Procedure); last != nil {
+		w.last = *last
+	}
 	w.adoption = adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
 	for _, log := range append([]string{district}, org.Continues()...) {
 		plans, err := r.loadPlans(ctx, log)
@@ -100,19 +103,22 @@ func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
 	if r.isCommon {
 		return nil
 	}
-	orgs := &organisations{engine: r.Engine, ctx: ctx, withdrawn: r.withdrawn}
 	denied := &Error{Kind: ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
-	switch isCommon := func(p plan) bool { return p.Adoption.IsCommon }; {
-	case slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state):
+	isCommon := func(p plan) bool { return p.Adoption.IsCommon }
+	if slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state) {
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
 			"in %v this would undo a decision of those who administer all districts", r.districtTitle(ctx, w.district))
-	case w.To != 0 && !orgs.mayTakeAlone(r.Procedure, w.From, w.To):
-		denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
-			"a district can only catch up with the version that most run; version %d of «%v» must be adopted by those who administer all districts", w.To, w.machine.Title)
-	default:
-		return wrap(orgs.err)
+		return denied
 	}
-	return cmp.Or[error](wrap(orgs.err), denied)
+	if w.To == 0 {
+		return nil
+	}
+	if may, err := r.mayAdoptAlone(ctx, r.Procedure, w.From, w.To, r.withdrawn); may || err != nil {
+		return err
+	}
+	denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
+		"a district can only catch up with the version that most run; version %d of «%v» must be adopted by those who administer all districts", w.To, w.machine.Title)
+	return denied
 }
 
 func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
@@ -298,7 +304,7 @@ func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
 		w.adjusted, err = r.recordAdoption(ctx, w.district, &w.adoption, w.by)
 	}
 	for i := 0; err == nil && i < len(w.replaced); i++ {
-		if p := &w.replaced[i]; p.note.District != w.district || p.note.Name != kept {
+		if p := &w.replaced[i]; p.district != w.district || p.id != kept {
 			err = r.dropPlan(ctx, p)
 		}
 	}
@@ -358,6 +364,6 @@ func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
 	if may, err := r.mayCount(ctx, w.district, left.Confidential); err != nil || !may {
 		return 0, err
 	}
-	open, err := r.openByVersion(ctx, w.district, time.Time{}, Query{Procedure: r.Procedure})
+	open, err := r.openByVersion(ctx, w.district, r.Procedure, time.Time{}, time.Time{})
 	return open[w.From], err
 }

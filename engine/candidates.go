@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -127,7 +129,7 @@ func moveCandidates(d *describe.Case) (all match.Candidates) {
 	for _, ev := range m.Events {
 		all.Add(ev.Name, !offered[ev.Name], ev.Title)
 	}
-	for _, event := range sortedKeys(casefile.BuiltinTitles) {
+	for _, event := range slices.Sorted(maps.Keys(casefile.BuiltinTitles)) {
 		if event != procedure.OpenEvent {
 			all.Add(event, false, casefile.BuiltinTitles[event])
 		}

@@ -187,11 +187,11 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 		open[versions[0].Version] += total
 		return nil
 	}
-	older := Query{Procedure: name}
+	var openedBefore time.Time
 	if run.Version != 0 && len(w.Continues) == 0 {
-		older.Opened.Until = w.Since(run).Add(calendar.Tick)
+		openedBefore = w.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.client.engine.openByVersion(ctx, w.District, c.client.at, older)
+	found, err := c.client.engine.openByVersion(ctx, w.District, name, c.client.at, openedBefore)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
@@ -222,7 +222,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		}
 	}
 	for _, p := range plans {
-		at, isCovered := covering[p.note.District]
+		at, isCovered := covering[p.district]
 		a := p.Adoption
 		if a == nil || !isCovered {
 			continue

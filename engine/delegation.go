@@ -51,8 +51,8 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 
 // delegatedPost returns the post that an officer of the ward home, whose organisation is org, has
 // in another ward with those [register.Overseers].
-func delegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) post {
-	p := post{id: officer}
+func delegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) postFacts {
+	p := postFacts{id: officer}
 	all := delegates(delegatedUnits(overseers, append(org.Continues(), home)), org, nil)
 	_, p.isAuditor = all[delegate{officer, organisation.Auditor}]
 	_, p.isAdministrator = all[delegate{officer, organisation.Administrator}]
@@ -110,7 +110,7 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 }
 
 // checkDelegation returns ErrDenied if a valid file changes the delegates of a district that its
-// author does not administer. by is as in [LoadOptions].
+// author does not administer. by is as in [loadOptions].
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
 	if by == register.CommandLine {
 		return nil
@@ -218,7 +218,7 @@ func (o *organisations) author(file *organisation.File, by string) (district, of
 // administers reports whether an officer of home is an administrator of a ward, there or as its
 // delegate.
 func (o *organisations) administers(home, officer, ward string) bool {
-	p, err := o.engine.postOf(o.ctx, Identity{District: home, Officer: officer}, ward)
+	p, err := o.engine.postOf(o.ctx, home, officer, ward)
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		o.err = err
 	}

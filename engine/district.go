@@ -331,3 +331,19 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 	}
 	return all, nil
 }
+
+// openCases, describeHistory and findOfficer answer the questions that loading a district has for the
+// core; see [Above].
+
+func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error) {
+	return e.Operator().Within(district).At(at).Cases(ctx, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}})
+}
+
+func (e *Engine) describeHistory(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
+	ctx, q, _ := e.Operator().In(d.Lang).begin(ctx) // the operator is never refused
+	return q.history(ctx, d, changes, runs)
+}
+
+func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
+	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
+}

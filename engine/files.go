@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -210,13 +211,16 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil {
 		return err
 	}
-	result, err := e.Operator().In(i18n.EN).LoadDistrict(ctx, d.File, options)
+	if err := e.checkClock(ctx); err != nil {
+		return err
+	}
+	result, err := e.load(ctx, d.File, options)
 	if err != nil {
 		return err
 	}
 	if len(d.parsed.People()) > 0 { // otherwise SetStaff will return them
-		for _, warning := range result.Districts[0].Warnings {
-			log.WarnContext(ctx, warning)
+		for _, warning := range result.Warnings {
+			log.WarnContext(ctx, warning.In(i18n.EN))
 		}
 	}
 	return note(digest)
@@ -229,12 +233,13 @@ func errOlderFile(revision, inForce int) error {
 
 // ownOptions returns how a district file of Config.Files is loaded. One that lists no officer leaves
 // the staff to [Client.SetStaff].
-func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o LoadOptions, err error) {
+func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o loadOptions, err error) {
 	hasStaff, current := len(d.People()) > 0, new(organisation.File)
 	if !hasStaff && !isNew {
 		current, o.Position, err = e.currentFile(ctx, d.District)
 	}
-	o.amend = func(f *source.DistrictFile) {
+	o.By = register.CommandLine
+	o.Amend = func(f *source.DistrictFile) {
 		if f.Revision = max(f.Revision, 1); !hasStaff {
 			f.AllowsVacancies = true
 			keepStaff(f.File, current)

@@ -71,12 +71,29 @@ type LoadOptions struct {
 	By string
 	// Alongside are districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
+}
 
-	isAlone    bool                             // the author does not administer all wards
-	isPlanned  bool                             // the author was checked when the file was planned
-	keepsRules bool                             // the calendar and indicators stay, even if this engine has other editions
-	amend      func(*source.DistrictFile)       // if set, changes the file before it is checked against the store
-	instead    func(l *loaded, by string) error // if set, is called for a valid file, which is then not recorded
+// loadOptions says how a district file is loaded.
+type loadOptions struct {
+	// On is the date for which the file is scheduled, or 0 to record it now.
+	On calendar.Date
+	// DryRun previews the changes, and writes nothing.
+	DryRun bool
+	// Position, unless 0, is the position of the register from which the file was made. If the district
+	// has changed since, the error is ErrConflict.
+	Position int64
+	// By is the author: an officer's id or name, "district:officer", or [register.CommandLine].
+	By string
+	// Alongside are districts that need not exist yet. A binding to one of them gives no warning.
+	Alongside []string
+	// IsAlone says that the author does not administer all districts, and so cannot choose versions.
+	IsAlone bool
+	// KeepsRules keeps the calendar and the indicators in force, even if this engine has other editions.
+	KeepsRules bool
+	// Amend, if set, changes the parsed file before it is checked against the store.
+	Amend func(*source.DistrictFile)
+
+	isPlanned bool // the author was checked when the file was scheduled
 }
 
 // LoadDistrict records the differences between a district file and the district's register. The
@@ -100,6 +117,10 @@ type LoadOptions struct {
 // A change takes effect no earlier than it is recorded, and reaches each open case that it
 // concerns as one entry. If that is interrupted, Run or Settle completes it.
 func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.LoadResult, error) {
+	return c.loadDistrict(ctx, f, loadOptions{On: o.On, DryRun: o.DryRun, Position: o.Position, By: o.By, Alongside: o.Alongside})
+}
+
+func (c *Client) loadDistrict(ctx context.Context, f File, o loadOptions) (view.LoadResult, error) {
 	checkCtx, q, err := c.beginChange(ctx) // loading itself must see every new record, so it uses no cache
 	if err == nil {
 		o.By, err = q.authorOf(checkCtx, &f, o.By)
@@ -107,25 +128,16 @@ func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.
 	if err != nil {
 		return view.LoadResult{}, err
 	}
-	if o.isAlone = q.isAlone(checkCtx); f.Beside != nil && o.isAlone {
+	if o.IsAlone = q.isAlone(checkCtx); f.Beside != nil && o.IsAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
-	var l loaded
-	switch {
-	case o.On != 0:
-		l, err = q.planFile(ctx, o, &f)
-	case o.DryRun:
-		l, err = q.load(ctx, o, f.Name, f.Text, f.Beside)
-	default:
-		l, err = q.loadNow(ctx, o, &f)
-	}
+	l, err := q.load(ctx, f, o)
 	if err == nil {
 		l.Adjusted, err = q.withoutHiddenMoves(ctx, l.Adjusted)
 	}
 	if err != nil {
 		return view.LoadResult{}, err
 	}
-	l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return slices.Contains(o.Alongside, w.MissingDistrict()) })
 	doc, err := q.describeLoad(ctx, &l, o.On)
 	doc.DryRun = o.DryRun
 	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
@@ -188,14 +200,37 @@ func (c *call) authorIn(ctx context.Context, district string) (string, error) {
 	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
 }
 
+// load checks a district file and then records, schedules or previews it, as the options say. It
+// checks no right, except those that only the file's changes reveal. A faulty file gives an ErrInvalid
+// that carries all faults, as a *source.Error.
+func (e *Engine) load(ctx context.Context, file File, opts loadOptions) (l loaded, err error) {
+	switch {
+	case opts.On != 0:
+		l, err = e.planFile(ctx, file, opts)
+	case opts.DryRun:
+		var f *checkedFile
+		if f, err = e.checkFile(ctx, file, opts); err == nil {
+			l, err = e.preview(ctx, f)
+		}
+	default:
+		l, err = e.loadNow(ctx, file, opts)
+	}
+	l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) })
+	return l, err
+}
+
 // loadNow records a file, after the planned ones whose date has come.
-func (e *Engine) loadNow(ctx context.Context, opts LoadOptions, f *File) (loaded, error) {
+func (e *Engine) loadNow(ctx context.Context, file File, opts loadOptions) (loaded, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
 		return loaded{}, err
 	}
 	e.tryApplyPlans(ctx, now)
-	l, err := e.load(ctx, opts, f.Name, f.Text, f.Beside)
+	f, err := e.checkFile(ctx, file, opts)
+	if err != nil {
+		return loaded{}, err
+	}
+	l, err := e.record(ctx, f)
 	if err == nil {
 		err = e.reviewPlans(ctx, &l, now)
 	}
@@ -254,127 +289,167 @@ func faultTexts(faults source.Faults, lang i18n.Lang) []string {
 	return texts
 }
 
-// load checks a district file, publishes its procedures, and records it in the registers
-// of the district and of those that it continues.
-func (e *Engine) load(ctx context.Context, opts LoadOptions, name string, file []byte, local Lookup) (loaded, error) {
-	parsed := source.District(name, file)
-	if opts.amend != nil {
-		opts.amend(&parsed)
+// checkedFile is a valid district file, with everything that it refers to.
+type checkedFile struct {
+	source.DistrictFile
+	// opts has the id of the author in By.
+	opts      loadOptions
+	before    *organisation.View // the district as it was when the file was checked, or nil
+	calendar  *calendar.Calendar
+	overlay   keptOverlay
+	framework *finding.Framework // nil keeps the one in force
+	machines  map[string]node.Published
+	// publish stores those of machines that the store lacks.
+	publish  func(context.Context) error
+	warnings source.Faults
+}
+
+// result returns the result of loading the file, as far as it is known from the check alone.
+func (f *checkedFile) result() loaded {
+	return loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: f.calendar.Version(), Warnings: f.warnings}
+}
+
+// checkFile parses a district file and checks it against the store. It writes nothing.
+func (e *Engine) checkFile(ctx context.Context, file File, opts loadOptions) (_ *checkedFile, err error) {
+	f := &checkedFile{DistrictFile: source.District(file.Name, file.Text), opts: opts}
+	if opts.Amend != nil {
+		opts.Amend(&f.DistrictFile)
 	}
-	f := parsed.File
 	orgs := &organisations{engine: e, ctx: ctx}
-	orgs.updateBindings(f)
-	before, overruled := orgs.find(f.District), orgs.chooseVersions(parsed, local, opts.isAlone)
-	machines, publish, err := e.compileProcedures(ctx, f, local)
+	orgs.updateBindings(f.File)
+	f.before = orgs.find(f.District)
+	procedures, err := orgs.checkProcedures(f, file.Beside)
 	if err != nil {
-		return loaded{}, publishError(err)
+		return nil, err
 	}
-	latest := e.newLatestVersions(ctx)
-	older, err := orgs.olderVersions(f)
-	if err != nil {
-		return loaded{}, wrap(err)
+	if err := orgs.checkAuthor(f); err != nil {
+		return nil, err
 	}
-	known := slices.Clone(older)
-	for _, p := range machines {
+	adopted, overruled := adoptedCalendar(f.DistrictFile, file.Beside)
+	f.warnings = append(f.warnings, overruled...)
+	if f.calendar, f.overlay, f.framework, err = e.loadRules(ctx, f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
+		return nil, err
+	}
+	if err := orgs.checkDates(f, procedures); err != nil {
+		return nil, err
+	}
+	f.Continues = orgs.allContinued(f.File)
+	if err := orgs.checkKeepsSchedule(f); err != nil {
+		return nil, err
+	}
+	stranded, err := orgs.strandedCaseWarnings(file.Name, f.File, procedures.older)
+	f.warnings = append(f.warnings, stranded...)
+	return f, err
+}
+
+// fileProcedures are the procedure versions against which the roles of a district file are checked.
+type fileProcedures struct {
+	// running finds the versions that the file runs, and the latest version of any other procedure.
+	running source.ProcedureLookup
+	// older are the versions that open cases may still have. awaited are those whose roles the file
+	// fills before it runs them.
+	older, awaited []*procedure.Machine
+}
+
+// checkProcedures chooses and compiles the versions that a file runs, and checks the file against them.
+func (o *organisations) checkProcedures(f *checkedFile, beside Lookup) (found fileProcedures, err error) {
+	overruled := o.chooseVersions(f.DistrictFile, beside, f.opts.IsAlone)
+	if f.machines, f.publish, err = o.engine.compileProcedures(o.ctx, f.File, beside); err != nil {
+		return found, publishError(err)
+	}
+	if found.older, err = o.olderVersions(f.File); err != nil {
+		return found, wrap(err)
+	}
+	known := slices.Clone(found.older)
+	for _, p := range f.machines {
 		known = append(known, p.Machine)
 	}
-	awaited, err := orgs.awaitedProcedures(f, known)
-	if err != nil {
-		return loaded{}, wrap(err)
+	if found.awaited, err = o.awaitedProcedures(f.File, known); err != nil {
+		return found, wrap(err)
 	}
-	running := func(name string, version int) (*procedure.Machine, *procedure.Definition) {
+	latest := o.engine.newLatestVersions(o.ctx)
+	found.running = func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if version == 0 {
 			return latest.find(name), nil
 		}
-		return machines[name].Machine, machines[name].Definition
+		return f.machines[name].Machine, f.machines[name].Definition
 	}
-	faults := append(parsed.Check(running, orgs.withNames, slices.Concat(older, awaited)...), overruled...)
-	if err := errors.Join(latest.err, orgs.err); err != nil {
-		return loaded{}, wrap(err)
+	f.warnings = append(f.Check(found.running, o.withNames, slices.Concat(found.older, found.awaited)...), overruled...)
+	if err := errors.Join(latest.err, o.err); err != nil {
+		return found, wrap(err)
 	}
-	if err := faults.Err(); err != nil {
-		return loaded{}, publishError(err)
-	}
-	if by := opts.By; by != register.CommandLine && !opts.isPlanned && !orgs.maySign(f, by) {
-		if opts.By, err = e.Operator().Within(f.District).Resolve(ctx, NounOfficer, Scope{}, by); err != nil || !orgs.serves(f.District, opts.By) {
-			title := e.districtTitle(ctx, f.District)
-			return loaded{}, errs.New(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
+	return found, publishError(f.warnings.Err())
+}
+
+// checkAuthor replaces the name of a file's author with their id, and checks that the file changes
+// nothing that is beyond them.
+func (o *organisations) checkAuthor(f *checkedFile) (err error) {
+	if typed := f.opts.By; typed != register.CommandLine && !f.opts.isPlanned && !o.maySign(f.File, typed) {
+		if f.opts.By, err = o.engine.findOfficer(o.ctx, f.District, typed); err != nil || !o.serves(f.District, f.opts.By) {
+			title := o.engine.districtTitle(o.ctx, f.District)
+			return errs.New(ErrInvalid, "không có công chức «"+typed+"» ở "+title.VI, "no officer «"+typed+"» in "+title.EN)
 		}
 	}
-	if err := orgs.checkDelegation(f, opts.By); err != nil {
-		return loaded{}, err
+	for _, check := range []func(*organisation.File, string) error{o.checkDelegation, o.checkLogins, o.checkKeepsRight} {
+		if err := check(f.File, f.opts.By); err != nil {
+			return err
+		}
 	}
-	if err := orgs.checkLogins(f, opts.By); err != nil {
-		return loaded{}, err
-	}
-	if err := orgs.checkKeepsRight(f, opts.By); err != nil {
-		return loaded{}, err
-	}
-	adopted, overruledCalendar := adoptedCalendar(parsed, local)
-	faults = append(faults, overruledCalendar...)
-	cal, kept, framework, err := e.loadRules(ctx, f, local, adopted, opts.keepsRules)
-	if err != nil {
-		return loaded{}, err
-	}
-	if opts.On == 0 {
-		today, err := e.Now(ctx)
+	return nil
+}
+
+// checkDates warns of the versions that do not apply on the date on which a file takes effect. The
+// district stays on its current version of such a procedure, so the file must suit that version too.
+func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) error {
+	on := f.opts.On
+	if on == 0 {
+		now, err := o.engine.Now(o.ctx)
 		if err != nil {
-			return loaded{}, err
+			return err
 		}
-		opts.On = cal.DateOf(today)
+		on = f.calendar.DateOf(now)
 	}
-	if opts.On > 0 { // otherwise a virtual clock has not started
-		faults = append(faults, parsed.CheckValidOn(running, opts.On)...)
-		early, err := e.holdBackEarly(ctx, f, orgs.find(f.District), machines, opts.On)
-		if err == nil && len(early) > 0 { // the file must also suit the versions that stay
-			err = parsed.Check(running, orgs.withNames, slices.Concat(older, awaited, early)...).Err()
-		}
-		if err = cmp.Or(orgs.err, err); err != nil {
-			return loaded{}, publishError(err)
-		}
+	if on <= 0 { // a virtual clock has not started
+		return nil
 	}
-	f.Continues = orgs.allContinued(f)
-	if err := orgs.checkKeepsSchedule(checkedFile{f, cal, framework, machines}, opts.By); err != nil {
-		return loaded{}, err
+	f.warnings = append(f.warnings, f.CheckValidOn(procedures.running, on)...)
+	early, err := o.engine.holdBackEarly(o.ctx, f.File, o.find(f.District), f.machines, on)
+	if err == nil && len(early) > 0 {
+		err = f.Check(procedures.running, o.withNames, slices.Concat(procedures.older, procedures.awaited, early)...).Err()
 	}
-	if !opts.DryRun {
-		if err := publish(ctx); err != nil {
-			return loaded{}, publishError(err)
-		}
+	return publishError(cmp.Or(o.err, err))
+}
+
+// record publishes the procedures of a checked file, and records the file in the registers of its
+// district and of the districts that it continues.
+func (e *Engine) record(ctx context.Context, f *checkedFile) (l loaded, err error) {
+	if err := f.publish(ctx); err != nil {
+		return l, publishError(err)
 	}
-	out := loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
-	stranded, err := orgs.strandedCaseWarnings(name, f, older)
-	if out.Warnings = append(out.Warnings, stranded...); err != nil {
-		return out, err
+	l = f.result()
+	if l.registerUpdate, err = e.recordFile(ctx, f.File, f.calendar, f.framework, f.opts.By, f.opts.Position); err != nil {
+		return l, err
 	}
-	if opts.DryRun || opts.instead != nil {
-		if err = e.preview(ctx, &out, checkedFile{f, cal, framework, machines}, opts); err == nil && opts.instead != nil {
-			err = opts.instead(&out, opts.By)
-		}
-		return out, err
-	}
-	if out.registerUpdate, err = e.recordFile(ctx, f, cal, framework, opts.By, opts.Position); err != nil {
-		return out, err
-	}
+	orgs := &organisations{engine: e, ctx: ctx}
 	for _, name := range f.Continues { // if this is interrupted, the next load writes the rest
 		before := orgs.find(name)
 		if orgs.err != nil {
-			return out, wrap(orgs.err)
+			return l, wrap(orgs.err)
 		}
-		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, framework, opts.By, 0)
-		if out.Continued = append(out.Continued, r); err != nil {
-			return out, err
+		update, err := e.recordFile(ctx, f.ForContinued(name, before), f.calendar, f.framework, f.opts.By, 0)
+		if l.Continued = append(l.Continued, update); err != nil {
+			return l, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f, opts.By), e.saveTitle(ctx, f), e.keepOverlay(ctx, f.District, kept)); err != nil {
-		return out, err
+	if err := errors.Join(orgs.redirectOthers(f.File, f.opts.By), e.saveTitle(ctx, f.File), e.keepOverlay(ctx, f.District, f.overlay)); err != nil {
+		return l, err
 	}
-	withdrawn, withdrawnErr := e.withdrawalWarnings(ctx, parsed, before)
-	unfit, err := e.scheduleWarnings(ctx, parsed)
-	if out.Warnings = slices.Concat(out.Warnings, withdrawn, unfit); withdrawnErr != nil || err != nil {
-		return out, cmp.Or(withdrawnErr, err)
+	withdrawn, withdrawnErr := e.withdrawalWarnings(ctx, f.DistrictFile, f.before)
+	unfit, err := e.scheduleWarnings(ctx, f.DistrictFile)
+	if l.Warnings = slices.Concat(l.Warnings, withdrawn, unfit); withdrawnErr != nil || err != nil {
+		return l, cmp.Or(withdrawnErr, err)
 	}
-	return out, e.correctOpenCases(ctx, &out)
+	return l, e.correctOpenCases(ctx, &l)
 }
 
 // holdBackEarly keeps a district on the version that it runs wherever its file names one that takes

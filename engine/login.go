@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -11,10 +12,10 @@ import (
 
 // checkLogins returns ErrInvalid if a valid file gives one login to two officers. Its author must
 // also administer every other ward in which a new login is in use, because its owner could no longer
-// sign in without naming their district. by is as in [LoadOptions].
+// sign in without naming their district. by is as in [loadOptions].
 func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	people, owners := file.People(), map[string]string{}
-	for _, id := range sortedKeys(people) {
+	for _, id := range slices.Sorted(maps.Keys(people)) {
 		login := people[id].Login
 		if owner, isTaken := owners[login]; isTaken && login != "" {
 			return errLoginTaken(i18n.Textf("«%s» và «%s» có cùng tên đăng nhập «%s»", "«%s» and «%s» have the same login «%s»", owner, id, login))
@@ -40,7 +41,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 		return err
 	}
 	home, officer := o.author(file, by)
-	fresh := sortedKeys(owners)
+	fresh := slices.Sorted(maps.Keys(owners))
 	for _, ward := range wards {
 		if !slices.ContainsFunc(fresh, func(login string) bool { return ward.MayHaveLogin(login, false) }) {
 			continue

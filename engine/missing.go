@@ -182,7 +182,7 @@ func (m *titleMemory) recall(district string) i18n.Text {
 // errMissing is the error of a call that needs districts which do not answer.
 func errMissing(districts []string) *Error {
 	var names []i18n.Text
-	for _, name := range firstN(districts, match.MaxSuggestions) {
+	for _, name := range districts[:min(len(districts), match.MaxSuggestions)] {
 		names = append(names, i18n.Verbatim(name))
 	}
 	if len(districts) > len(names) {

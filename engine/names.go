@@ -78,42 +78,11 @@ func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err != nil {
 		return err
 	}
-	return q.forgetOfficer(ctx, district, officer)
-}
-
-func (c *call) forgetOfficer(ctx context.Context, district, officer string) error {
-	if officer == "" || store.CheckNotes(district, []store.Note{kv.Name.Deletion(officer)}) != nil {
-		return c.noName(ctx, district, officer)
-	}
-	by, err := c.authorIn(ctx, district)
+	by, err := q.authorIn(ctx, district)
 	if err != nil {
 		return err
 	}
-	logs, err := c.logs(ctx, district)
-	if err != nil {
-		return err
-	}
-	erased, err := kv.ForgetOfficer(ctx, c.store, logs, officer, map[kv.Table]kv.Eraser{
-		kv.Plan: func() (bool, error) { return c.forgetInPlans(ctx, district, logs, officer) },
-	})
-	if err != nil {
-		return wrap(err)
-	}
-	for _, log := range logs {
-		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
-		if _, err := c.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
-			return err
-		}
-	}
-	if !erased {
-		return c.noName(ctx, district, officer)
-	}
-	return nil
-}
-
-func (c *call) noName(ctx context.Context, district, officer string) error {
-	message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, c.districtTitle(ctx, district))
-	return &Error{Kind: ErrNotFound, Message: message}
+	return q.forgetOfficer(ctx, district, officer, by)
 }
 
 // appendWithNames is appendToRegister that also gives officers their names; the zero Person erases
@@ -259,4 +228,37 @@ func (e *Engine) putNames(ctx context.Context, district string, notes []store.No
 	}
 	defer e.names.Delete(district)
 	return wrap(kv.Write(ctx, e.store, district, notes...))
+}
+
+// forgetOfficer erases an officer's name and login in a district and those that it continues, and
+// records that by did so. It returns ErrNotFound if no name is stored.
+func (e *Engine) forgetOfficer(ctx context.Context, district, officer, by string) error {
+	if officer == "" || store.CheckNotes(district, []store.Note{kv.Name.Deletion(officer)}) != nil {
+		return e.noName(ctx, district, officer)
+	}
+	logs, err := e.logs(ctx, district)
+	if err != nil {
+		return err
+	}
+	erased, err := kv.ForgetOfficer(ctx, e.store, logs, officer, map[kv.Table]kv.Eraser{
+		kv.Plan: func() (bool, error) { return e.forgetInPlans(ctx, district, logs, officer) },
+	})
+	if err != nil {
+		return wrap(err)
+	}
+	for _, log := range logs {
+		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
+		if _, err := e.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
+			return err
+		}
+	}
+	if !erased {
+		return e.noName(ctx, district, officer)
+	}
+	return nil
+}
+
+func (e *Engine) noName(ctx context.Context, district, officer string) error {
+	message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, e.districtTitle(ctx, district))
+	return &Error{Kind: ErrNotFound, Message: message}
 }

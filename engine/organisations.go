@@ -186,7 +186,7 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 		}
 		return text, nil
 	}
-	open, err := o.engine.Operator().Within(log).Cases(o.ctx, Query{Procedure: m.Name, Open: true})
+	open, err := o.engine.openCases(o.ctx, log, m.Name, time.Time{}, time.Time{})
 	if n := len(slices.DeleteFunc(open.Cases, func(c view.ListedCase) bool { return c.District != log || c.Version != m.Version })); n > 0 {
 		text = i18n.Verbatim(strconv.Itoa(n))
 	}

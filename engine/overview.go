@@ -250,5 +250,3 @@ func (o *overview) addLoop(ctx context.Context) error {
 	o.doc.Loop = o.described[ward].WorstLoop(loops)
 	return err
 }
-
-func firstN[T any](s []T, n int) []T { return s[:min(n, len(s))] }

@@ -104,7 +104,8 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 	counting, ctx := errgroup.WithContext(ctx)
 	var mu sync.Mutex
 	counting.SetLimit(maxCounts)
-	for some := range slices.Chunk(append(uncached, firstN(outdated, maxRecountedWards)...), maxRecountedWards) { // a read of many wards must not time out
+	outdated = outdated[:min(len(outdated), maxRecountedWards)]
+	for some := range slices.Chunk(append(uncached, outdated...), maxRecountedWards) { // a read of many wards must not time out
 		counting.Go(func() error {
 			counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
 			mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -238,7 +239,7 @@ func parsePaper(text string) (files []record.File, ok bool) {
 // document, which prepare reports.
 func (r *request) files() iter.Seq2[string, record.File] {
 	return func(yield func(string, record.File) bool) {
-		for _, name := range sortedKeys(r.cmd.Documents) {
+		for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
 			files, _ := parsePaper(r.cmd.Documents[name])
 			for _, file := range files {
 				if !yield(name, file) {

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"path"
 	"slices"
@@ -25,7 +26,6 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -45,25 +45,69 @@ type plan struct {
 	Base    []byte      `json:"base,omitempty"`
 	Changes []i18n.Text `json:"changes,omitempty"`
 	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
-	Author Identity `json:"author,omitzero"`
-	Rights []string `json:"rights,omitempty"`
-	// IsAlone is as in LoadOptions.
+	Author planAuthor `json:"author,omitzero"`
+	Rights []string   `json:"rights,omitempty"`
+	// IsAlone is as in loadOptions.
 	IsAlone bool `json:"alone,omitempty"`
 	// Adoption, if set, is what is planned. Only At and By go with it.
 	Adoption *adoption `json:"adoption,omitempty"`
 
-	note store.Note
+	// district and id say where the plan is stored. The id begins with the date.
+	district, id string
 }
 
-// planFile checks a district file, and stores it for a future date.
-func (e *Engine) planFile(ctx context.Context, opts LoadOptions, f *File) (loaded, error) {
-	p := plan{IsAlone: opts.isAlone, Name: f.Name, File: f.Text, Local: map[string][]byte{}}
+// planAuthor is the officer who scheduled a file.
+type planAuthor struct {
+	District, Officer string
+	Door              string // always empty; it keeps the stored form of version 0.1.0
+}
+
+// planFile checks a district file, and stores it for the date opts.On.
+func (e *Engine) planFile(ctx context.Context, file File, opts loadOptions) (loaded, error) {
+	p := plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Local: map[string][]byte{}}
+	file.Beside = p.recording(file.Beside)
+	now, err := e.Now(ctx)
+	if err != nil {
+		return loaded{}, err
+	}
+	f, err := e.checkFile(ctx, file, opts)
+	if err != nil {
+		return loaded{}, err
+	}
+	l, err := e.preview(ctx, f)
+	if err != nil {
+		return l, err
+	}
+	if p.By, p.At, p.Changes = f.opts.By, l.foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
+		return l, errs.New(ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
+			WithHint("nạp mà không nêu ngày", "load the file without a date")
+	}
+	if opts.DryRun {
+		return l, nil
+	}
+	if err := f.publish(ctx); err != nil {
+		return l, publishError(err)
+	}
+	if l.Records = 0; l.Position > 0 {
+		if err := e.addBase(ctx, &p, l.District, l.Position); err != nil {
+			return l, err
+		}
+	}
+	if err := e.noteRights(ctx, &p); err != nil {
+		return l, err
+	}
+	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
+	return l, e.putPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4]), &p)
+}
+
+// recording returns a lookup that also keeps in the plan every file that beside finds. beside may be nil.
+func (p *plan) recording(beside Lookup) Lookup {
 	var mu sync.Mutex // files are compiled in parallel
-	recording := func(name string) ([]byte, error) {
-		if f.Beside == nil {
+	return func(name string) ([]byte, error) {
+		if beside == nil {
 			return nil, nil
 		}
-		b, err := f.Beside(name)
+		b, err := beside(name)
 		if err == nil && b != nil {
 			mu.Lock()
 			defer mu.Unlock()
@@ -71,38 +115,20 @@ func (e *Engine) planFile(ctx context.Context, opts LoadOptions, f *File) (loade
 		}
 		return b, err
 	}
-	now, err := e.Now(ctx)
+}
+
+// addBase adds the district's current file to a plan. It returns ErrConflict if the register has
+// changed since the position at which the plan was checked.
+func (e *Engine) addBase(ctx context.Context, p *plan, district string, checkedAt int64) error {
+	base, position, err := e.currentFile(ctx, district)
 	if err != nil {
-		return loaded{}, err
+		return err
 	}
-	opts.instead = func(l *loaded, by string) error {
-		if p.By, p.At, p.Changes = by, l.foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
-			return errs.New(ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
-				WithHint("nạp mà không nêu ngày", "load the file without a date")
-		}
-		if opts.DryRun {
-			return nil
-		}
-		if l.Records = 0; l.Position > 0 {
-			base, position, err := e.currentFile(ctx, l.District)
-			if err != nil {
-				return err
-			}
-			if err := checkPosition(l.Position, e.node.Districts.Cached(l.District).Changed, position); err != nil {
-				return err
-			}
-			p.Base = source.FormatDistrict(base)
-			if err := e.forgetUnchangedCalendar(ctx, &p, l.District); err != nil {
-				return err
-			}
-		}
-		if err := e.noteRights(ctx, &p); err != nil {
-			return err
-		}
-		sum := sha256.Sum256([]byte(by + "\n" + path.Base(f.Name)))
-		return e.putPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4]), &p)
+	if err := checkPosition(checkedAt, e.node.Districts.Cached(district).Changed, position); err != nil {
+		return err
 	}
-	return e.load(ctx, opts, f.Name, f.Text, recording)
+	p.Base = source.FormatDistrict(base)
+	return e.forgetUnchangedCalendar(ctx, p, district)
 }
 
 // forgetUnchangedCalendar removes from a plan the calendar beside its file if the district has that
@@ -136,7 +162,7 @@ func dateOfPlan(id string) (calendar.Date, bool) {
 }
 
 func (p *plan) date() calendar.Date {
-	on, _ := dateOfPlan(p.note.Name)
+	on, _ := dateOfPlan(p.id)
 	return on
 }
 
@@ -144,7 +170,7 @@ func (p *plan) date() calendar.Date {
 func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
 	plans, err := c.loadPlans(ctx, d.Register.District)
 	for _, p := range plans {
-		doc := view.Plan{ID: p.note.Name, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
+		doc := view.Plan{ID: p.id, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
 		for _, change := range p.Changes {
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
@@ -177,7 +203,7 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(plans, func(p plan) bool { return p.note.Name == id && p.File != nil })
+	i := slices.IndexFunc(plans, func(p plan) bool { return p.id == id && p.File != nil })
 	if i < 0 {
 		return errs.New(ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
 	}
@@ -191,7 +217,7 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 
 // dropPlan removes a stored plan.
 func (e *Engine) dropPlan(ctx context.Context, p *plan) error {
-	return wrap(kv.Plan.Delete(ctx, e.store, p.note.District, p.note.Name))
+	return wrap(kv.Plan.Delete(ctx, e.store, p.district, p.id))
 }
 
 // forgetInPlans erases an officer's personal values from the plans of a ward, whose districts are
@@ -208,11 +234,11 @@ func (e *Engine) forgetInPlans(ctx context.Context, ward string, logs []string, 
 		return false, wrap(err)
 	}
 	for _, p := range plans {
-		isTheirs := slices.Contains(logs, p.note.District) || p.takesOver(ward, officer, names.Officers[officer])
+		isTheirs := slices.Contains(logs, p.district) || p.takesOver(ward, officer, names.Officers[officer])
 		if !isTheirs || !p.forget(officer, names.Officers) {
 			continue
 		}
-		if err := e.putPlan(ctx, p.note.District, p.note.Name, &p); err != nil {
+		if err := e.putPlan(ctx, p.district, p.id, &p); err != nil {
 			return false, err
 		}
 		found = true
@@ -269,7 +295,7 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 	}
 	delete(replacements, "")
 	var pairs []string
-	for _, name := range slices.Backward(sortedKeys(replacements)) { // a name comes before its prefixes
+	for _, name := range slices.Backward(slices.Sorted(maps.Keys(replacements))) { // a name comes before its prefixes
 		pairs = append(pairs, name, replacements[name])
 	}
 	return strings.NewReplacer(pairs...)
@@ -348,7 +374,7 @@ type planSchedule struct {
 // runs, the change waits only for a file that names its district.
 func (e *Engine) applyPlansOf(ctx context.Context, district string, now time.Time) bool {
 	concerns := func(p plan) bool {
-		return !p.At.After(now) && (p.Adoption != nil && p.note.District == district || bytes.Contains(p.File, []byte(district)))
+		return !p.At.After(now) && (p.Adoption != nil && p.district == district || bytes.Contains(p.File, []byte(district)))
 	}
 	if known := e.plans.known.Load(); known != nil && e.node.IsRunning() && !e.virtual && !slices.ContainsFunc(*known, concerns) {
 		return false
@@ -385,7 +411,7 @@ func (e *Engine) applyPlans(ctx context.Context, now time.Time) (applied bool, e
 			break
 		}
 		if err := e.applyPlan(ctx, p); err != nil {
-			errs = append(errs, fmt.Errorf("%s, %s: %w", p.note.District, p.note.Name, err))
+			errs = append(errs, fmt.Errorf("%s, %s: %w", p.district, p.id, err))
 			continue
 		}
 		applied = true
@@ -407,7 +433,7 @@ func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error)
 		if err != nil {
 			return nil, wrap(err)
 		}
-		p.note = n
+		p.district, p.id = n.District, n.Name
 		plans[i] = p
 	}
 	slices.SortStableFunc(plans, func(a, b plan) int { return a.At.Compare(b.At) })
@@ -428,8 +454,11 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 		return cmp.Or[error](err, &Error{Kind: ErrDenied, Message: p.lapsedText()})
 	}
 	var l loaded
-	err := retryConflicts(func() (err error) {
-		l, err = e.loadPlan(ctx, p, LoadOptions{})
+	err := retryConflicts(func() error {
+		f, err := e.checkPlan(ctx, p)
+		if err == nil {
+			l, err = e.record(ctx, f)
+		}
 		return err
 	})
 	if err == nil {
@@ -441,25 +470,25 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 	return err
 }
 
-// loadPlan loads the district's current file with the changes of a plan.
-func (e *Engine) loadPlan(ctx context.Context, p *plan, opts LoadOptions) (loaded, error) {
-	file := p.File
-	if opts.By, opts.isAlone, opts.isPlanned = p.By, p.IsAlone, true; p.Base != nil {
-		current, position, err := e.currentFile(ctx, p.note.District)
+// checkPlan applies the changes of a plan to the district's current file, and checks the result.
+func (e *Engine) checkPlan(ctx context.Context, p *plan) (*checkedFile, error) {
+	file, opts := p.File, loadOptions{By: p.By, IsAlone: p.IsAlone, isPlanned: true}
+	if p.Base != nil {
+		current, position, err := e.currentFile(ctx, p.district)
 		if err != nil {
-			return loaded{}, err
+			return nil, err
 		}
 		read := func(text []byte) *organisation.File { return source.District(p.Name, text).File }
 		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // read alike, to be compared
 		if err != nil {
-			return loaded{}, errs.Invalid(err)
+			return nil, errs.Invalid(err)
 		}
-		if revision := read(p.File).Revision; revision > e.node.Districts.Cached(p.note.District).Revision {
+		if revision := read(p.File).Revision; revision > e.node.Districts.Cached(p.district).Revision {
 			merged.Revision = revision
 		}
 		file, opts.Position = source.FormatDistrict(merged), position
 	}
-	return e.load(ctx, opts, p.Name, file, p.lookup)
+	return e.checkFile(ctx, File{Name: p.Name, Text: file, Beside: p.lookup}, opts)
 }
 
 func (p *plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
@@ -527,7 +556,10 @@ func (e *Engine) reviewPlans(ctx context.Context, l *loaded, now time.Time) erro
 	if p == nil {
 		return nil
 	}
-	_, err = e.loadPlan(ctx, p, LoadOptions{instead: func(*loaded, string) error { return nil }})
+	f, err := e.checkPlan(ctx, p)
+	if err == nil {
+		_, err = e.preview(ctx, f)
+	}
 	if !errors.Is(err, ErrInvalid) && !errors.Is(err, ErrDenied) {
 		return err
 	}

@@ -7,53 +7,45 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkedFile is a valid district file, with what it refers to.
-type checkedFile struct {
-	*organisation.File
-	calendar  *calendar.Calendar
-	framework *finding.Framework
-	machines  map[string]node.Published
-}
-
-// preview fills l with what recording a file now would do. It writes nothing.
-func (e *Engine) preview(ctx context.Context, l *loaded, f checkedFile, opts LoadOptions) error {
+// preview returns what recording a file now would change. In a dry run it also finds the open cases that
+// the file would touch. It writes nothing.
+func (e *Engine) preview(ctx context.Context, f *checkedFile) (loaded, error) {
+	l := f.result()
 	for _, log := range append([]string{f.District}, f.Continues...) {
-		state, next, records, err := e.tryFile(ctx, f, log, opts.By)
+		state, next, records, err := e.tryFile(ctx, f, log)
 		if err != nil {
-			return err
+			return l, err
 		}
 		if log == f.District {
-			if err := checkIsCurrent(f.File, opts.Position, state); err != nil {
-				return err
+			if err := checkIsCurrent(f.File, f.opts.Position, state); err != nil {
+				return l, err
 			}
 			l.Records, l.Position = len(records), state.Position
-			if err := e.describeChanges(ctx, l, f, next, records); err != nil {
-				return err
+			if err := e.describeChanges(ctx, &l, f, next, records); err != nil {
+				return l, err
 			}
 		}
-		if !opts.DryRun || state.Position == 0 || len(records) == 0 {
+		if !f.opts.DryRun || state.Position == 0 || len(records) == 0 {
 			continue
 		}
 		adjusted, err := e.node.Foresee(ctx, state, next)
 		if l.Adjusted = append(l.Adjusted, adjusted...); err != nil {
-			return wrap(err)
+			return l, wrap(err)
 		}
 	}
-	return nil
+	return l, nil
 }
 
 // tryFile returns the register of a file's district, or of one that it continues, before and after the records
 // that the file would add now.
-func (e *Engine) tryFile(ctx context.Context, f checkedFile, district, by string) (before, after *register.State, records []register.Record, err error) {
+func (e *Engine) tryFile(ctx context.Context, f *checkedFile, district string) (before, after *register.State, records []register.Record, err error) {
 	now, err := e.Now(ctx)
 	if err == nil {
 		before, err = e.registerToChange(ctx, district)
@@ -65,7 +57,7 @@ func (e *Engine) tryFile(ctx context.Context, f checkedFile, district, by string
 	if district != f.District {
 		file = f.ForContinued(district, before.Timeline.Latest())
 	}
-	records, err = before.RecordsForFile(file, f.calendar, f.framework, by, calendar.Later(calendar.Later(now, virtualEpoch), before.At))
+	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, calendar.Later(calendar.Later(now, virtualEpoch), before.At))
 	if err == nil {
 		after, err = before.With(records)
 	}
@@ -73,7 +65,7 @@ func (e *Engine) tryFile(ctx context.Context, f checkedFile, district, by string
 }
 
 // describeChanges says in l what a file changes. records are those that lead to the register next.
-func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, next *register.State, records []register.Record) error {
+func (e *Engine) describeChanges(ctx context.Context, l *loaded, f *checkedFile, next *register.State, records []register.Record) error {
 	before, err := e.displayNames(ctx, f.District)
 	if err != nil {
 		return err
@@ -94,13 +86,12 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, 
 			return err
 		}
 	}
-	for _, name := range sortedKeys(f.machines) {
+	for _, name := range slices.Sorted(maps.Keys(f.machines)) {
 		runs = append(runs, f.machines[name].Machine)
 	}
 	var described [2][]string
 	for i, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-		ctx, q, _ := e.Operator().In(lang).begin(ctx) // the operator is never refused
-		history, err := q.history(ctx, &describe.District{Lang: lang, Register: next, Names: after}, changes, runs)
+		history, err := e.describeHistory(ctx, &describe.District{Lang: lang, Register: next, Names: after}, changes, runs)
 		if err != nil {
 			return err
 		}
@@ -112,7 +103,7 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f checkedFile, 
 		l.Changes = append(l.Changes, i18n.T(described[0][i], described[1][i]))
 	}
 	if l.Position > 0 {
-		known := slices.Concat(sortedKeys(before.Officers), e.node.Districts.Cached(f.District).Timeline.Latest().People())
+		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), e.node.Districts.Cached(f.District).Timeline.Latest().People())
 		l.Changes = slices.Concat(l.Changes, describe.Renamed(before, after, slices.Compact(slices.Sorted(slices.Values(known)))))
 	}
 	return nil

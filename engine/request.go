@@ -141,7 +141,7 @@ func (r *request) open(district string, o *Opening) {
 // separateAmounts moves the values that name a clock to Amounts. It refuses a value that names
 // a document.
 func (c *Command) separateAmounts(m *procedure.Machine) error {
-	for _, name := range sortedKeys(c.Values) {
+	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
 		switch {
 		case m.Field(name) != nil:
 		case m.Document(name) != nil:
@@ -208,10 +208,10 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 	if s := r.service; s != nil {
 		cmd.Service, cmd.IsUnwitnessed, cmd.Tasks = s.Name, !s.ForHeads, s.Tasks
 	}
-	for _, child := range sortedKeys(r.cmd.ChildUnits) {
+	for _, child := range slices.Sorted(maps.Keys(r.cmd.ChildUnits)) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})
 	}
-	for _, name := range sortedKeys(r.cmd.Values) {
+	for _, name := range slices.Sorted(maps.Keys(r.cmd.Values)) {
 		if strings.TrimSpace(r.cmd.Values[name]) == "" {
 			continue // a blank value counts as absent
 		}
@@ -232,7 +232,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		}
 		cmd.Inputs = append(cmd.Inputs, g)
 	}
-	for _, name := range sortedKeys(r.cmd.Documents) {
+	for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
 		paper, err := r.paper(name)
 		if err != nil {
 			return nil, err
@@ -242,7 +242,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 	if err := r.addItems(cmd, c.Items); err != nil {
 		return nil, err
 	}
-	for _, clock := range sortedKeys(r.cmd.Amounts) {
+	for _, clock := range slices.Sorted(maps.Keys(r.cmd.Amounts)) {
 		a, err := r.amount(clock, cal)
 		if err != nil {
 			return nil, err
@@ -340,7 +340,7 @@ func (r *request) contentHash() [32]byte {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(c.Lacks))) {
 		w.Item(10, name)
 	}
-	for _, name := range sortedKeys(c.Documents) {
+	for _, name := range slices.Sorted(maps.Keys(c.Documents)) {
 		files, _ := parsePaper(c.Documents[name])
 		m := w.Begin(11)
 		w.Item(1, name)
@@ -370,19 +370,10 @@ func (r *request) contentHash() [32]byte {
 
 // writePairs writes a map as a list of pairs, sorted by key.
 func writePairs(w *journal.Writer, tag uint64, m map[string]string) {
-	for _, name := range sortedKeys(m) {
+	for _, name := range slices.Sorted(maps.Keys(m)) {
 		pair := w.Begin(tag)
 		w.Item(1, name)
 		w.Item(2, m[name])
 		w.End(pair)
 	}
-}
-
-func sortedKeys[T any](m map[string]T) []string {
-	names := make([]string, 0, len(m))
-	for name := range m {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
 }

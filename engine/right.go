@@ -352,13 +352,21 @@ func errImpersonation() error {
 	return errs.New(ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
 }
 
-// post holds the kinds of post that an officer has in a district.
-type post struct {
-	id                                            string
-	org                                           *organisation.View // nil if the officer belongs to another ward
+// postFacts says which kinds of post an officer has in a district. The zero value is no post.
+type postFacts struct {
+	// id is the id of the officer.
+	id string
+	// org is the organisation of the district, or nil if the officer belongs to another district.
+	org                                           *organisation.View
 	isOfficer, isHead, isAuditor, isAdministrator bool
-	keepsLists                                    bool
-	only                                          []Operation // for a service, all that it may do
+	// keepsLists reports that the officer has the role [organisation.ListKeeper].
+	keepsLists bool
+}
+
+// post is the post of a caller, from which their rights follow.
+type post struct {
+	postFacts
+	only []Operation // for a service, all that it may do
 }
 
 // post returns the post that the caller has in a district today.
@@ -367,11 +375,12 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 	if known {
 		return p, nil
 	}
-	find := c.client.engine.postOf
-	if c.client.who.Service != nil {
-		find = c.client.engine.servicePost
+	var err error
+	if who := c.client.who; who.Service != nil {
+		p, err = c.client.engine.servicePost(ctx, who, district)
+	} else {
+		p.postFacts, err = c.client.engine.postOf(ctx, who.District, who.Officer, district)
 	}
-	p, err := find(ctx, c.client.who, district)
 	if errors.Is(err, ErrNotFound) { // nobody has a post in, or from, an unknown district
 		p, err = post{}, nil
 	}
@@ -379,45 +388,6 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 		c.posts[district] = p
 	}
 	return p, err
-}
-
-// postOf returns the post that an officer has in a district.
-func (e *Engine) postOf(ctx context.Context, who Identity, district string) (post, error) {
-	home, org, err := e.wardOf(ctx, who.District)
-	if err != nil {
-		return post{}, err
-	}
-	p := post{id: who.Officer}
-	if district != home && district != who.District && !slices.Contains(org.Continues(), district) && !mayBeDelegate(org, who.Officer) {
-		return p, nil
-	}
-	ward, wardOrg, err := e.wardOf(ctx, district)
-	if err != nil {
-		return post{}, err
-	}
-	if ward != home {
-		return delegatedPost(who.Officer, home, org, register.Overseers(wardOrg)), nil
-	}
-	p.org = org
-	for _, u := range org.Units() {
-		p.isHead = p.isHead || u.Head == who.Officer
-		for _, o := range u.Officers {
-			if o.ID != who.Officer {
-				continue
-			}
-			for _, role := range o.Roles {
-				switch role {
-				case organisation.Auditor:
-					p.isAuditor = true
-				case organisation.Administrator:
-					p.isAdministrator = true
-				default:
-					p.isOfficer, p.keepsLists = true, p.keepsLists || role == organisation.ListKeeper
-				}
-			}
-		}
-	}
-	return p, nil
 }
 
 // reach returns the widest reach that r gives to this post.
@@ -459,4 +429,44 @@ func (p *post) leads(officer string) bool {
 			return above.Head == p.id && p.org.IsAbove(above.ID, u.ID)
 		}))
 	})
+}
+
+// postOf returns the post that an officer of the district own has in a district today. It returns
+// ErrNotFound if either district is unknown.
+func (e *Engine) postOf(ctx context.Context, own, officer, district string) (postFacts, error) {
+	home, org, err := e.wardOf(ctx, own)
+	if err != nil {
+		return postFacts{}, err
+	}
+	p := postFacts{id: officer}
+	if district != home && district != own && !slices.Contains(org.Continues(), district) && !mayBeDelegate(org, officer) {
+		return p, nil
+	}
+	ward, wardOrg, err := e.wardOf(ctx, district)
+	if err != nil {
+		return postFacts{}, err
+	}
+	if ward != home {
+		return delegatedPost(officer, home, org, register.Overseers(wardOrg)), nil
+	}
+	p.org = org
+	for _, u := range org.Units() {
+		p.isHead = p.isHead || u.Head == officer
+		for _, o := range u.Officers {
+			if o.ID != officer {
+				continue
+			}
+			for _, role := range o.Roles {
+				switch role {
+				case organisation.Auditor:
+					p.isAuditor = true
+				case organisation.Administrator:
+					p.isAdministrator = true
+				default:
+					p.isOfficer, p.keepsLists = true, p.keepsLists || role == organisation.ListKeeper
+				}
+			}
+		}
+	}
+	return p, nil
 }

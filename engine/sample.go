@@ -117,7 +117,7 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 	})
 	doc.Among = len(lots)
 	var keys []store.Key
-	for _, drawn := range firstN(lots, q.Sample.Size) {
+	for _, drawn := range lots[:min(len(lots), q.Sample.Size)] {
 		keys = append(keys, drawn.Key)
 	}
 	for chunk := range slices.Chunk(keys, pageSize) {

@@ -169,12 +169,12 @@ func (e *Engine) servicePost(ctx context.Context, who Identity, district string)
 	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
 		return post{}, err
 	case who.isApplicant():
-		return post{org: org, isOfficer: true, only: opsForApplicants}, nil
+		return post{postFacts: postFacts{org: org, isOfficer: true}, only: opsForApplicants}, nil
 	case who.isOutsider():
-		return post{org: org, isOfficer: true, only: opsForTasks}, nil
+		return post{postFacts: postFacts{org: org, isOfficer: true}, only: opsForTasks}, nil
 	}
-	p, err := e.postOf(ctx, Identity{District: home, Officer: who.Officer}, district)
-	return post{id: p.id, org: p.org, isOfficer: p.isOfficer, isHead: p.isHead, only: opsForOfficers}, err
+	p, err := e.postOf(ctx, home, who.Officer, district)
+	return post{postFacts: postFacts{id: p.id, org: p.org, isOfficer: p.isOfficer, isHead: p.isHead}, only: opsForOfficers}, err
 }
 
 // covers reports whether the service deals with the cases of a procedure.

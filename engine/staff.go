@@ -49,8 +49,8 @@ func (c *Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, er
 		if len(s.Roles) > 0 {
 			f.Roles = s.Roles
 		}
-		doc, err = c.LoadDistrict(ctx, File{Name: "staff", Text: source.FormatDistrict(f)}, LoadOptions{
-			Position: current.Position, keepsRules: true, amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
+		doc, err = c.loadDistrict(ctx, File{Name: "staff", Text: source.FormatDistrict(f)}, loadOptions{
+			Position: current.Position, KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err
 	})

@@ -66,7 +66,7 @@ func (o *organisations) inForce(f *organisation.File) (versions map[string]int, 
 }
 
 // chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
-// those that were withdrawn. It warns where the file says otherwise. isAlone is as in LoadOptions.
+// those that were withdrawn. It warns where the file says otherwise. isAlone is as in [loadOptions].
 func (o *organisations) chooseVersions(file source.DistrictFile, local Lookup, isAlone bool) (warnings source.Faults) {
 	f := file.File
 	running, adoptions := o.inForce(f)
@@ -114,7 +114,10 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local Lookup, i
 	}
 	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), func(name string) bool { return running[name] == 0 })
 	if len(unlisted) > 0 && len(f.Procedures) > 0 {
-		names := strings.Join(firstN(unlisted, match.MaxSuggestions), ", ") + strings.Repeat(", …", min(1, max(0, len(unlisted)-match.MaxSuggestions)))
+		names := strings.Join(unlisted[:min(len(unlisted), match.MaxSuggestions)], ", ")
+		if len(unlisted) > match.MaxSuggestions {
+			names += ", …"
+		}
 		warn("", "không có trong tệp, nhưng đã được áp dụng và còn hiệu lực đến khi bị thu hồi: %s",
 			"not in the file, but adopted and in force until withdrawn: %s", names)
 	}
@@ -243,7 +246,7 @@ func (e *Engine) withdrawalWarnings(ctx context.Context, file source.DistrictFil
 			err = errors.Join(err, readErr)
 			continue
 		}
-		open, readErr := e.openByVersion(ctx, file.District, time.Time{}, Query{Procedure: p.Name})
+		open, readErr := e.openByVersion(ctx, file.District, p.Name, time.Time{}, time.Time{})
 		if err = errors.Join(err, readErr); open[left] > 0 {
 			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.Textf(
 				"hồ sơ «%s» đang giải quyết vẫn theo phiên bản %d: %d; nếu phiên bản đó có lỗi, hãy chuyển chúng sang phiên bản %d",
@@ -253,13 +256,29 @@ func (e *Engine) withdrawalWarnings(ctx context.Context, file source.DistrictFil
 	return warnings, err
 }
 
-// openByVersion counts the open cases of a ward that match a query, whoever may see them. at is as for [Client.At].
-func (e *Engine) openByVersion(ctx context.Context, ward string, at time.Time, q Query) (map[int]int, error) {
-	q.Open, q.Own = true, true
-	list, err := e.Operator().Within(ward).At(at).Cases(ctx, q)
+// openByVersion counts the open cases of a procedure in a ward, whoever may see them. The times are
+// those of [Above].OpenCases.
+func (e *Engine) openByVersion(ctx context.Context, ward, procedure string, at, openedBefore time.Time) (map[int]int, error) {
+	list, err := e.openCases(ctx, ward, procedure, at, openedBefore)
 	open := map[int]int{}
 	for i := range list.Cases {
 		open[list.Cases[i].Version]++
 	}
 	return open, err
+}
+
+// usualVersionOf returns the version of a procedure that most districts run, among those that are not
+// withdrawn. It returns 0 if there is none.
+func (e *Engine) usualVersionOf(ctx context.Context, procedure string, withdrawn withdrawals) (int, error) {
+	orgs := &organisations{engine: e, ctx: ctx, withdrawn: withdrawn}
+	version, _ := orgs.usualVersion(procedure, nil)
+	return version, wrap(orgs.err)
+}
+
+// mayAdoptAlone reports whether somebody who does not administer all districts may take a district from
+// one version of a procedure to another. They may only catch up with [Engine.usualVersionOf].
+func (e *Engine) mayAdoptAlone(ctx context.Context, procedure string, from, to int, withdrawn withdrawals) (bool, error) {
+	orgs := &organisations{engine: e, ctx: ctx, withdrawn: withdrawn}
+	may := orgs.mayTakeAlone(procedure, from, to)
+	return may, wrap(orgs.err)
 }

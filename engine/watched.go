@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -130,7 +131,7 @@ func currentLists(stored []listNote) (lists []watch.List, notes []i18n.Text) {
 	for _, n := range stored {
 		latest[n.System], day = max(latest[n.System], n.Day), max(day, n.Day)
 	}
-	for _, system := range sortedKeys(latest) {
+	for _, system := range slices.Sorted(maps.Keys(latest)) {
 		if latest[system] == day {
 			lists = append(lists, listsOf(stored, system)...)
 			continue
@@ -181,7 +182,7 @@ func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([
 	}
 	var all []describe.Dossier
 	staff := describe.NewStaff(d)
-	for _, system := range sortedKeys(lists) {
+	for _, system := range slices.Sorted(maps.Keys(lists)) {
 		m, err := readLists(lists[system], d, at)
 		if err != nil { // the system has no list up to that instant
 			continue

@@ -208,21 +208,33 @@ type cachedLists struct {
 // maxCachedDossiers bounds the cache. A line takes about 300 bytes.
 const maxCachedDossiers = 1_000_000
 
+// appendEvidence appends the records of evidence that a function builds from a district's register.
+func (e *Engine) appendEvidence(ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error)) error {
+	_, err := e.appendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
+		records, err := build(s)
+		if err != nil {
+			return nil, err
+		}
+		return s.RecordsForEvidence(records, by, now)
+	})
+	return err
+}
+
 // loadLists returns the lists that are in force today in a district, sorted by their keys. A list may
 // arrive late, so these count for any instant. They are shared and must not be changed.
-func (c *call) loadLists(ctx context.Context, district string) ([]listNote, error) {
-	notes, err := kv.List.Items(ctx, c.store, district)
+func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, error) {
+	notes, err := kv.List.Items(ctx, e.store, district)
 	if err != nil || len(notes) == 0 {
 		return nil, wrap(err)
 	}
-	state, err := c.client.engine.node.Districts.Refresh(ctx, district)
+	state, err := cmp.Or(e.present, e).node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, wrap(err)
 	}
 	current, erased := state.Lists()
 	sum, inForce := sha256.New(), []store.Note{}
 	fmt.Fprintln(sum, len(erased))
-	for _, key := range sortedKeys(current) {
+	for _, key := range slices.Sorted(maps.Keys(current)) {
 		i, found := slices.BinarySearchFunc(notes, current[key], func(n store.Note, digest string) int { return strings.Compare(n.Name, digest) })
 		if found { // an audit reports one that is gone
 			inForce = append(inForce, notes[i])
@@ -231,9 +243,9 @@ func (c *call) loadLists(ctx context.Context, district string) ([]listNote, erro
 		}
 	}
 	fresh := cachedLists{notesHash: [sha256.Size]byte(sum.Sum(nil))}
-	c.lists.mu.Lock()
-	defer c.lists.mu.Unlock()
-	if stored, ok := c.lists.byDistrict.Get(district); ok && stored.notesHash == fresh.notesHash {
+	e.lists.mu.Lock()
+	defer e.lists.mu.Unlock()
+	if stored, ok := e.lists.byDistrict.Get(district); ok && stored.notesHash == fresh.notesHash {
 		return stored.lists, nil
 	}
 	interned, dossiers := map[string]string{}, 0
@@ -253,22 +265,10 @@ func (c *call) loadLists(ctx context.Context, district string) ([]listNote, erro
 		}
 		fresh.lists, dossiers = append(fresh.lists, l), dossiers+len(l.Dossiers)
 	}
-	if c.lists.dossiers += dossiers; c.lists.dossiers > maxCachedDossiers {
-		c.lists.byDistrict.Clear()
-		c.lists.dossiers = dossiers
+	if e.lists.dossiers += dossiers; e.lists.dossiers > maxCachedDossiers {
+		e.lists.byDistrict.Clear()
+		e.lists.dossiers = dossiers
 	}
-	c.lists.byDistrict.Put(district, fresh)
+	e.lists.byDistrict.Put(district, fresh)
 	return fresh.lists, nil
-}
-
-// appendEvidence appends the records of evidence that a function builds from a district's register.
-func (e *Engine) appendEvidence(ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error)) error {
-	_, err := e.appendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
-		records, err := build(s)
-		if err != nil {
-			return nil, err
-		}
-		return s.RecordsForEvidence(records, by, now)
-	})
-	return err
 }
