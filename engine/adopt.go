@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -109,7 +110,7 @@ type rollout struct {
 	isCommon     bool // the caller answers for all wards
 	isEverywhere bool // the procedure is brought to all wards
 	isForAll     bool // the caller answers for all wards, and has named none
-	withdrawn    withdrawals
+	withdrawn    tenant.Withdrawals
 	subject      node.Published
 	wards        []*wardRollout
 }
@@ -120,26 +121,26 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 		return err
 	}
 	if !r.DryRun {
-		r.tryApplyPlans(ctx, r.now)
+		r.registry.TryApplyPlans(ctx, r.now)
 	}
 	if r.Calendar != nil {
 		return nil
 	}
-	if r.withdrawn, err = r.withdrawals(ctx); err != nil {
-		return wrap(err)
+	if r.withdrawn, err = r.registry.Withdrawals(ctx); err != nil {
+		return tenant.Wrap(err)
 	}
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
 		versions, err := r.node.Machines.Versions(ctx, r.Procedure)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
-		if r.Version = slices.Max(append(r.withdrawn.without(r.Procedure, versions), 0)); !r.isCommon {
-			if r.Version, err = r.usualVersionOf(ctx, r.Procedure, r.withdrawn); err != nil {
+		if r.Version = slices.Max(append(r.withdrawn.Without(r.Procedure, versions), 0)); !r.isCommon {
+			if r.Version, err = r.registry.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
 				return err
 			}
 		}
 	}
-	r.subject, err = r.published(ctx, r.Procedure, r.Version)
+	r.subject, err = r.registry.Procedure(ctx, r.Procedure, r.Version)
 	if errors.Is(err, ErrNotFound) && !r.Cancel && !r.Withdraw {
 		err = r.publishShipped(ctx, err)
 	}
@@ -152,20 +153,20 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 // publishShipped publishes the version from Config.Procedures, as loading a district file would. It
 // does so before any ward is checked, since wards can bind only the roles of published procedures.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
-	version := cmp.Or(r.Version, declaredVersion(r.Procedure, r.config.Procedures))
-	file, err := r.findProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	version := cmp.Or(r.Version, tenant.DeclaredVersion(r.Procedure, r.config.Procedures))
+	file, err := r.registry.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
 	if r.DryRun && r.Draft.Text != nil {
 		file, err = r.Draft, nil
 	}
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.node.Machines.Prepare(ctx, []File{file}, beside(r.Draft), r.config.Procedures)
+	compiled, publish, err := r.node.Machines.Prepare(ctx, []File{file}, tenant.Beside(r.Draft), r.config.Procedures)
 	if err == nil && !r.DryRun {
 		err = publish(ctx)
 	}
 	if err != nil {
-		return publishError(err)
+		return tenant.PublishError(err)
 	}
 	if r.subject = compiled[0]; r.subject.Name != r.Procedure || r.subject.Version != version {
 		return missing
@@ -214,24 +215,24 @@ func (r *rollout) findWards(ctx context.Context) error {
 // the caller has no post, it matters only whether any is meant, because the call is then refused. So one stands
 // for all that run and await the same.
 func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.allWards(ctx)
+	all, err := r.registry.AllWards(ctx)
 	if err != nil || r.isCommon {
-		return districtsOf(all), err
+		return tenant.DistrictsOf(all), err
 	}
 	scope, err := r.scope(ctx)
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.loadPlans(ctx, "")
+	plans, err := r.registry.LoadPlans(ctx, "")
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
-			awaits[p.district] += fmt.Sprintln(a.To, r.replaces(a))
+			awaits[p.District] += fmt.Sprintln(a.To, r.replaces(a))
 		}
 	}
-	withPost, seen := namesOf(scope), map[string]bool{}
+	withPost, seen := tenant.NamesOf(scope), map[string]bool{}
 	for _, w := range all {
-		kind := fmt.Sprintln(w.Run(r.Procedure).Version, baseName(calendar.Data{Name: w.Calendar}), w.OnlyOversees, awaits[w.District])
+		kind := fmt.Sprintln(w.Run(r.Procedure).Version, tenant.BaseName(calendar.Data{Name: w.Calendar}), w.OnlyOversees, awaits[w.District])
 		for _, log := range w.Continues {
 			kind += awaits[log]
 		}
@@ -241,7 +242,7 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 		}
 		seen[kind] = seen[kind] || !hasPost
 	}
-	return names, wrap(err)
+	return names, tenant.Wrap(err)
 }
 
 func (r *rollout) checkRights(ctx context.Context) error {
@@ -249,7 +250,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		err := r.call.check(ctx, OpProcedureAdopt, w.district, "")
 		if errors.Is(err, ErrDenied) {
 			return &Error{
-				Kind: ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.districtTitle(ctx, w.district)),
+				Kind: ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.registry.DistrictTitle(ctx, w.district)),
 				Hint: i18n.T("nêu những địa phương mình quản trị", "name the districts that you do"),
 			}
 		}
@@ -269,7 +270,9 @@ func (r *rollout) keepConcerned() {
 	// A procedure that was being brought to all wards has reached some if that was broken off.
 	wasBrought := func(w *wardRollout) bool { return w.From == r.Version && w.last.IsEverywhere }
 	if r.Calendar != nil {
-		isConcerned = func(w *wardRollout) bool { return baseName(w.state.LatestCalendar().Data()) == r.Calendar.Name() }
+		isConcerned = func(w *wardRollout) bool {
+			return tenant.BaseName(w.state.LatestCalendar().Data()) == r.Calendar.Name()
+		}
 	} else if r.isEverywhere = !slices.ContainsFunc(r.wards, isConcerned) || slices.ContainsFunc(r.wards, wasBrought); r.isEverywhere {
 		isConcerned = func(w *wardRollout) bool { return !w.state.Timeline.Latest().OnlyOversees() }
 	}
@@ -286,8 +289,8 @@ func (r *rollout) joinsStart(w *wardRollout) (joins bool) {
 		if to := p.Adoption.To; 0 < to && to <= r.Version {
 			joins = true
 		}
-		if to := p.Adoption.To; 0 < to && to < r.Version && p.date() >= max(r.On, r.subject.Legal.From) {
-			w.notBefore, w.replaced = cmp.Or(w.notBefore, p.date()), append(w.replaced, p)
+		if to := p.Adoption.To; 0 < to && to < r.Version && p.Date() >= max(r.On, r.subject.Legal.From) {
+			w.notBefore, w.replaced = cmp.Or(w.notBefore, p.Date()), append(w.replaced, p)
 		}
 	}
 	return joins
@@ -295,7 +298,7 @@ func (r *rollout) joinsStart(w *wardRollout) (joins bool) {
 
 // barsUnused reports whether the call withdraws from all wards a version that none has or awaits.
 func (r *rollout) barsUnused() bool {
-	return r.isForAll && r.Version != 0 && !r.withdrawn.has(r.Procedure, r.Version) && !slices.ContainsFunc(r.wards, r.takesBack)
+	return r.isForAll && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version) && !slices.ContainsFunc(r.wards, r.takesBack)
 }
 
 // takesBack reports whether there is something to cancel or withdraw in a ward.
@@ -341,5 +344,5 @@ func (r *rollout) version(ctx context.Context, number int) (node.Published, erro
 	if errors.Is(err, store.ErrNotFound) && number == r.Version { // shipped, in a dry run
 		return r.subject, nil
 	}
-	return p, wrap(err)
+	return p, tenant.Wrap(err)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -36,7 +37,7 @@ func (r *rollout) findObstacles(w *wardRollout) error {
 	if err == nil {
 		w.obstacles = source.CheckAdoption(after, m.Machine, m.Definition)
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // filled returns the file of a ward in which each role to fill has gone to the officers of its like.
@@ -63,7 +64,7 @@ func (r *rollout) fillRoles(ctx context.Context, w *wardRollout) error {
 		return nil
 	}
 	for _, log := range append(w.state.Timeline.Latest().Continues(), w.district) {
-		_, err := r.appendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
+		_, err := r.registry.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			org := s.Timeline.Latest()
 			return s.RecordsForFacts(organisation.Diff(org.File(w.district, nil).Facts(), r.filled(org, w).Facts()), w.by, now)
 		})
@@ -79,7 +80,7 @@ func (r *rollout) describeRoles(ctx context.Context, w *wardRollout) (lines []st
 	if len(r.Roles) == 0 || w.To == 0 || w.status == view.RolloutCancelled {
 		return nil, nil
 	}
-	names, err := r.displayNames(ctx, w.district)
+	names, err := r.registry.DisplayNames(ctx, w.district)
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -24,13 +25,13 @@ import (
 
 // wardRollout is the part of a rollout in one ward.
 type wardRollout struct {
-	adoption
+	tenant.Adoption
 	district, by string
 	state        *register.State
 	last         organisation.Adoption // zero if there was none
-	scheduled    []plan                // its adoptions of the procedure, the earliest first
+	scheduled    []tenant.Plan         // its adoptions of the procedure, the earliest first
 	notBefore    calendar.Date         // when it was to take up the procedure, or 0
-	replaced     []plan                // the plans that it cancels or replaces
+	replaced     []tenant.Plan         // the plans that it cancels or replaces
 	on           calendar.Date         // 0 for now
 	status       view.RolloutStatus
 	machine      node.Published // of To
@@ -45,7 +46,7 @@ type wardRollout struct {
 func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, error) {
 	state, err := r.node.Districts.Refresh(ctx, district)
 	if err != nil {
-		return nil, notFound(err, errs.NoDistrict(district))
+		return nil, tenant.NotFound(err, errs.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
 	if by := org.ContinuedBy(); by != "" {
@@ -58,22 +59,22 @@ func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, 
 	if last := state.Timeline.Adoption(r.Procedure); last != nil {
 		w.last = *last
 	}
-	w.adoption = adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
+	w.Adoption = tenant.Adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := r.loadPlans(ctx, log)
+		plans, err := r.registry.LoadPlans(ctx, log)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
-		w.scheduled = append(w.scheduled, slices.DeleteFunc(plans, func(p plan) bool { return p.Adoption == nil || p.Adoption.Procedure != r.Procedure })...)
+		w.scheduled = append(w.scheduled, slices.DeleteFunc(plans, func(p tenant.Plan) bool { return p.Adoption == nil || p.Adoption.Procedure != r.Procedure })...)
 	}
-	w.replaced = slices.DeleteFunc(slices.Clone(w.scheduled), func(p plan) bool { return !r.replaces(p.Adoption) })
+	w.replaced = slices.DeleteFunc(slices.Clone(w.scheduled), func(p tenant.Plan) bool { return !r.replaces(p.Adoption) })
 	return w, nil
 }
 
 // replaces reports whether the call takes the place of a scheduled adoption.
-func (r *rollout) replaces(a *adoption) bool {
+func (r *rollout) replaces(a *tenant.Adoption) bool {
 	if r.Calendar != nil {
-		return calendarEdition(*a.Calendar) == calendarEdition(r.Calendar.Data())
+		return tenant.CalendarEdition(*a.Calendar) == tenant.CalendarEdition(r.Calendar.Data())
 	}
 	return r.Version == 0 || r.Version == cmp.Or(a.Withdraws, a.To)
 }
@@ -104,16 +105,16 @@ func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
 		return nil
 	}
 	denied := &Error{Kind: ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
-	isCommon := func(p plan) bool { return p.Adoption.IsCommon }
-	if slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.undoesCommon(w.state) {
+	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
+	if slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.UndoesCommon(w.state) {
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
-			"in %v this would undo a decision of those who administer all districts", r.districtTitle(ctx, w.district))
+			"in %v this would undo a decision of those who administer all districts", r.registry.DistrictTitle(ctx, w.district))
 		return denied
 	}
 	if w.To == 0 {
 		return nil
 	}
-	if may, err := r.mayAdoptAlone(ctx, r.Procedure, w.From, w.To, r.withdrawn); may || err != nil {
+	if may, err := r.registry.MayAdoptAlone(ctx, r.Procedure, w.From, w.To, r.withdrawn); may || err != nil {
 		return err
 	}
 	denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
@@ -166,12 +167,12 @@ func (r *rollout) versionBefore(ctx context.Context, w *wardRollout) (int, error
 	}
 	published, err := r.node.Machines.Versions(ctx, r.Procedure)
 	withdrawn := w.state.Timeline.Withdrawn(r.Procedure)
-	for _, v := range slices.Backward(r.withdrawn.without(r.Procedure, append(published, w.state.Timeline.Versions(r.Procedure)...))) {
+	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, w.state.Timeline.Versions(r.Procedure)...))) {
 		if v != 0 && v < r.Version && !slices.Contains(withdrawn, v) {
-			return v, wrap(err)
+			return v, tenant.Wrap(err)
 		}
 	}
-	return 0, wrap(err)
+	return 0, tenant.Wrap(err)
 }
 
 // dateIn returns the date on which a ward's adoption takes effect, or 0 for now.
@@ -209,7 +210,7 @@ func (r *rollout) refusal(ctx context.Context) error {
 		if w.status != view.RolloutRefused {
 			continue
 		}
-		why := obstaclesText(w.obstacles, w.machine)
+		why := tenant.ObstaclesText(w.obstacles, w.machine)
 		if wards[why] == nil {
 			reasons = append(reasons, why)
 		}
@@ -228,24 +229,7 @@ func (r *rollout) refusal(ctx context.Context) error {
 
 // wardLabel returns the title of a ward with its id.
 func (e *Engine) wardLabel(ctx context.Context, district string) i18n.Text {
-	return (&match.Candidate{Id: district, Title: e.districtTitle(ctx, district)}).Label()
-}
-
-// obstaclesText says in one line what keeps a ward from running a version.
-func obstaclesText(o source.Obstacles, p node.Published) i18n.Text {
-	var parts []i18n.Text
-	add := func(roles []string, vi, en string) {
-		var all match.Candidates
-		for _, role := range roles {
-			all.Add(role, false, p.Role(role).Title)
-		}
-		if len(all) > 0 {
-			parts = append(parts, i18n.Textf(vi, en, all.List(len(all))))
-		}
-	}
-	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")
-	add(o.Vacant, "cần giao cho một người: %v", "give to an officer: %v")
-	return i18n.Join(append(parts, o.Others...), "; ")
+	return (&match.Candidate{Id: district, Title: e.registry.DistrictTitle(ctx, district)}).Label()
 }
 
 // parallelWards is how many wards are written at once. Each waits until no node relies on its old register.
@@ -258,7 +242,7 @@ func (r *rollout) write(ctx context.Context) error {
 		mu    sync.Mutex
 		done  int
 	)
-	if group.SetLimit(parallelWards); r.virtual {
+	if group.SetLimit(parallelWards); r.registry.IsVirtual {
 		group.SetLimit(1) // each record moves the clock
 	}
 	for _, w := range r.wards {
@@ -298,14 +282,14 @@ func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
 	var kept string // the name of the new plan
 	switch w.status {
 	case view.RolloutScheduled:
-		kept = w.planName(w.on)
-		err = r.putPlan(ctx, w.district, kept, &plan{At: w.state.LatestCalendar().Midnight(w.on), By: w.by, Adoption: &w.adoption})
+		kept = w.PlanName(w.on)
+		err = r.registry.PutPlan(ctx, w.district, kept, &tenant.Plan{At: w.state.LatestCalendar().Midnight(w.on), By: w.by, Adoption: &w.Adoption})
 	case view.RolloutAdopted, view.RolloutUnchanged:
-		w.adjusted, err = r.recordAdoption(ctx, w.district, &w.adoption, w.by)
+		w.adjusted, err = r.registry.RecordAdoption(ctx, w.district, &w.Adoption, w.by)
 	}
 	for i := 0; err == nil && i < len(w.replaced); i++ {
-		if p := &w.replaced[i]; p.district != w.district || p.id != kept {
-			err = r.dropPlan(ctx, p)
+		if p := &w.replaced[i]; p.District != w.district || p.ID != kept {
+			err = r.registry.DropPlan(ctx, p)
 		}
 	}
 	return err
@@ -317,14 +301,14 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 	lang := r.client.lang
 	doc := view.Rollout{Procedure: r.Procedure, Version: r.Version, IsWithdrawal: r.Withdraw, IsDryRun: r.DryRun}
 	if r.Calendar != nil {
-		doc.Calendar, doc.Title = calendarEdition(r.Calendar.Data()), r.Calendar.Data().Title.In(lang)
+		doc.Calendar, doc.Title = tenant.CalendarEdition(r.Calendar.Data()), r.Calendar.Data().Title.In(lang)
 	} else {
 		doc.Title = r.subject.Title.In(lang)
 	}
 	var errs []error
 	for _, w := range r.wards {
 		d := view.RolloutDistrict{
-			District: w.district, Title: r.districtTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To,
+			District: w.district, Title: r.registry.DistrictTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To,
 		}
 		if w.on != 0 {
 			d.On = &w.on
@@ -364,6 +348,6 @@ func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
 	if may, err := r.mayCount(ctx, w.district, left.Confidential); err != nil || !may {
 		return 0, err
 	}
-	open, err := r.openByVersion(ctx, w.district, r.Procedure, time.Time{}, time.Time{})
+	open, err := r.registry.OpenByVersion(ctx, w.district, r.Procedure, time.Time{}, time.Time{})
 	return open[w.From], err
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -69,7 +71,7 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 	if r.opening.Applicant == "" {
 		return nil, nil
 	}
-	logs, err := c.logs(ctx, r.key.District)
+	logs, err := c.registry.Logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +135,7 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 			return nil, err
 		}
 		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
-		wouldName := earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure // to everybody
+		wouldName := earlier.Machine.Confidential && earlier.Procedure != r.opening.Procedure // to everybody
 		if wouldName || !isRenamed && !(earlier.Voided && who.is(theirs)) {
 			continue
 		}
@@ -153,7 +155,7 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
 	notes, err := kv.Voided.Items(ctx, c.store, k.District)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	changes := []store.Note{kv.Voided.Item(k.Case.String(), []byte(at.Format(time.RFC3339)))}
 	for _, note := range notes {
@@ -161,14 +163,14 @@ func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) er
 			changes = append(changes, kv.Voided.Deletion(note.Name))
 		}
 	}
-	return wrap(kv.Write(ctx, c.store, k.District, changes...))
+	return tenant.Wrap(kv.Write(ctx, c.store, k.District, changes...))
 }
 
 // recentlyVoided returns the cases that rememberVoided has noted.
 func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
 	notes, err := kv.Voided.Items(ctx, c.store, district)
 	for _, note := range notes {
-		keys = append(keys, keyOf(district, note.Name))
+		keys = append(keys, node.CaseKey(district, note.Name))
 	}
 	return keys, err
 }
@@ -210,12 +212,12 @@ func (a applicant) is(b applicant) bool {
 }
 
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
-func (c *call) applicantOf(ctx context.Context, l loadedCase, seq int64) (a applicant, err error) {
-	d := &describe.Case{File: l.Case, Machine: l.machine}
+func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (a applicant, err error) {
+	d := &describe.Case{File: l.Case, Machine: l.Machine}
 	if err := c.addProcedure(ctx, d); err != nil {
 		return a, err
 	}
-	k := keyOf(l.District, l.ID)
+	k := node.CaseKey(l.District, l.ID)
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	for _, p := range private {
 		if p.Seq <= seq {
@@ -227,7 +229,7 @@ func (c *call) applicantOf(ctx context.Context, l loadedCase, seq int64) (a appl
 			a.ids = append(a.ids, list[1:]...)
 		}
 	}
-	return a, wrap(err)
+	return a, tenant.Wrap(err)
 }
 
 // applicantOfOpening returns the applicant of a case to open. If its procedure cannot be found they

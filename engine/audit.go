@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -50,23 +51,23 @@ func AuditSealed(
 	}
 	before, err := readProgress(ctx, s)
 	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit names damage
-		return view.Audit{}, wrap(err)
+		return view.Audit{}, tenant.Wrap(err)
 	}
 	source := &auditSource{ctx: ctx, store: s, papers: papers, calendars: calendars}
 	v, auditErr := replay.Audit(source, seals)
 	if err != nil || auditErr != nil || v.OK {
-		return v, wrap(auditErr)
+		return v, tenant.Wrap(auditErr)
 	}
 	after, err := readProgress(ctx, s)
 	if err != nil || reflect.DeepEqual(before, after) {
-		return v, wrap(err)
+		return v, tenant.Wrap(err)
 	}
 	source.live = after.logs // the discrepancy may be a write
 	if v, err = replay.Audit(source, seals); err == nil {
 		v.InUse = true
 		v.Verdict = v.Claim()
 	}
-	return v, wrap(err)
+	return v, tenant.Wrap(err)
 }
 
 // storeProgress is where the logs, registers and readers of a store stand.
@@ -114,7 +115,7 @@ func (c *Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err
 	if err != nil {
 		return doc, err
 	}
-	logs, err := q.logs(ctx, district)
+	logs, err := q.registry.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -123,7 +124,7 @@ func (c *Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err
 		return doc, err
 	}
 	doc.Audit, err = replay.Audit(s, nil)
-	return doc, wrap(err)
+	return doc, tenant.Wrap(err)
 }
 
 func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
@@ -138,14 +139,14 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	s.machines = c.node.Machines
 	row, err := c.node.CaseRow(ctx, k)
 	if err != nil {
-		return doc, notFound(err, errs.NoCase(ref))
+		return doc, tenant.NotFound(err, errs.NoCase(ref))
 	}
 	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	for rec, err := range c.store.Journal(ctx, k.District, k.Case, 0) {
 		if err != nil {
-			return doc, wrap(err)
+			return doc, tenant.Wrap(err)
 		}
 		doc.Hashes = append(doc.Hashes, hex.EncodeToString(rec.Hash[:]))
 	}
@@ -173,7 +174,7 @@ type auditSource struct {
 func (e *Engine) newAuditSource(ctx context.Context, logs []string) (*auditSource, error) {
 	all, err := e.store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &auditSource{ctx: ctx, store: e.store, papers: e.config.Papers, calendars: e.config.Calendars, live: live}, wrap(err)
+	return &auditSource{ctx: ctx, store: e.store, papers: e.config.Papers, calendars: e.config.Calendars, live: live}, tenant.Wrap(err)
 }
 
 func (s *auditSource) Districts() ([]store.District, error) {
@@ -252,7 +253,7 @@ func (s *auditSource) SummaryCursor(district string) (int64, error) {
 }
 
 func (s *auditSource) Count(district string, by store.Grouping) ([]store.Count, error) {
-	counts, err := s.store.Count(s.ctx, []string{district}, virtualEpoch, by) // nothing was late by then
+	counts, err := s.store.Count(s.ctx, []string{district}, tenant.VirtualEpoch, by) // nothing was late by then
 	return counts[district], err
 }
 
@@ -334,7 +335,7 @@ func (s *auditSource) PaperDigest(commitment casefile.Commitment) (digest []byte
 	return sum.Sum(nil), errors.Join(err, p.Close())
 }
 
-func (s *auditSource) Copy() (store.Copy, error) { return copyInfo(s.ctx, s.store) }
+func (s *auditSource) Copy() (store.Copy, error) { return node.CopyInfo(s.ctx, s.store) }
 
 // Check runs the store's own check, if it has one and nobody writes to it.
 func (s *auditSource) Check() error {

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -37,9 +39,9 @@ type (
 // Leaving is an ErrConflict while an open case of the ward has a parent,
 // or waits for a child, in another.
 func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
-	source, err := copyInfo(ctx, e.store)
+	source, err := node.CopyInfo(ctx, e.store)
 	if err != nil {
-		return BackupResult{}, wrap(err)
+		return BackupResult{}, tenant.Wrap(err)
 	}
 	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
 		return BackupResult{}, errs.New(ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
@@ -72,12 +74,12 @@ func (e *Engine) Restore(ctx context.Context, backup store.Store, opts BackupOpt
 	if err != nil {
 		return result, nil, err
 	}
-	info, err := copyInfo(ctx, backup)
+	info, err := node.CopyInfo(ctx, backup)
 	if err == nil && info.ForAudit {
 		err = errs.New(ErrInvalid, "bản sao để kiểm tra thiếu dữ liệu cá nhân nên không khôi phục được", "an audit copy lacks personal values, and cannot be restored")
 	}
 	if err != nil {
-		return result, nil, wrap(err)
+		return result, nil, tenant.Wrap(err)
 	}
 	logs, err := from.logsToCopy(ctx, opts.District)
 	if err != nil {
@@ -88,7 +90,7 @@ func (e *Engine) Restore(ctx context.Context, backup store.Store, opts BackupOpt
 		return result, nil, e.explainOccupied(ctx, backup, occupied)
 	}
 	for _, state := range begun {
-		epochs = append(epochs, lastEpoch(state))
+		epochs = append(epochs, describe.LastEpoch(state))
 	}
 	return result, epochs, copyError(err)
 }
@@ -100,7 +102,7 @@ func (e *Engine) explainOccupied(ctx context.Context, backup store.Store, occupi
 	isNewer, newerErr := continues(ctx, backup, e.store, name)
 	state, err := e.node.Districts.Refresh(ctx, name)
 	if err := errors.Join(staleErr, newerErr, err); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	if isNewer {
 		return copyError(occupied)
@@ -162,10 +164,10 @@ func (e *Engine) logsToCopy(ctx context.Context, district string) ([]string, err
 	if district == "" {
 		return nil, nil
 	}
-	if _, err := e.register(ctx, district); err != nil {
+	if _, err := e.registry.Register(ctx, district); err != nil {
 		return nil, err
 	}
-	logs, err := e.wardLogs(ctx, district)
+	logs, err := e.registry.WardLogs(ctx, district)
 	slices.Sort(logs)
 	return logs, err
 }
@@ -196,15 +198,7 @@ func copyError(err error) error {
 		return errs.New(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
 			WithHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
 	}
-	return wrap(err)
-}
-
-// copyInfo describes a store if it is a backup that nobody has written to since.
-func copyInfo(ctx context.Context, s store.Store) (store.Copy, error) {
-	if d, ok := s.(store.CopyMarker); ok {
-		return d.CopyInfo(ctx)
-	}
-	return store.Copy{}, nil
+	return tenant.Wrap(err)
 }
 
 // VerifyBackup reads a copy back, and returns ErrCorrupt if it differs from what was copied.

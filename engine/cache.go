@@ -8,23 +8,17 @@ import (
 
 // caches are shared by an engine and those that serve its queries. A new epoch clears them all.
 type caches struct {
-	secrets    *cache.Cache[string, []byte]       // by district
-	names      *cache.Cache[string, *cachedNames] // by district
-	wardTitles *cache.Cache[struct{}, cachedTitles]
-	labels     *cache.Cache[*procedure.Machine, *describe.Labels]
-	results    *cache.Cache[string, *wardResults] // by ward
-	districts  *cache.Cache[districtKey, *cachedDistrict]
-	lists      listCache
+	secrets   *cache.Cache[string, []byte] // by district
+	labels    *cache.Cache[*procedure.Machine, *describe.Labels]
+	results   *cache.Cache[string, *wardResults] // by ward
+	districts *cache.Cache[districtKey, *cachedDistrict]
 }
 
 func newCaches(g *cache.Group) *caches {
 	return &caches{
-		secrets:    cache.New[string, []byte](g),
-		names:      cache.New[string, *cachedNames](g),
-		wardTitles: cache.New[struct{}, cachedTitles](g),
-		labels:     cache.New[*procedure.Machine, *describe.Labels](g),
-		results:    cache.New[string, *wardResults](g),
-		districts:  cache.New[districtKey, *cachedDistrict](g),
-		lists:      listCache{byDistrict: cache.New[string, cachedLists](g)},
+		secrets:   cache.New[string, []byte](g),
+		labels:    cache.New[*procedure.Machine, *describe.Labels](g),
+		results:   cache.New[string, *wardResults](g),
+		districts: cache.New[districtKey, *cachedDistrict](g),
 	}
 }

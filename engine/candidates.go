@@ -12,17 +12,18 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/match"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // addStaff adds the current and former units or officers of a district.
 func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun, district string) error {
-	reg, err := e.register(ctx, district)
+	reg, err := e.registry.Register(ctx, district)
 	if err != nil {
 		return err
 	}
-	people, err := e.displayNames(ctx, district)
+	people, err := e.registry.DisplayNames(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -48,7 +49,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 		}
 		u, err := organisation.ParseBody[organisation.Unit](ch.Before)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		u.ID = ch.Key
 		add(&u, true)
@@ -60,7 +61,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Noun, district, procedureName string) error {
 	state, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
-		return notFound(err, errs.NoDistrict(district))
+		return tenant.NotFound(err, errs.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
 	for _, name := range org.Procedures() {
@@ -69,7 +70,7 @@ func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Nou
 		}
 		m, err := e.node.Machines.Find(ctx, name, org.Version(name))
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		all.AddProcedure(noun, m.Machine, false)
 	}
@@ -81,7 +82,7 @@ func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Nou
 func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun Noun, procedureName string) error {
 	published, err := e.node.Machines.List(ctx)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	for i, p := range published {
 		if procedureName != "" && procedureName != p.Name {
@@ -94,7 +95,7 @@ func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun N
 		}
 		m, err := e.node.Machines.Get(ctx, p.Identity)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		all.AddProcedure(noun, m, gone)
 	}

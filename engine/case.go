@@ -13,7 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/match"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -75,7 +77,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, nil
 	}
 	if len(d.Lacks()) > 0 && !d.File.Ended() {
-		cycles, err := c.findCycles(ctx, d.Organisation(), d.Machine)
+		cycles, err := c.registry.FindCycles(ctx, d.Organisation(), d.Machine)
 		if err != nil {
 			return doc, err
 		}
@@ -101,14 +103,14 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 	for i := range d.File.Children {
 		child := d.Child(i)
 		if !c.answers(ctx, child.District) {
-			child.DistrictTitle = c.lastTitle(child.District).In(d.Lang)
+			child.DistrictTitle = c.registry.LastTitle(child.District).In(d.Lang)
 			doc.Children = append(doc.Children, child)
 			continue
 		}
-		child.DistrictTitle = c.districtTitle(ctx, child.District).In(d.Lang)
+		child.DistrictTitle = c.registry.DistrictTitle(ctx, child.District).In(d.Lang)
 		reach, err := c.reach(ctx, OpCaseShow, child.District)
 		if child.IsVisible = reach > ReachNothing; err == nil && child.Outcome == nil {
-			child.Vacant, err = c.isVacant(ctx, keyOf(child.District, child.ID))
+			child.Vacant, err = c.isVacant(ctx, node.CaseKey(child.District, child.ID))
 		}
 		if err != nil {
 			return err
@@ -128,14 +130,14 @@ func (c *call) isVacant(ctx context.Context, k store.Key) (bool, error) {
 	if err != nil || child.Ended() {
 		return false, err
 	}
-	reg, err := c.register(ctx, k.District)
+	reg, err := c.registry.Register(ctx, k.District)
 	return err == nil && len(reg.Timeline.Latest().OfficersInRole(child.Holder.Unit, child.Holder.Role)) == 0, err
 }
 
 // addFollowers adds the cases that follow a case, and the numbers of those and of the one that
 // it follows. They may be in any log of the ward.
 func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
-	logs, err := c.wardLogs(ctx, k.District)
+	logs, err := c.registry.WardLogs(ctx, k.District)
 	if err != nil {
 		return err
 	}
@@ -146,13 +148,13 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 			ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
 		}
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		for _, id := range ids {
 			doc.Followers, keys = append(doc.Followers, id.String()), append(keys, store.Key{District: log, Case: id})
 		}
 		if doc.Follows != nil {
-			keys = append(keys, keyOf(log, *doc.Follows))
+			keys = append(keys, node.CaseKey(log, *doc.Follows))
 		}
 	}
 	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil {
@@ -222,7 +224,7 @@ func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq
 			if err == nil {
 				entry, err = record.DecodeEntry(rec)
 			}
-			if !yield(entry, wrap(err)) || err != nil {
+			if !yield(entry, tenant.Wrap(err)) || err != nil {
 				return
 			}
 		}

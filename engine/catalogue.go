@@ -3,14 +3,9 @@ package engine
 import (
 	"context"
 	"slices"
-	"time"
 
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -29,11 +24,11 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 }
 
 func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
-	wards := make([]titledWard, 1)
+	wards := make([]tenant.TitledWard, 1)
 	if c.client.isConfined {
 		var d *describe.District
 		if d, err = c.district(ctx, c.client.district); err == nil {
-			wards[0] = titledWard{d.Register.Outline(), d.Title()}
+			wards[0] = tenant.TitledWard{Outline: d.Register.Outline(), Title: d.Title()}
 		}
 	} else {
 		wards, err = c.titledWards(ctx)
@@ -43,7 +38,7 @@ func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	}
 	published, err := c.node.Machines.List(ctx)
 	if err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.missingWards()}
 	for i := range published {
@@ -55,11 +50,11 @@ func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 			if run.Version != p.Version {
 				continue
 			}
-			a := view.Adoption{DistrictTitle: w.title, Since: w.adopted(run)}
+			a := view.Adoption{DistrictTitle: w.Title, Since: w.Adopted(run)}
 			if run.Tightened != nil { // compiling a province's catalogue would take seconds
 				m, err := c.node.Machines.Get(ctx, p.Identity)
 				if err != nil {
-					return doc, wrap(err)
+					return doc, tenant.Wrap(err)
 				}
 				a.Tightened = describe.Tightened(m, run.Tightened, c.client.lang)
 			}
@@ -69,34 +64,19 @@ func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	return doc, nil
 }
 
-// titledWard is the outline of a ward, with its title in the caller's language.
-type titledWard struct {
-	*register.Outline
-	title string
-}
-
-// adopted returns since when the ward has run its version of a procedure, or the zero time if
-// it has from the beginning.
-func (w titledWard) adopted(run register.Run) time.Time {
-	if since := w.Since(run); !since.Truncate(time.Second).Equal(virtualEpoch) {
-		return since
-	}
-	return time.Time{}
-}
-
 // titledWards returns all wards that answer, sorted by id.
-func (c *call) titledWards(ctx context.Context) ([]titledWard, error) {
+func (c *call) titledWards(ctx context.Context) ([]tenant.TitledWard, error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {
 		return nil, err
 	}
-	all, err := c.wardOutlines(ctx, logs)
+	all, err := c.registry.WardOutlines(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
-	wards, title := make([]titledWard, len(all)), c.client.engine.titlesOfWards(ctx, len(all))
+	wards, title := make([]tenant.TitledWard, len(all)), c.client.engine.registry.TitlesOfWards(ctx, len(all))
 	for i, o := range all {
-		wards[i] = titledWard{o, title(o.District).In(c.client.lang)}
+		wards[i] = tenant.TitledWard{Outline: o, Title: title(o.District).In(c.client.lang)}
 	}
 	return wards, nil
 }
@@ -111,75 +91,12 @@ func (c *Client) Procedure(ctx context.Context, name string, version int) (doc v
 	if err != nil {
 		return doc, err
 	}
-	p, err := q.published(ctx, name, version)
+	p, err := q.registry.Procedure(ctx, name, version)
 	if err != nil {
 		return doc, err
 	}
 	doc = view.NewProcedure(p.Machine, p.Definition)
 	file, err := q.node.Machines.Source(ctx, p.Identity)
 	doc.File = slices.Clone(file)
-	return doc, wrap(err)
-}
-
-// published returns a version of a procedure, the highest for 0.
-func (e *Engine) published(ctx context.Context, name string, version int) (node.Published, error) {
-	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
-	if version == 0 {
-		missing = i18n.T("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
-		versions, err := e.node.Machines.Versions(ctx, name)
-		if err != nil {
-			return node.Published{}, wrap(err)
-		}
-		if len(versions) > 0 {
-			version = versions[len(versions)-1]
-		}
-	}
-	p, err := e.node.Machines.Find(ctx, name, version)
-	return p, notFound(err, &Error{Kind: ErrNotFound, Message: missing, Noun: NounProcedure})
-}
-
-// latestVersions finds the highest published version of procedures that a district does
-// not run itself. It reads the versions once, and keeps the store's error for its caller
-// because find is a callback that cannot return one.
-type latestVersions struct {
-	engine     *Engine
-	ctx        context.Context
-	identities map[string]string // by procedure name
-	err        error
-}
-
-func (e *Engine) newLatestVersions(ctx context.Context) *latestVersions {
-	return &latestVersions{engine: e, ctx: ctx}
-}
-
-func (l *latestVersions) find(name string) *procedure.Machine {
-	if l.identities == nil {
-		l.identities, l.err = l.engine.node.Machines.Latest(l.ctx)
-	}
-	if l.identities[name] == "" {
-		return nil
-	}
-	m, err := l.engine.node.Machines.Get(l.ctx, l.identities[name])
-	if err != nil {
-		l.err = err
-	}
-	return m
-}
-
-// findCycles finds the documents of m that nobody can obtain for the first time, given the
-// versions that a district runs.
-func (e *Engine) findCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
-	latest := e.newLatestVersions(ctx)
-	found := m.DependencyCycles(func(name string) *procedure.Machine {
-		version := org.Version(name)
-		if version == 0 {
-			return latest.find(name)
-		}
-		own, err := e.node.Machines.Find(ctx, name, version)
-		if err != nil {
-			latest.err = err
-		}
-		return own.Machine
-	})
-	return found, wrap(latest.err)
+	return doc, tenant.Wrap(err)
 }

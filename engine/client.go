@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -167,7 +168,7 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error) {
 	ctx, q, err := c.beginUnheld(ctx)
 	if err == nil {
-		err = q.checkClock(ctx)
+		err = q.registry.CheckClock(ctx)
 	}
 	return ctx, q, err
 }
@@ -218,7 +219,7 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 	if district := cmp.Or(c.district, c.who.District); district != "" {
 		_, err = q.node.Logs(ctx, district) // so that its register is not read unless it has grown
 	}
-	return ctx, q, wrap(err)
+	return ctx, q, tenant.Wrap(err)
 }
 
 // rewindToEntry makes a call answer as of an entry.
@@ -234,7 +235,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	projected := node.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
 	present := c.over(projected, false).node
 	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	then, err := present.Fold(ctx, k, entry.seq)
 	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
@@ -242,7 +243,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 		return errs.New(ErrNotFound, "hồ sơ không có mục nhật ký "+number, "the case has no entry "+number).About(NounEntry)
 	}
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	overlay := node.NewOverlay(projected, then.Case.At, true)
 	overlay.EndAt(k, entry.seq)
@@ -253,16 +254,10 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 
 // over returns a copy of the engine over an overlay of its store.
 func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
-	n := node.Config{
-		Store: overlay, Machines: e.node.Machines, Directory: e.node.Directory, Log: e.config.Log, LocalNow: e.config.Now,
-		Virtual: true, InstantDelivery: true, Lease: e.config.Lease,
-	}
-	if !isPast {
-		n.Districts = e.node.Districts
-	}
+	registry := e.registry.Over(overlay, isPast)
 	derived := &Engine{
-		config: e.config, store: overlay, node: node.New(n), virtual: true,
-		caches: e.caches, lastTitles: e.lastTitles, uploads: e.uploads, sealing: e.sealing,
+		config: e.config, registry: registry, store: overlay, node: registry.Node, hooks: e.hooks,
+		caches: e.caches, uploads: e.uploads, sealing: e.sealing,
 	}
 	if isPast {
 		derived.present = e
@@ -275,7 +270,7 @@ func (e *Engine) project(ctx context.Context, k store.Key) error {
 	if e.projector == nil {
 		return nil
 	}
-	return wrap(e.projector.Case(ctx, k))
+	return tenant.Wrap(e.projector.Case(ctx, k))
 }
 
 // projectDistrict is project for all cases of a district.
@@ -283,7 +278,7 @@ func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 	if e.projector == nil {
 		return nil
 	}
-	return wrap(e.projector.District(ctx, district))
+	return tenant.Wrap(e.projector.District(ctx, district))
 }
 
 // asOf states what an answer about a district, or about all for "", rests on. It names
@@ -304,7 +299,7 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 		all, err = c.store.Districts(ctx, district)
 	}
 	if doc.Missing = c.missingWards(); err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	for _, d := range all {
 		reach, err := c.reach(ctx, OpDistrictShow, d.Name)
@@ -319,7 +314,7 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 		}
 	}
 	if c.projector != nil {
-		doc.Unsettled = wrap(c.projector.Err())
+		doc.Unsettled = tenant.Wrap(c.projector.Err())
 	}
 	return doc, nil
 }
@@ -327,9 +322,9 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 // backupInfo describes the store if it is a backup that nobody has written to since.
 func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
 	if c.copyInfo == nil {
-		info, err := copyInfo(ctx, c.config.Store)
+		info, err := node.CopyInfo(ctx, c.config.Store)
 		if err != nil {
-			return info, wrap(err)
+			return info, tenant.Wrap(err)
 		}
 		c.copyInfo = &info
 	}

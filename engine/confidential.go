@@ -63,7 +63,7 @@ func (c *call) hides(ctx context.Context, k store.Key) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return c.isHidden(ctx, l.machine, l.Case)
+	return c.isHidden(ctx, l.Machine, l.Case)
 }
 
 // withoutHidden returns the items whose cases are not hidden from the caller. It reuses the slice.
@@ -83,7 +83,7 @@ func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) 
 
 // withoutHiddenMoves is withoutHidden for the cases that a change of a ward touches.
 func (c *call) withoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error) {
-	return withoutHidden(ctx, c, moved, func(a *node.Adjustment) store.Key { return keyOf(a.District, a.Case) })
+	return withoutHidden(ctx, c, moved, func(a *node.Adjustment) store.Key { return node.CaseKey(a.District, a.Case) })
 }
 
 // unlessHidden returns the error of a command, unless that would tell the caller of a case that

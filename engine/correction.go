@@ -39,7 +39,7 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 		return err
 	}
 	var why i18n.Text
-	switch number := twin.number; {
+	switch number := twin.Number; {
 	case k == r.key || twin.Opened.After(own.Opened):
 		why = i18n.Textf("hồ sơ %s không được tiếp nhận trước hồ sơ này; trong hai hồ sơ trùng, hủy hồ sơ nhập sau",
 			"case %s was not opened before this one; of two duplicates, void the later", number)
@@ -53,7 +53,7 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 		r.twin = number
 		return nil
 	}
-	return c.refusalError(ctx, r, own.machine, &casefile.Refusal{
+	return c.refusalError(ctx, r, own.Machine, &casefile.Refusal{
 		Code: casefile.CodeNeeds, Event: Void, State: own.State, Names: []string{Twin}, Reason: why,
 	})
 }

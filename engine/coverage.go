@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -32,7 +33,7 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	}
 	published, err := q.node.Machines.List(ctx)
 	if err != nil {
-		return view.Coverage{}, wrap(err)
+		return view.Coverage{}, tenant.Wrap(err)
 	}
 	wards, err := q.coveredWards(ctx)
 	if err != nil {
@@ -40,14 +41,14 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
 	for _, w := range wards {
-		doc.Districts, doc.Titles[w.District] = append(doc.Districts, w.District), w.title
+		doc.Districts, doc.Titles[w.District] = append(doc.Districts, w.District), w.Title
 	}
 	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
 		return view.Coverage{}, err
 	}
-	withdrawals, err := c.engine.withdrawals(ctx)
+	withdrawals, err := c.engine.registry.Withdrawals(ctx)
 	if _, err := node.Missing(err); err != nil { // the registers show most of them
-		return view.Coverage{}, wrap(err)
+		return view.Coverage{}, tenant.Wrap(err)
 	}
 	for len(published) > 0 {
 		n := 1
@@ -69,7 +70,7 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 
 // coveredWard is a ward with the counts of its cases, by procedure.
 type coveredWard struct {
-	titledWard
+	tenant.TitledWard
 	counts      map[string]view.CaseCounts
 	open        map[string]int // empty if the caller may not see them
 	showFigures bool
@@ -88,14 +89,14 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 	for _, w := range all {
 		if !w.OnlyOversees {
 			logs = append(logs, append([]string{w.District}, w.Continues...))
-			wards = append(wards, coveredWard{titledWard: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+			wards = append(wards, coveredWard{TitledWard: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
 		}
 	}
 	counts, err := c.countLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
 	if err != nil {
 		return nil, err
 	}
-	withPost := namesOf(scope)
+	withPost := tenant.NamesOf(scope)
 	for i := range wards {
 		w := &wards[i]
 		var report, adopt Reach
@@ -118,7 +119,7 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard, withdrawals withdrawals) (view.ProcedureCoverage, error) {
+func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard, withdrawals tenant.Withdrawals) (view.ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.client.lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
@@ -145,7 +146,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 		if x.Allowances = untightened; run.Tightened != nil { // compiling a province's catalogue would take seconds
 			m, err := c.node.Machines.Get(ctx, x.Identity)
 			if err != nil {
-				return doc, wrap(err)
+				return doc, tenant.Wrap(err)
 			}
 			x.Allowances = describe.Allowances(m, run.Tightened, c.client.lang)
 		}
@@ -158,7 +159,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 		doc.Districts, uses[running] = append(slices.Grow(doc.Districts, len(wards)-i), x), uses[running]+1
 	}
 	for _, v := range versions {
-		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.has(name, v.Version))
+		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version))
 		doc.Versions = append(doc.Versions, view.VersionCoverage{Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: isWithdrawn})
 	}
 	return doc, nil
@@ -166,7 +167,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 
 func (w *coveredWard) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
 	x := view.DistrictCoverage{District: w.District, Version: v.Version, Identity: v.Identity, CaseCounts: w.counts[v.Name]}
-	if since := w.adopted(run); !since.IsZero() {
+	if since := w.Adopted(run); !since.IsZero() {
 		x.Since = &since
 	}
 	if x.Settled > 0 {
@@ -191,7 +192,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 	if run.Version != 0 && len(w.Continues) == 0 {
 		openedBefore = w.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.client.engine.openByVersion(ctx, w.District, name, c.client.at, openedBefore)
+	found, err := c.client.engine.registry.OpenByVersion(ctx, w.District, name, c.client.at, openedBefore)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
@@ -205,9 +206,9 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 	if c.present != nil { // plans leave no history
 		return list, nil
 	}
-	plans, err := c.client.engine.loadPlans(ctx, "")
+	plans, err := c.client.engine.registry.LoadPlans(ctx, "")
 	if _, err := node.Missing(err); err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	type key struct {
 		on                  calendar.Date
@@ -222,7 +223,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		}
 	}
 	for _, p := range plans {
-		at, isCovered := covering[p.district]
+		at, isCovered := covering[p.District]
 		a := p.Adoption
 		if a == nil || !isCovered {
 			continue
@@ -233,7 +234,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		} else if isOvertaken {
 			continue
 		}
-		s := c.describeScheduled(a, p.date(), published)
+		s := c.describeScheduled(a, p.Date(), published)
 		s.IsOverdue = c.now.Sub(p.At) > time.Minute
 		k := key{s.On, s.Procedure, s.Calendar, s.Version, s.Withdraws}
 		if _, isListed := places[k]; !isListed {
@@ -246,37 +247,37 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		if listed.Districts = append(listed.Districts, ward); !s.IsOverdue {
 			continue
 		}
-		state, err := c.register(ctx, ward)
+		state, err := c.registry.Register(ctx, ward)
 		if err != nil {
 			return nil, err
 		}
-		why, err := c.client.engine.holdUp(ctx, state, a)
+		why, err := c.client.engine.registry.HoldUp(ctx, state, a)
 		if err != nil {
 			return nil, err
 		}
 		if !why.IsZero() {
-			listed.Problems = append(listed.Problems, wards[at].title+": "+why.In(c.client.lang))
+			listed.Problems = append(listed.Problems, wards[at].Title+": "+why.In(c.client.lang))
 		}
 	}
 	return list, nil
 }
 
-// isOvertaken is [adoption.isOvertaken]. It reads no register for what was decided for all wards.
-func (c *call) isOvertaken(ctx context.Context, a *adoption, ward *register.Outline) (bool, error) {
+// IsOvertaken is [adoption.IsOvertaken]. It reads no register for what was decided for all wards.
+func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, ward *register.Outline) (bool, error) {
 	if a.IsCommon {
-		return a.isBehind(ward.Edition, ward.Run(a.Procedure).Version), nil
+		return a.IsBehind(ward.Edition, ward.Run(a.Procedure).Version), nil
 	}
-	state, err := c.register(ctx, ward.District)
-	return err == nil && a.isOvertaken(state), err
+	state, err := c.registry.Register(ctx, ward.District)
+	return err == nil && a.IsOvertaken(state), err
 }
 
-func (c *call) describeScheduled(a *adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
+func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
 	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
-		s.Calendar, s.Title = calendarEdition(*a.Calendar), a.Calendar.Title.In(c.client.lang)
+		s.Calendar, s.Title = tenant.CalendarEdition(*a.Calendar), a.Calendar.Title.In(c.client.lang)
 		return s
 	}
-	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *adoption) int {
+	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *tenant.Adoption) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
 	})
 	if s.Title = a.Procedure; isPublished {
@@ -290,7 +291,7 @@ func (c *call) calendarsOf(wards []coveredWard) []view.CalendarCoverage {
 	list := []view.CalendarCoverage{}
 	for _, w := range wards {
 		data := calendar.Data{Name: w.Calendar, Edition: w.Edition, Title: w.CalendarTitle}
-		edition := calendarEdition(data)
+		edition := tenant.CalendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
 			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.client.lang)})

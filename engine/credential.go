@@ -44,7 +44,7 @@ func (e *Engine) RecordCredential(ctx context.Context, c Credential) error {
 	if s := c.For.Service; s != nil {
 		body.Service, _ = json.Marshal(view.Service(*s)) // strings cannot fail
 	}
-	err = e.appendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
+	err = e.registry.AppendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(kind, c.ID, body)}, nil
 	})
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -57,7 +58,7 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	if err != nil {
 		return doc, err
 	}
-	runs, err := c.runs(ctx, d.Organisation())
+	runs, err := c.registry.Procedures(ctx, d.Organisation())
 	if err != nil {
 		return doc, err
 	}
@@ -80,7 +81,7 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	if doc.Elsewhere, err = c.titlesElsewhere(ctx, append(slices.Clone(doc.Continues), doc.ContinuedBy), bound); err != nil {
 		return doc, err
 	}
-	doc.Planned, err = c.plannedDates(ctx, name)
+	doc.Planned, err = c.registry.PlannedDates(ctx, name)
 	return doc, err
 }
 
@@ -129,32 +130,20 @@ func (c *call) district(ctx context.Context, name string) (d *describe.District,
 
 func (c *call) describeDistrict(ctx context.Context, name string) (_ *describe.District, err error) {
 	d := &describe.District{Lang: c.client.lang}
-	if d.Register, err = c.register(ctx, name); err != nil {
+	if d.Register, err = c.registry.Register(ctx, name); err != nil {
 		return nil, err
 	}
 	for _, log := range d.Organisation().Continues() {
-		continued, err := c.register(ctx, log)
+		continued, err := c.registry.Register(ctx, log)
 		if err != nil {
 			return nil, err
 		}
 		d.Continued = append(d.Continued, continued)
 	}
-	if d.Names, err = c.displayNames(ctx, name); err != nil && c.namesAreOptional {
+	if d.Names, err = c.registry.DisplayNames(ctx, name); err != nil && c.namesAreOptional {
 		d.Names, err = &describe.Names{District: i18n.Verbatim(name)}, nil
 	}
 	return d, err
-}
-
-// runs returns the procedures that a district runs, sorted by name, in the version that new cases get.
-func (e *Engine) runs(ctx context.Context, org *organisation.View) (runs []*procedure.Machine, err error) {
-	for _, name := range org.Procedures() {
-		published, err := e.node.Machines.Find(ctx, name, org.Version(name))
-		if err != nil {
-			return nil, wrap(err)
-		}
-		runs = append(runs, published.Machine)
-	}
-	return runs, nil
 }
 
 // titlesElsewhere returns the titles of other districts and of their units, keyed as a district
@@ -168,12 +157,12 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 			continue
 		}
 		if !c.answers(ctx, district) {
-			if titles[name] = c.lastTitle(district).In(c.client.lang); isUnit {
+			if titles[name] = c.registry.LastTitle(district).In(c.client.lang); isUnit {
 				titles[name] = unit + " (" + titles[name] + ")"
 			}
 			continue
 		}
-		names, err := c.displayNames(ctx, district)
+		names, err := c.registry.DisplayNames(ctx, district)
 		if err != nil {
 			return nil, err
 		}
@@ -205,7 +194,7 @@ func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory,
 	if err != nil {
 		return doc, err
 	}
-	runs, err := q.runs(ctx, d.Organisation())
+	runs, err := q.registry.Procedures(ctx, d.Organisation())
 	if err != nil {
 		return doc, err
 	}
@@ -223,19 +212,19 @@ func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory,
 func (c *call) history(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
 	districts, units, err := describe.Elsewhere(changes)
 	if err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	titles, err := c.titlesElsewhere(ctx, districts, units)
 	if err != nil {
 		return doc, err
 	}
 	doc, err = d.RegisterHistory(changes, runs, titles)
-	return doc, wrap(err)
+	return doc, tenant.Wrap(err)
 }
 
 func (e *Engine) registerChanges(ctx context.Context, district string) ([]register.Change, error) {
 	records, err := e.node.Districts.Records(ctx, district, 0)
-	return register.Changes(records), wrap(err)
+	return register.Changes(records), tenant.Wrap(err)
 }
 
 // Calendar returns the calendar in force in the client's district or, if version is not empty,
@@ -251,7 +240,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		if err != nil {
 			return nil, err
 		}
-		state, err := q.register(ctx, name)
+		state, err := q.registry.Register(ctx, name)
 		if err != nil {
 			return nil, err
 		}
@@ -307,22 +296,22 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
-		wards, err := e.answeringWards(ctx)
+		wards, err := e.registry.AnsweringWards(ctx)
 		if err != nil {
 			return nil, err
 		}
-		districts = districtsOf(wards)
+		districts = tenant.DistrictsOf(wards)
 	}
 	all = Officers{}
 	for _, name := range districts {
-		state, err := e.register(ctx, name)
+		state, err := e.registry.Register(ctx, name)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		names, err := e.displayNames(ctx, name)
+		names, err := e.registry.DisplayNames(ctx, name)
 		if err != nil {
 			return nil, err
 		}
@@ -346,4 +335,11 @@ func (e *Engine) describeHistory(ctx context.Context, d *describe.District, chan
 
 func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
 	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
+}
+
+// Wards returns the titles of all wards that answer, by id, for those who are about to sign in. It
+// reads no register, so it is quick however many there are. A ward that another engine has loaded
+// shows within ten seconds. The result is shared and must not be changed.
+func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
+	return e.registry.Wards(ctx)
 }

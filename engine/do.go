@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -53,7 +54,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	defer func() { err = q.unlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
 		if err := q.node.SettleFamily(ctx, r.key, r.now); err != nil {
-			return Result{}, wrap(err)
+			return Result{}, tenant.Wrap(err)
 		}
 	}
 	switch {
@@ -63,7 +64,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	case cmd.Event == Extend && cmd.Field != "":
 		r.cmd.Event, err = q.extensionEvent(ctx, r)
 	case cmd.Event == Reopen || cmd.Event == Confirm:
-		var current loadedCase
+		var current node.StoredCase
 		if current, err = q.loadCase(ctx, r.key); err == nil {
 			err = q.lookAround(ctx, r, current.Case)
 		}
@@ -90,10 +91,10 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := c.client.district
 	k.Case, err = uuid.Parse(ref)
-	if err != nil || district == "" || c.check(ctx, OpCaseDo, district, "") != nil || c.continuedBy(ctx, district) != "" {
+	if err != nil || district == "" || c.check(ctx, OpCaseDo, district, "") != nil || c.registry.ContinuedBy(ctx, district) != "" {
 		return c.findOwnCase(ctx, ref, OpCaseDo)
 	}
-	k.District, err = c.home(ctx, district, k.Case)
+	k.District, err = c.registry.HomeOf(ctx, district, k.Case)
 	return k, err
 }
 
@@ -122,7 +123,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	// Prepare the command: parse its values and replace personal ones with commitments.
 	cmd, err := r.prepare(tx.Loaded.Case, tx.Loaded.Machine, tx.Loaded.Calendar)
 	if err != nil {
-		return Result{}, wrap(err)
+		return Result{}, tenant.Wrap(err)
 	}
 	if err := checkReceipt(cmd, tx.Loaded.Machine, tx.Loaded.Calendar); err != nil {
 		return Result{}, err
@@ -212,7 +213,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		r.private = append(r.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
 	}
 	if err := q.recognise(ctx, r); err != nil {
-		return Result{}, wrap(err)
+		return Result{}, tenant.Wrap(err)
 	}
 	execute := q.execute
 	if o.Received != "" {
@@ -236,14 +237,14 @@ func (c *call) follow(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	if logs, err := c.logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
+	if logs, err := c.registry.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
 		return cmp.Or[error](err, errs.NoCase(r.opening.Follows))
 	}
 	earlier, err := c.loadCase(ctx, k)
 	if err != nil {
 		return err
 	}
-	if earlier.machine.Confidential && earlier.Procedure != r.opening.Procedure { // the new case would name it to everybody
+	if earlier.Machine.Confidential && earlier.Procedure != r.opening.Procedure { // the new case would name it to everybody
 		return errs.New(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
 			"a confidential case can only be followed by a case of the same procedure")
 	}
@@ -253,13 +254,13 @@ func (c *call) follow(ctx context.Context, r *request) error {
 			return err
 		}
 		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
-			return errs.New(ErrInvalid, "hồ sơ đã hủy "+earlier.number+" ghi người nộp khác", "the voided case "+earlier.number+" names another applicant").
+			return errs.New(ErrInvalid, "hồ sơ đã hủy "+earlier.Number+" ghi người nộp khác", "the voided case "+earlier.Number+" names another applicant").
 				WithHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the dossier was received")
 		}
 	}
 	r.opening.Follows, r.newCase.Follows = k.Case.String(), k.Case.String()
 	r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now)
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // Answer returns the document of a result: its entry, and the case as it was after that entry
@@ -275,7 +276,7 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 		return q.watchedAnswer(ctx, &r)
 	}
 	q.actAs(r.Entry.Actor)
-	after := loadedCase{r.after, r.machine, r.Number}
+	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number}
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
@@ -304,24 +305,24 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 }
 
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
-func (c *call) caseAfter(ctx context.Context, r *Result) (loadedCase, error) {
-	k := keyOf(r.District, r.Case)
+func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
+	k := node.CaseKey(r.District, r.Case)
 	if err := c.check(ctx, OpCaseShow, k.District, ""); err != nil {
-		return loadedCase{}, err
+		return node.StoredCase{}, err
 	}
 	if isHidden, err := c.hides(ctx, k); err != nil || isHidden {
-		return loadedCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
+		return node.StoredCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
 	}
 	return c.foldAfter(ctx, r)
 }
 
 // foldAfter is caseAfter without its checks of rights.
-func (c *call) foldAfter(ctx context.Context, r *Result) (loadedCase, error) {
-	k := keyOf(r.District, r.Case)
+func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
+	k := node.CaseKey(r.District, r.Case)
 	last := r.Entry.Seq
 	for entry, err := range c.journal(ctx, k, last) {
 		if err != nil {
-			return loadedCase{}, err
+			return node.StoredCase{}, err
 		}
 		if entry.Actor != casefile.Engine || entry.Command != "" || !entry.At.Equal(r.Entry.At) {
 			break
@@ -330,9 +331,9 @@ func (c *call) foldAfter(ctx context.Context, r *Result) (loadedCase, error) {
 	}
 	folded, err := c.node.Fold(ctx, k, last)
 	if err != nil {
-		return loadedCase{}, notFound(err, errs.NoCase(r.Case))
+		return node.StoredCase{}, tenant.NotFound(err, errs.NoCase(r.Case))
 	}
-	return loadedCase{folded.Case, folded.Machine, r.Number}, nil
+	return node.StoredCase{Case: folded.Case, Machine: folded.Machine, Number: r.Number}, nil
 }
 
 // extensionEvent returns the event that extends the clock of a request. For a retried command
@@ -341,17 +342,17 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 	first, err := c.store.Command(ctx, r.key.District, r.id)
 	if err == nil {
 		entry, err := record.DecodeEntry(first)
-		return entry.Event, wrap(err)
+		return entry.Event, tenant.Wrap(err)
 	}
 	if !errors.Is(err, store.ErrNotFound) {
-		return "", wrap(err)
+		return "", tenant.Wrap(err)
 	}
 	current, err := c.loadCase(ctx, r.key)
 	if err != nil {
 		return "", err
 	}
 	clock := r.cmd.Field
-	for _, mv := range current.machine.State(current.State).Moves {
+	for _, mv := range current.Machine.State(current.State).Moves {
 		for _, ext := range mv.Extends {
 			if ext.Clock == clock {
 				return mv.Event, nil
@@ -359,10 +360,10 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 		}
 	}
 	title := i18n.Verbatim(clock)
-	if def := current.machine.Clock(clock); def != nil {
+	if def := current.Machine.Clock(clock); def != nil {
 		title = def.Title
 	}
-	return "", c.refusalError(ctx, r, current.machine, &casefile.Refusal{
+	return "", c.refusalError(ctx, r, current.Machine, &casefile.Refusal{
 		Code: casefile.CodeClock, State: current.State, Names: []string{clock},
 		Reason: i18n.T("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move in this state extends «"+title.EN+"»"),
 	})
@@ -373,11 +374,11 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 func (c *call) replay(ctx context.Context, r *request, first store.Record) (Result, error) {
 	entry, err := record.DecodeEntry(first)
 	if err != nil {
-		return Result{}, wrap(err)
+		return Result{}, tenant.Wrap(err)
 	}
 	private, err := c.store.Private(ctx, r.key.District, first.Case)
 	if err != nil {
-		return Result{}, wrap(err)
+		return Result{}, tenant.Wrap(err)
 	}
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once a value is erased, the two commands can no longer be compared. A key gets no benefit of that
@@ -401,7 +402,7 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	}
 	row, err := c.node.CaseRow(ctx, store.Key{District: r.key.District, Case: first.Case})
 	if err != nil {
-		return Result{}, wrap(err)
+		return Result{}, tenant.Wrap(err)
 	}
 	result := Result{
 		Command: r.id.String(), District: r.key.District, Case: first.Case.String(), Number: row.Number.String(),
@@ -424,10 +425,10 @@ func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.
 	refusal := &casefile.Refusal{
 		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: current.State, Names: []string{entry.Handover.From, entry.Handover.To},
 	}
-	if policy := current.machine.LoopPolicy; policy != nil {
+	if policy := current.Machine.LoopPolicy; policy != nil {
 		refusal.Reason = policy.Refuse
 	}
-	return c.refusalError(ctx, r, current.machine, refusal)
+	return c.refusalError(ctx, r, current.Machine, refusal)
 }
 
 // refusalError returns the refusal of a procedure as an error. If the caller's Expect was stale,
@@ -457,11 +458,11 @@ func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedE
 func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
 	if c.client.who.isApplicant() {
 		r.UseDisplayNames(func(string) string { return "…" })
-	} else if n, err := c.displayNames(ctx, district); err == nil { // otherwise the ids stay
+	} else if n, err := c.registry.DisplayNames(ctx, district); err == nil { // otherwise the ids stay
 		r.UseDisplayNames(n.Officer)
 	}
 	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(c.districtTitle(ctx, district), c.districtTitle(ctx, r.Names[0]))
+		r.Reason = casefile.ContinuedReason(c.registry.DistrictTitle(ctx, district), c.registry.DistrictTitle(ctx, r.Names[0]))
 	}
 }
 
@@ -472,14 +473,14 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 		return errs.New(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
 			WithHint("thử lại", "try again").WithCause(err)
 	case r.newCase == nil:
-		return notFound(err, errs.NoCase(r.key.Case.String()))
+		return tenant.NotFound(err, errs.NoCase(r.key.Case.String()))
 	case errors.Is(err, node.ErrNoDistrict):
 		return errs.NoDistrict(r.key.District)
 	case errors.Is(err, store.ErrNotFound):
-		district, name := e.districtTitle(ctx, r.key.District), r.opening.Procedure
+		district, name := e.registry.DistrictTitle(ctx, r.key.District), r.opening.Procedure
 		return errs.New(ErrNotFound,
 			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
 			WithHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }

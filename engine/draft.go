@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -51,7 +52,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 		if old, err := q.readDraft(ctx, k, event); old == nil {
 			return err
 		}
-		return wrap(kv.Draft.Delete(ctx, q.store, k.District, name))
+		return tenant.Wrap(kv.Draft.Delete(ctx, q.store, k.District, name))
 	}
 	if err := c.checkIsNext(ctx, k, event); err != nil {
 		return err
@@ -65,7 +66,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	return wrap(kv.Write(ctx, q.store, k.District, append(expired, note)...))
+	return tenant.Wrap(kv.Write(ctx, q.store, k.District, append(expired, note)...))
 }
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
@@ -105,7 +106,7 @@ func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (exp
 			Hint: i18n.T("gửi bớt; bản nháp tự xóa sau một tuần", "send some of them; a draft is deleted after a week"),
 		}
 	}
-	return expired, wrap(err)
+	return expired, tenant.Wrap(err)
 }
 
 // Draft returns the form that the caller has kept with [Client.SaveDraft], or nil.
@@ -121,7 +122,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 	if err != nil {
 		return nil, err
 	}
-	if p, err := q.post(ctx, k.District); err != nil || p.org == nil && !c.isOperator { // in another ward their id is somebody else's
+	if p, err := q.post(ctx, k.District); err != nil || p.Organisation == nil && !c.isOperator { // in another ward their id is somebody else's
 		return nil, err
 	}
 	d, err := q.readDraft(ctx, k, event)
@@ -138,7 +139,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 func (c *call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
 	value, err := kv.Draft.Bytes(ctx, c.store, k.District, node.DraftName(k.Case, c.client.who.Officer, event))
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	var d draft
 	if json.Unmarshal(value, &d) != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -52,7 +53,7 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 	for _, w := range wanted {
 		found, err := c.store.Search(ctx, d.File.District, string(w.Value), maxNamesakes)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		ids = append(ids, found...)
 	}
@@ -70,19 +71,19 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 		if other.Outcome != "" || other.Procedure != d.Machine.Name {
 			continue
 		}
-		may, err := c.mayRead(ctx, other.machine, other.Case)
+		may, err := c.mayRead(ctx, other.Machine, other.Case)
 		if err != nil {
 			return nil, err
 		}
 		private, err := c.store.Private(ctx, d.File.District, id)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		isWanted := func(p store.PrivateValue) bool {
 			return slices.ContainsFunc(wanted, func(w store.PrivateValue) bool { return p.Name == w.Name && bytes.Equal(p.Value, w.Value) })
 		}
 		if may && slices.ContainsFunc(private, isWanted) {
-			numbers = append(numbers, other.number)
+			numbers = append(numbers, other.Number)
 		}
 	}
 	slices.Sort(numbers)

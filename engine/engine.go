@@ -17,7 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/internal/hook"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -27,18 +29,18 @@ import (
 // background work; everything else is asked through a [Client]. It is safe for concurrent
 // use, and any number of engines in any number of processes may share a store.
 type Engine struct {
-	config  Config
-	store   store.Store
-	node    *node.Node
-	virtual bool
+	config Config
+	// registry has the districts. store and node are its own, repeated here because nearly every method needs them.
+	registry *tenant.Registry
+	store    store.Store
+	node     *node.Node
+	hooks    hook.List
 	// isTrial is set in an engine that tries a draft, which may be dated in the future.
 	isTrial bool
 	*caches
-	lastTitles *titleMemory // shared like the caches, but it outlasts an epoch
-	uploads    *uploadLedger
-	sealing    chan struct{} // semaphore of one slot
-	plans      planSchedule
-	scans      scanSchedule
+	uploads *uploadLedger
+	sealing chan struct{} // semaphore of one slot
+	scans   scanSchedule
 	noticeSchedule
 	// projector is set in the engine that serves one query.
 	projector *node.Projector
@@ -61,7 +63,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		return nil, err
 	}
 	if err := e.node.Guard(ctx, e.guard()); err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	if err := e.loadOwnFiles(ctx, own); err != nil {
 		return nil, err
@@ -80,7 +82,7 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	}
 	_, virtual, err := config.Store.Now(ctx)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	if config.Papers != nil {
 		config.Papers = &markedPapers{Papers: config.Papers, notes: config.Store}
@@ -89,11 +91,12 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	e := &Engine{
-		config: config, store: config.Store, node: n, virtual: virtual,
-		caches: newCaches(&n.Caches), lastTitles: new(titleMemory), uploads: new(uploadLedger), sealing: make(chan struct{}, 1),
-	}
-	n.AddJob(node.Job{Name: "plans", Do: e.applyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
+	e := &Engine{config: config, store: config.Store, node: n, caches: newCaches(&n.Caches), uploads: new(uploadLedger), sealing: make(chan struct{}, 1)}
+	e.registry = tenant.New(n, tenant.Config{
+		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators, Random: config.Random,
+		Above: tenant.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}, Hooks: &e.hooks,
+	})
+	e.hooks = append(e.hooks, hook.Set{Appended: e.alertOfPowers, Renaming: e.alertsOfNames, Wake: func(district string) { e.rounds.Delete(district) }})
 	n.AddJob(node.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil
 }
@@ -103,10 +106,7 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 // another machine, or from the store's virtual clock. It returns ErrUnavailable if the
 // clocks of this machine and the store differ by more than Config.Skew. While the engine
 // holds, it is the trusted instant; see [Engine.Hold].
-func (e *Engine) Now(ctx context.Context) (time.Time, error) {
-	now, err := e.node.Trusted(ctx)
-	return now, wrap(err)
-}
+func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.registry.Now(ctx) }
 
 // Advance moves a virtual clock to an instant, records the district files that are planned
 // up to then, and settles everything that is due by then. Handlers get what was committed before
@@ -121,7 +121,7 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	err := e.settleSubscriptions(ctx)
-	if err == nil && e.virtual {
+	if err == nil && e.registry.IsVirtual {
 		err = e.advanceThroughStops(ctx, to)
 	}
 	return errors.Join(err, e.jump(ctx, to))
@@ -174,7 +174,7 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 		if name != noticeSubscription {
 			_ = e.settle(ctx, math.MaxInt64) // the last jump meets the error again
 			next, err := e.node.NextTimer(ctx)
-			return next, wrap(err)
+			return next, tenant.Wrap(err)
 		}
 	}
 	return time.Time{}, nil
@@ -182,9 +182,9 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 
 // jump moves a virtual clock straight to an instant, and settles what is due by then.
 func (e *Engine) jump(ctx context.Context, to time.Time) error {
-	_, planErr := e.applyPlans(ctx, to)
+	_, planErr := e.registry.ApplyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	return errors.Join(planErr, e.settle(ctx, math.MaxInt64))
 }
@@ -211,7 +211,7 @@ func (e *Engine) Run(ctx context.Context) error {
 // continues after an error and returns all errors together.
 func (e *Engine) Settle(ctx context.Context) error {
 	if _, err := e.node.Now(ctx); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	return e.settle(ctx, 0)
 }
@@ -221,7 +221,7 @@ func (e *Engine) Settle(ctx context.Context) error {
 func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
 	var errs []error
 	for _, err := range e.node.Settle(ctx, summaryLag) {
-		err = wrap(err)
+		err = tenant.Wrap(err)
 		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
 			errs = append(errs, err)
 		}
@@ -281,7 +281,7 @@ type Lag struct {
 // store does as a whole.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
-	h = Health{IsVirtual: e.virtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
+	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
 	h.FailedNotices = e.failedNotices.Load()
 	if h.Now, err = e.Now(ctx); err != nil {
@@ -290,18 +290,18 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	if h.Hold, err = e.Hold(ctx); err != nil {
 		return h, err
 	}
-	if h.Backup, err = copyInfo(ctx, e.store); err != nil {
-		return h, wrap(err)
+	if h.Backup, err = node.CopyInfo(ctx, e.store); err != nil {
+		return h, tenant.Wrap(err)
 	}
 	if h.Parked, err = e.ownParked(ctx); err != nil {
 		return h, err
 	}
-	if e.virtual {
-		h.Planned, err = e.plannedDates(ctx, "")
+	if e.registry.IsVirtual {
+		h.Planned, err = e.registry.PlannedDates(ctx, "")
 		return h, err
 	}
 	_, err = e.node.Directory.Names(ctx) // the clock may have been read a while ago
-	return h, wrap(err)
+	return h, tenant.Wrap(err)
 }
 
 // Progress says where the logs of districts end, and how far their readers have come.
@@ -323,7 +323,7 @@ func (e *Engine) Progress(ctx context.Context, districts ...string) (p Progress,
 		p.Lags = append(p.Lags, Lag{l.District, "deliver", l.Delivered, l.End - l.Delivered}, Lag{l.District, "summary", l.Summarised, l.End - l.Summarised})
 	}
 	p.Missing, err = node.Missing(err)
-	return p, wrap(err)
+	return p, tenant.Wrap(err)
 }
 
 // Defaults of Config.
@@ -458,14 +458,10 @@ func (c Config) validate() error {
 		return errs.New(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").WithHint("đặt Config.Store", "set Config.Store")
 	}
 	if c.Language != i18n.VI && c.Language != i18n.EN {
-		return errNoLanguage(c.Language)
+		return tenant.LanguageError(c.Language)
 	}
 	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
 		return errs.New(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
 	}
 	return nil
-}
-
-func errNoLanguage(l i18n.Lang) error {
-	return errs.New(ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").WithHint("chọn vi hoặc en", "choose vi or en")
 }

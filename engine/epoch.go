@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,12 +26,12 @@ import (
 //   - the district's document and history, the audit and Config.Log name the lost hours.
 func (e *Engine) BeginEpoch(ctx context.Context, district string) (view.Epochs, error) {
 	doc := view.Epochs{Epochs: []view.Epoch{}}
-	logs, err := e.logs(ctx, district)
+	logs, err := e.registry.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
 	for _, log := range logs {
-		state, err := e.register(ctx, log)
+		state, err := e.registry.Register(ctx, log)
 		if err != nil {
 			return doc, err
 		}
@@ -38,9 +39,9 @@ func (e *Engine) BeginEpoch(ctx context.Context, district string) (view.Epochs, 
 			continue
 		}
 		if state, err = e.node.BeginEpoch(ctx, log, register.Declared); err != nil {
-			return doc, wrap(err)
+			return doc, tenant.Wrap(err)
 		}
-		doc.Epochs = append(doc.Epochs, lastEpoch(state))
+		doc.Epochs = append(doc.Epochs, describe.LastEpoch(state))
 	}
 	return doc, nil
 }
@@ -48,21 +49,13 @@ func (e *Engine) BeginEpoch(ctx context.Context, district string) (view.Epochs, 
 // guard returns what the node calls when the store has gone back in time.
 func (e *Engine) guard() node.Guard {
 	return node.Guard{Begun: func(state *register.State) {
-		epoch := lastEpoch(state)
+		epoch := describe.LastEpoch(state)
 		e.config.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
 			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position)
 		if e.config.OnEpoch != nil {
 			e.config.OnEpoch(epoch)
 		}
 	}}
-}
-
-// errLeft is the error of a change in a district that has moved to another database.
-func errLeft(err error) *Error {
-	return errs.New(ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
-		"the district has moved to another database, and can only be read here").
-		WithHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
-			"work on its new server; the file that moves it must be restored first").WithCause(err)
 }
 
 // LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.
@@ -85,10 +78,4 @@ func checkFeedID(state *register.State, end int64, id view.FeedID) error {
 	return errs.New(ErrGone, "cơ sở dữ liệu đã quay về một thời điểm trước, và vị trí này không còn", "the database has gone back in time, and has lost this position").
 		WithHint("bỏ những gì đã đọc sau "+lost.Shared.String()+" rồi đọc tiếp từ đó", "drop what you have read after "+lost.Shared.String()+", and go on from there").
 		WithCause(lost)
-}
-
-// lastEpoch describes the latest epoch of a district that has one.
-func lastEpoch(state *register.State) view.Epoch {
-	all := describe.Epochs(state)
-	return all[len(all)-1]
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -43,7 +44,7 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 		return result, err
 	}
 	// If this is interrupted, the delivery of the entry completes it.
-	return result, wrap(c.node.Erase(ctx, r.key, &result.Entry))
+	return result, tenant.Wrap(c.node.Erase(ctx, r.key, &result.Entry))
 }
 
 // eraseWatched erases the applicant's name and telephone number from all lists of a watched dossier,
@@ -73,7 +74,7 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	}
 	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isWatched: true}
 	result.Entry = casefile.Entry{Kind: casefile.Erased, At: r.now, Actor: r.cmd.Actor}
-	err = c.appendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
+	err = c.registry.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
 		if _, erased := s.Lists(); erased[d.Code()] {
 			result.Replayed = true
 			return nil, nil
@@ -81,7 +82,7 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 		return []register.Record{register.Evidence(register.ListErasureKind, d.Code(), register.Erasure{Reason: r.cmd.Values[Reason]})}, nil
 	})
 	if err == nil {
-		err = c.pruneApplicants(ctx, found.District)
+		err = c.registry.PruneApplicants(ctx, found.District)
 	}
 	return result, err
 }
@@ -105,7 +106,7 @@ func (c *call) watchedAnswer(ctx context.Context, r *Result) (view.Answer, error
 func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (match.Candidates, error) {
 	private, err := c.store.Private(ctx, r.key.District, r.key.Case)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	field, nameField := r.cmd.Field, d.ApplicantField()
 	erasable := erasableValues(d.Machine, private, nameField)

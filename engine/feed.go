@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -34,7 +35,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	if limit < 1 {
 		return nil, errs.New(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
 	}
-	state, err := q.register(ctx, district) // before the log, so that no lost entry gets a later epoch
+	state, err := q.registry.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
 	if err == nil {
 		err = checkFeedID(state, math.MaxInt64, after)
 	}
@@ -48,14 +49,14 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 			entry, err = record.DecodeEntry(rec)
 		}
 		if err != nil {
-			return events, wrap(err)
+			return events, tenant.Wrap(err)
 		}
 		d, isKnown := cases[rec.Case]
 		if !isKnown {
 			isHidden := false
 			l, err := q.loadCase(ctx, store.Key{District: district, Case: rec.Case})
 			if err == nil {
-				isHidden, err = q.isHidden(ctx, l.machine, l.Case)
+				isHidden, err = q.isHidden(ctx, l.Machine, l.Case)
 			}
 			if err == nil && !isHidden {
 				d, err = q.describeFully(ctx, l)
@@ -88,13 +89,13 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	state, err := q.register(ctx, district)
+	state, err := q.registry.Register(ctx, district)
 	if err != nil {
 		return view.FeedID{}, err
 	}
 	ends, err := q.store.Districts(ctx, district)
 	if err != nil || len(ends) == 0 {
-		return view.FeedID{}, cmp.Or[error](wrap(err), errs.NoDistrict(district))
+		return view.FeedID{}, cmp.Or[error](tenant.Wrap(err), errs.NoDistrict(district))
 	}
 	if after == nil {
 		return view.FeedID{Epoch: state.Epoch().ID, Position: ends[0].Log}, nil

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -141,7 +142,7 @@ func (own *ownFiles) offer(config *Config) {
 // loadOwnFiles publishes the procedures among the files, and loads the districts that need it.
 func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 	if len(own.procedures) > 0 {
-		if _, err := e.publish(ctx, own.procedures); err != nil {
+		if _, err := e.registry.Publish(ctx, own.procedures); err != nil {
 			return err
 		}
 	}
@@ -163,7 +164,7 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 	}
 	for _, d := range slices.Concat(first, merged) {
 		d.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
-		if err := retryConflicts(func() error { return e.loadOwnDistrict(ctx, d, districts, own.log) }); err != nil {
+		if err := tenant.RetryConflicts(func() error { return e.loadOwnDistrict(ctx, d, districts, own.log) }); err != nil {
 			return err
 		}
 	}
@@ -186,11 +187,11 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	state, err := e.node.Districts.Refresh(ctx, district)
 	isNew := errors.Is(err, node.ErrNoDistrict)
 	if err != nil && !isNew {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	noted, err := kv.Revision.Bytes(ctx, e.store, district, name)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	switch {
 	case isNew || revision > max(state.Revision, 1):
@@ -202,7 +203,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 		return nil
 	}
 	note := func(value string) error {
-		return wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
+		return tenant.Wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
 	}
 	options, err := e.ownOptions(ctx, d.parsed, isNew)
 	if options.Alongside = alongside; err == nil {
@@ -211,10 +212,10 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil {
 		return err
 	}
-	if err := e.checkClock(ctx); err != nil {
+	if err := e.registry.CheckClock(ctx); err != nil {
 		return err
 	}
-	result, err := e.load(ctx, d.File, options)
+	result, err := e.registry.Load(ctx, d.File, options)
 	if err != nil {
 		return err
 	}
@@ -226,17 +227,12 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	return note(digest)
 }
 
-func errOlderFile(revision, inForce int) error {
-	t := i18n.Textf("tệp là lần sửa đổi %d, mà địa phương đã có lần sửa đổi %d", "the file is revision %d, but the district has had revision %d", revision, inForce)
-	return errs.New(ErrConflict, t.VI, t.EN).WithHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
-}
-
 // ownOptions returns how a district file of Config.Files is loaded. One that lists no officer leaves
 // the staff to [Client.SetStaff].
-func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o loadOptions, err error) {
+func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o tenant.LoadOptions, err error) {
 	hasStaff, current := len(d.People()) > 0, new(organisation.File)
 	if !hasStaff && !isNew {
-		current, o.Position, err = e.currentFile(ctx, d.District)
+		current, o.Position, err = e.registry.CurrentFile(ctx, d.District)
 	}
 	o.By = register.CommandLine
 	o.Amend = func(f *source.DistrictFile) {

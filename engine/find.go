@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -165,12 +166,12 @@ func (c *call) existingCases(ctx context.Context, logs []string, idIn func(log s
 			found = append(found, foundCase{Key: store.Key{District: row.District, Case: row.Case}})
 		}
 	}
-	return found, wrap(err)
+	return found, tenant.Wrap(err)
 }
 
 func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
 	lower := strings.ToLower(ref)
-	logs = sync.OnceValues(c.today().withCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
+	logs = sync.OnceValues(c.today().registry.WithCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
 	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)}) {
 		n, ok := store.ParseNumber(text)
 		if !ok {
@@ -202,7 +203,7 @@ func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]
 	}
 	found, err = c.casesByNumber(ctx, ref, func() ([]string, error) {
 		all, err := c.answeringLogs(ctx)
-		return namesOf(all), err
+		return tenant.NamesOf(all), err
 	})
 	if err != nil || len(found) > 0 || c.unlessMissing() == nil {
 		return found, err
@@ -211,7 +212,7 @@ func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]
 	for _, log := range names {
 		for row, err := range store.All(ctx, c.today().store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 			if row.Number == n {
 				found = append(found, foundCase{Key: store.Key{District: log, Case: row.Case}})
@@ -231,7 +232,7 @@ func (e *Engine) casesNumbered(ctx context.Context, n store.Number, logs []strin
 			if err == nil {
 				found = append(found, foundCase{Key: store.Key{District: log, Case: id}})
 			} else if !errors.Is(err, store.ErrNotFound) {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 		}
 		return found, nil
@@ -252,7 +253,7 @@ func (e *Engine) nthChildren(ctx context.Context, parents []foundCase, nth int) 
 		}
 		if nth >= 1 && nth <= len(parent.Children) {
 			child := parent.Children[nth-1]
-			found = append(found, foundCase{Key: keyOf(child.District, child.ID)})
+			found = append(found, foundCase{Key: node.CaseKey(child.District, child.ID)})
 		}
 	}
 	return found, err
@@ -317,7 +318,7 @@ func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]
 	for _, log := range names {
 		ids, err := c.store.CasesByNumberEnd(ctx, log, end, match.MaxSuggestions+1)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		for _, id := range ids {
 			found = append(found, foundCase{Key: store.Key{District: log, Case: id}})
@@ -337,7 +338,7 @@ func (c *call) casesByPartialID(ctx context.Context, ref string, logs func() ([]
 	for _, log := range names {
 		for row, err := range store.All(ctx, c.store, store.Query{District: log}) {
 			if err != nil {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 			if id := i18n.Fold(row.Case.String()); strings.HasPrefix(id, part) || strings.HasSuffix(id, part) {
 				found = append(found, foundCase{Key: store.Key{District: log, Case: row.Case}})
@@ -353,7 +354,7 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 	for _, m := range matches {
 		row, err := c.today().node.CaseRow(ctx, m.Key)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		labels = append(labels, row.Number.String()+" ("+m.District+")")
 	}
@@ -384,10 +385,4 @@ func (c *call) unknownCase(ctx context.Context, ref string) error {
 		}
 	}
 	return codes.Unknown(NounCase, ref)
-}
-
-// keyOf returns the key of a case that a journal names. Such an id is always a UUID.
-func keyOf(district, id string) store.Key {
-	parsed, _ := uuid.Parse(id)
-	return store.Key{District: district, Case: parsed}
 }

@@ -2,54 +2,14 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// Hold returns nil unless the engine has stopped believing the clock. It does so
-//
-//   - if, while it runs, the clock and elapsed time drift five minutes apart;
-//   - if, at start, the clock is five minutes behind the last instant at which the store was in
-//     use, or more than ten working days ahead of it.
-//
-// While it holds, no timer fires and nothing can be changed; queries answer as of the trusted
-// instant. The hold ends when the clock is put right, or with [Client.ConfirmClock]. A virtual
-// clock is never doubted, nor one that agrees with a database server on another machine, nor any
-// if Config.Skew is negative.
-func (e *Engine) Hold(ctx context.Context) (*view.ClockHold, error) {
-	if e.virtual {
-		return nil, nil
-	}
-	_, err := e.node.Now(ctx)
-	if hold, ok := errors.AsType[*node.HoldError](err); ok {
-		return &view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}, nil
-	}
-	return nil, wrap(err)
-}
-
-// checkClock returns an ErrUnavailable if the engine holds.
-func (e *Engine) checkClock(ctx context.Context) error {
-	if e.virtual {
-		return nil
-	}
-	_, err := e.node.Now(ctx)
-	return wrap(err)
-}
-
-// errHeld is the error of a change during a hold.
-func errHeld(hold *node.HoldError) *Error {
-	return &Error{
-		Kind: ErrUnavailable, Noun: NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
-		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
-			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
-	}
-}
 
 // ConfirmClock ends a hold after real downtime; see [Engine.Hold]. stated is the date and time as
 // a person has read them from another clock. The register of every district records who confirmed
@@ -98,19 +58,19 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 				"the journal has an entry of "+format(d.Last)+", which is later; if a wrong clock made it, restore an earlier backup")
 		}
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // recordConfirmation writes the gap of a hold into every register, and then ends the hold.
 func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) error {
 	districts, err := c.store.Districts(ctx)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	for _, d := range districts {
 		by, err := c.authorIn(ctx, d.Name)
 		if err == nil {
-			_, err = c.appendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
+			_, err = c.registry.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
 				return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)
 			})
 		}
@@ -122,5 +82,17 @@ func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) err
 	if now == nil {
 		return err
 	}
-	return wrap(c.node.Trust(ctx, now.Seen))
+	return tenant.Wrap(c.node.Trust(ctx, now.Seen))
 }
+
+// Hold returns nil unless the engine has stopped believing the clock. It does so
+//
+//   - if, while it runs, the clock and elapsed time drift five minutes apart;
+//   - if, at start, the clock is five minutes behind the last instant at which the store was in
+//     use, or more than ten working days ahead of it.
+//
+// While it holds, no timer fires and nothing can be changed; queries answer as of the trusted
+// instant. The hold ends when the clock is put right, or with [Client.ConfirmClock]. A virtual
+// clock is never doubted, nor one that agrees with a database server on another machine, nor any
+// if Config.Skew is negative.
+func (e *Engine) Hold(ctx context.Context) (*view.ClockHold, error) { return e.registry.Hold(ctx) }

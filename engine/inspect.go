@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/match"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -38,7 +39,7 @@ func (c *Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc v
 	}
 	var keys []store.Key
 	for _, r := range rounds.Found {
-		keys = append(keys, keyOf(r.District, r.Case))
+		keys = append(keys, node.CaseKey(r.District, r.Case))
 	}
 	numbers, err := q.numbers(ctx, keys)
 	if err != nil {

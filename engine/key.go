@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -62,10 +63,10 @@ func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]s
 
 // usesKeys reports whether a case of a ward has a key.
 func (e *Engine) usesKeys(ctx context.Context, ward string) (bool, error) {
-	logs, err := e.wardLogs(ctx, ward)
+	logs, err := e.registry.WardLogs(ctx, ward)
 	for _, log := range logs {
 		if hasKeys, err := kv.Keys.Has(ctx, e.store, log, ""); hasKeys || err != nil {
-			return hasKeys, wrap(err)
+			return hasKeys, tenant.Wrap(err)
 		}
 	}
 	return false, err
@@ -76,7 +77,7 @@ func (e *Engine) rememberKeys(ctx context.Context, district string) error {
 	if hasKeys, err := e.usesKeys(ctx, district); err != nil || hasKeys {
 		return err
 	}
-	return wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
+	return tenant.Wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
 }
 
 // openByKey gives the opening of a request the id that its key stands for. If a district that the
@@ -86,7 +87,7 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
 		return err
 	}
-	logs, err := c.logs(ctx, district)
+	logs, err := c.registry.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -121,12 +122,12 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 	}
 	state, err := c.node.Districts.Get(ctx, district)
 	if err != nil {
-		return notFound(err, errs.NoDistrict(district))
+		return tenant.NotFound(err, errs.NoDistrict(district))
 	}
 	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
 	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
 	// A case that is hidden from the caller counts too: for others the key would lead there.
-	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, key, func() ([]string, error) { return c.logs(ctx, district) })
+	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, key, func() ([]string, error) { return c.registry.Logs(ctx, district) })
 	if err != nil {
 		return err
 	}
@@ -155,7 +156,7 @@ func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID
 	id := keyedID(district, text)
 	rows, err := l.node.Rows(ctx, []store.Key{{District: district, Case: id}})
 	if err != nil || rows[0].Seq == 0 || slices.Contains(ids, id) {
-		return ids, wrap(err)
+		return ids, tenant.Wrap(err)
 	}
 	return append(ids, id), nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -119,10 +120,10 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 			return err
 		}
 	}
-	orgs := &organisations{engine: l.Engine, ctx: ctx}
-	hasOfficer := func(log string) bool { return orgs.hasOfficer(log, q.Mine) }
-	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 && !slices.ContainsFunc(logs, hasOfficer) {
-		return errs.New(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").About(NounOfficer)
+	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 {
+		if isListed, err := l.registry.ListsOfficer(ctx, logs, q.Mine); !isListed {
+			return cmp.Or[error](err, errs.New(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").About(NounOfficer))
+		}
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
 		return !q.matches(&item.view.Case) || l.after != nil && !l.follows(*l.after, item.listPosition)
@@ -254,7 +255,7 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 	}
 	changed, err := l.node.Unsummarised(ctx, district)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	keyed, err := l.withKeyed(ctx, district, nil) // summaries have no key
 	if err != nil {
@@ -368,7 +369,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 	if err != nil {
 		return listItem{}, err
 	}
-	if isHidden, err := l.isHidden(ctx, loaded.machine, loaded.Case); err != nil || isHidden {
+	if isHidden, err := l.isHidden(ctx, loaded.Machine, loaded.Case); err != nil || isHidden {
 		return listItem{}, err
 	}
 	d, err := l.describe(ctx, loaded)
@@ -382,7 +383,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
 	rows, err := l.node.Rows(ctx, keys)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	found := make([]listItem, len(rows))
 	for i := range rows {
@@ -483,7 +484,7 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	for len(s.positions) == 0 && s.more {
 		rows, err := from.Summaries(ctx, s.SummaryQuery)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		for i := range rows {
 			m := rows[i].PageKey(s.Order)

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -36,9 +37,9 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	p, err := q.node.Machines.Check(ctx, draft, beside(draft, File{Beside: q.config.Procedures}))
+	p, err := q.node.Machines.Check(ctx, draft, tenant.Beside(draft, File{Beside: q.config.Procedures}))
 	if err != nil {
-		return view.LookBack{}, wrap(err)
+		return view.LookBack{}, tenant.Wrap(err)
 	}
 	if p.Machine == nil {
 		return view.LookBack{}, errs.Invalid(p.Warnings.Err())
@@ -71,7 +72,7 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 // dateIn returns the latest date that it is in any of the wards, or in UTC if there is none.
 func (c *call) dateIn(ctx context.Context, wards []string) (today calendar.Date, err error) {
 	for _, ward := range wards {
-		state, err := c.register(ctx, ward)
+		state, err := c.registry.Register(ctx, ward)
 		if err != nil {
 			return 0, err
 		}
@@ -83,7 +84,7 @@ func (c *call) dateIn(ctx context.Context, wards []string) (today calendar.Date,
 // eachOpened visits the cases of a procedure that a ward opened in a period and did not void, with
 // their entries and labels.
 func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
-	state, err := c.register(ctx, ward)
+	state, err := c.registry.Register(ctx, ward)
 	if err != nil {
 		return err
 	}
@@ -99,5 +100,5 @@ func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to 
 		}
 		return err == nil
 	})
-	return cmp.Or(listErr, wrap(err))
+	return cmp.Or(listErr, tenant.Wrap(err))
 }

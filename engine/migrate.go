@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -103,11 +104,11 @@ func (x *migrator) prepare(ctx context.Context) error {
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
 		return errs.New(ErrInvalid, "lý do dài quá 4 KB hoặc không phải UTF-8", "the reason is longer than 4 KB, or is not UTF-8")
 	}
-	from, err := x.published(ctx, x.Procedure, x.From)
+	from, err := x.registry.Procedure(ctx, x.Procedure, x.From)
 	if err != nil {
 		return err
 	}
-	to, err := x.published(ctx, x.Procedure, x.To)
+	to, err := x.registry.Procedure(ctx, x.Procedure, x.To)
 	if err != nil {
 		return err
 	}
@@ -120,7 +121,7 @@ func (x *migrator) author(ctx context.Context, ward string) (_ string, err error
 	client := x.client
 	switch {
 	case !client.isOperator && x.By != "" && x.By != client.who.Officer:
-		return "", errImpersonation()
+		return "", tenant.ImpersonationError()
 	case !client.isOperator:
 		return x.authorIn(ctx, ward)
 	case x.By == "":
@@ -145,7 +146,7 @@ func (x *migrator) author(ctx context.Context, ward string) (_ string, err error
 
 // migrateWard takes the open cases in the logs of a ward one by one.
 func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
-	logs, err := x.logs(ctx, ward)
+	logs, err := x.registry.Logs(ctx, ward)
 	if err != nil {
 		return err
 	}
@@ -161,7 +162,7 @@ func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
 	for _, log := range logs {
 		for row, err := range store.All(ctx, x.store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
-				return wrap(err)
+				return tenant.Wrap(err)
 			}
 			l, err := x.decodeRow(ctx, &row)
 			if err == nil && l.Procedure == x.Procedure && l.Version == x.From {
@@ -176,8 +177,8 @@ func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
 }
 
 // migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
-func (x *migrator) migrateCase(ctx context.Context, l loadedCase, by string, isCounted, mayList bool) error {
-	r, err := x.newRequest(ctx, by, keyOf(l.District, l.ID))
+func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string, isCounted, mayList bool) error {
+	r, err := x.newRequest(ctx, by, node.CaseKey(l.District, l.ID))
 	if err != nil {
 		return err
 	}
@@ -197,11 +198,11 @@ func (x *migrator) migrateCase(ctx context.Context, l loadedCase, by string, isC
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
 		return nil // it has ended or migrated meanwhile
 	}
-	d, err := x.describe(ctx, loadedCase{before, l.machine, l.number})
+	d, err := x.describe(ctx, node.StoredCase{Case: before, Machine: l.Machine, Number: l.Number})
 	if err != nil {
 		return err
 	}
-	isHidden, err := x.isHidden(ctx, l.machine, before)
+	isHidden, err := x.isHidden(ctx, l.Machine, before)
 	if err != nil {
 		return err
 	}
@@ -227,23 +228,23 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 }
 
 // try decides a request without storing anything. before is the case with what has fallen due.
-func (x *migrator) try(ctx context.Context, l loadedCase, r request) (before *casefile.Case, result describe.MigrationResult, err error) {
-	state, err := x.register(ctx, l.District)
+func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (before *casefile.Case, result describe.MigrationResult, err error) {
+	state, err := x.registry.Register(ctx, l.District)
 	if err == nil && state.Calendar(l.Calendar) == nil { // another node has seen more of the register
 		state, err = x.node.Districts.Refresh(ctx, l.District)
 	}
 	if err != nil {
-		return nil, result, wrap(err)
+		return nil, result, tenant.Wrap(err)
 	}
 	var settled, migrated casefile.Decision
 	now := node.AfterLastRecord(state, r.now)
-	if err := casefile.DecideIn(l.machine, state, state.Timeline, l.Case, nil, now, &settled); err != nil {
-		return nil, result, wrap(err)
+	if err := casefile.DecideIn(l.Machine, state, state.Timeline, l.Case, nil, now, &settled); err != nil {
+		return nil, result, tenant.Wrap(err)
 	}
 	before = settled.After()
-	cmd, err := r.prepare(before, l.machine, state.LatestCalendar())
+	cmd, err := r.prepare(before, l.Machine, state.LatestCalendar())
 	if err == nil {
-		err = casefile.DecideIn(l.machine, state, state.Timeline, before, cmd, now, &migrated)
+		err = casefile.DecideIn(l.Machine, state, state.Timeline, before, cmd, now, &migrated)
 	}
 	if errors.As(err, &result.Refusal) {
 		return before, result, nil
@@ -251,5 +252,5 @@ func (x *migrator) try(ctx context.Context, l loadedCase, r request) (before *ca
 	if err == nil {
 		result.Entry, result.After = &migrated.Entries[0], migrated.After()
 	}
-	return before, result, wrap(err)
+	return before, result, tenant.Wrap(err)
 }

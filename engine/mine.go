@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -38,7 +39,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	}
 	changed, err := l.node.Unsummarised(ctx, district)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	if w.asked, err = l.casesAwaitingAnswer(ctx, w.org, district, changed); err != nil {
 		return err
@@ -131,7 +132,7 @@ func (l *lister) casesAwaitingAnswer(
 ) (map[uuid.UUID]bool, error) {
 	all, err := l.store.AwaitingAnswer(ctx, district)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	asked := map[uuid.UUID]bool{}
 	for id, who := range all {
@@ -162,7 +163,7 @@ func (l *lister) casesAwaitingAnswer(
 func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.UUID]bool, q store.Query) error {
 	for row, err := range store.All(ctx, l.store, q) {
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		if loaded[row.Case] || !w.mayInclude(row.Officer) {
 			continue

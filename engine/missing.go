@@ -5,12 +5,10 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 
-	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -33,7 +31,7 @@ func (c *call) scope(ctx context.Context) (_ []store.District, err error) {
 	}
 	if own != nil {
 		c.scoped, err = c.node.Logs(ctx, own...)
-		return c.scoped, wrap(err)
+		return c.scoped, tenant.Wrap(err)
 	}
 	all, err := c.answeringLogs(ctx)
 	if err == nil && !c.client.isOperator {
@@ -50,13 +48,13 @@ func (c *call) scope(ctx context.Context) (_ []store.District, err error) {
 // the missing wards in which they had no post when those were last read.
 func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	e := c.client.engine
-	home, org, err := e.wardOf(ctx, c.client.who.District)
+	home, org, err := e.registry.WardOf(ctx, c.client.who.District)
 	if err != nil {
 		return nil, err
 	}
 	hasPost := func(o *register.Outline) bool {
-		p := delegatedPost(c.client.who.Officer, home, org, o.Overseers)
-		return o.District == home || p.isAuditor || p.isAdministrator
+		p := tenant.DelegatedPost(c.client.who.Officer, home, org, o.Overseers)
+		return o.District == home || p.IsAuditor || p.IsAdministrator
 	}
 	maps.DeleteFunc(c.missing, func(name string, isMissing bool) bool {
 		if !isMissing {
@@ -65,7 +63,7 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 		last := e.node.Districts.LastOutline(name)
 		return last != nil && !hasPost(last)
 	})
-	all, err := e.outlines(ctx, logs)
+	all, err := e.registry.Outlines(ctx, logs)
 	wards, wardOf := map[string]bool{}, map[string]string{}
 	for _, o := range all {
 		wards[o.District], wardOf[o.District] = hasPost(o), cmp.Or(o.ContinuedBy, o.District)
@@ -78,10 +76,10 @@ func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 	all, err := c.node.Logs(ctx)
 	missing, err := node.Missing(err)
 	if err != nil || len(missing) == 0 {
-		return all, wrap(err)
+		return all, tenant.Wrap(err)
 	}
 	c.noteMissing(missing...)
-	outlines, err := c.client.engine.outlines(ctx, all)
+	outlines, err := c.client.engine.registry.Outlines(ctx, all)
 	if err != nil {
 		return nil, err
 	}
@@ -102,18 +100,10 @@ func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 // logsInScope is [Engine.logs] of e for a query. For "" it returns those of [call.scope].
 func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]string, error) {
 	if district != "" {
-		return e.logs(ctx, district)
+		return e.registry.Logs(ctx, district)
 	}
 	all, err := c.scope(ctx)
-	return e.existingDistricts(ctx, namesOf(all)), err
-}
-
-func namesOf(districts []store.District) []string {
-	names := make([]string, len(districts))
-	for i := range districts {
-		names[i] = districts[i].Name
-	}
-	return names
+	return e.registry.ExistingDistricts(ctx, tenant.NamesOf(all)), err
 }
 
 // answers reports whether a district that a document only mentions can be read now. If not, it is
@@ -142,57 +132,10 @@ func (c *call) missingWards() (doc view.Missing) {
 			continue
 		}
 		if last := e.node.Districts.LastOutline(name); last == nil || last.ContinuedBy == "" {
-			doc = append(doc, view.MissingDistrict{District: name, Title: e.lastTitle(name).In(c.client.lang)})
+			doc = append(doc, view.MissingDistrict{District: name, Title: e.registry.LastTitle(name).In(c.client.lang)})
 		}
 	}
 	return doc
-}
-
-// lastTitle returns the title of a district as it was last read, or its id. It asks no store.
-func (e *Engine) lastTitle(district string) i18n.Text {
-	if cached, ok := e.names.Get(district); ok {
-		return cached.District
-	}
-	return e.lastTitles.recall(district)
-}
-
-// titleMemory remembers the last title that was read of each district. It is not a cache: it is needed
-// when a district does not answer, and its title cannot be read again.
-type titleMemory struct {
-	mu         sync.Mutex
-	byDistrict map[string]i18n.Text
-}
-
-func (m *titleMemory) remember(titles map[string]i18n.Text) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.byDistrict == nil {
-		m.byDistrict = map[string]i18n.Text{}
-	}
-	maps.Copy(m.byDistrict, titles)
-}
-
-// recall returns the last title of a district, or its id if none was read.
-func (m *titleMemory) recall(district string) i18n.Text {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return cmp.Or(m.byDistrict[district], i18n.Verbatim(district))
-}
-
-// errMissing is the error of a call that needs districts which do not answer.
-func errMissing(districts []string) *Error {
-	var names []i18n.Text
-	for _, name := range districts[:min(len(districts), match.MaxSuggestions)] {
-		names = append(names, i18n.Verbatim(name))
-	}
-	if len(districts) > len(names) {
-		names = append(names, i18n.Verbatim("…"))
-	}
-	return &Error{
-		Kind:    ErrUnavailable,
-		Message: i18n.Textf("lúc này không đọc được dữ liệu của %v", "the data of %v cannot be read right now", i18n.Join(names, ", ")),
-		Hint:    i18n.T("thử lại sau, hoặc nêu một địa phương khác", "try again later, or name another district"),
-	}
 }
 
 // unlessMissing returns an error if the call has left out a district.
@@ -204,5 +147,5 @@ func (c *call) unlessMissing() error {
 	if len(names) == 0 {
 		return nil
 	}
-	return errMissing(names)
+	return tenant.MissingError(names)
 }

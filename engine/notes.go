@@ -7,8 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -51,13 +50,13 @@ func (n *notes) PutNotes(ctx context.Context, district string, all []store.Note)
 	if slices.ContainsFunc(all, func(note store.Note) bool { return slices.Contains(n.frequent, note.Kind) }) {
 		time.Sleep(n.linger)
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 func (n *notes) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
 	if !slices.Contains(n.frequent, kind) {
 		value, err := n.store.Note(ctx, kind, district, name)
-		return value, wrap(err)
+		return value, tenant.Wrap(err)
 	}
 	k := noteKey{kind, district, name}
 	n.mu.Lock()
@@ -69,7 +68,7 @@ func (n *notes) Note(ctx context.Context, kind, district, name string) ([]byte, 
 	began := time.Now()
 	value, err := n.store.Note(ctx, kind, district, name)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -82,30 +81,5 @@ func (n *notes) Note(ctx context.Context, kind, district, name string) ([]byte, 
 
 func (n *notes) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
 	all, err := n.store.Notes(ctx, kind, district)
-	return all, wrap(err)
-}
-
-// notesOf returns the items of a table in a district, or in all for "". If it has to ask them one by
-// one, its errors are those of [node.Gather], and it misses districts that are only planned.
-func (e *Engine) notesOf(ctx context.Context, table kv.Table, district string) ([]store.Note, error) {
-	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
-		for i := 0; err == nil && i < len(districts); i++ {
-			var notes []store.Note
-			notes, err = table.Items(ctx, e.store, districts[i])
-			all = append(all, notes...)
-		}
-		return all, err
-	}
-	if district != "" || e.virtual {
-		return read(ctx, []string{district})
-	}
-	if notes, err := node.Ask(ctx, e.node.Directory, "", read); err == nil {
-		return notes, nil
-	}
-	names, err := e.node.Directory.Names(ctx)
-	if err != nil {
-		return nil, err
-	}
-	parts, err := node.Gather(ctx, e.node.Directory, names, read)
-	return slices.Concat(parts...), err
+	return all, tenant.Wrap(err)
 }

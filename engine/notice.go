@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -103,7 +104,7 @@ func (e *Engine) subscribeNotices(ctx context.Context) error {
 		return nil
 	}
 	if err := e.node.BeginSubscription(ctx, noticeSubscription); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	e.roundSlots = make(chan struct{}, maxRounds)
 	e.node.AddJob(node.Job{Name: "notices", Do: e.holdRounds, MaxCalls: maxRounds})
@@ -152,11 +153,11 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 		return err
 	}
 	l, err := e.loadCase(ctx, store.Key{District: d.District, Case: d.Case})
-	if err != nil || l.machine.Confidential {
+	if err != nil || l.Machine.Confidential {
 		return err
 	}
 	var notes []store.Note
-	for _, topic := range topicsOf(&entry, l.machine) {
+	for _, topic := range topicsOf(&entry, l.Machine) {
 		if hasAddress(l.Case) || slices.Contains(view.OfficerTopics, topic) {
 			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
 			notes = append(notes, kv.News.JSON(n.name(), n))
@@ -166,10 +167,10 @@ func (e *Engine) noteNews(ctx context.Context, d node.Delivery) error {
 		err = kv.Write(ctx, e.store, d.District, notes...)
 	}
 	if len(notes) > 0 || isPrompt(&entry) {
-		ward, _, _ := e.wardOf(ctx, d.District) // else its next round comes by itself
+		ward, _, _ := e.registry.WardOf(ctx, d.District) // else its next round comes by itself
 		e.rounds.Delete(ward)
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // noticeSchedule is when this engine does what for notices. Losing it only makes that earlier.
@@ -221,12 +222,12 @@ func (e *Engine) holdRounds(ctx context.Context) (again bool, err error) {
 			}
 			e.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
 		})
-		if e.virtual {
+		if e.registry.IsVirtual {
 			rounds.Wait()
 		}
 	}
 	rounds.Wait()
-	return false, errors.Join(wrap(err), errors.Join(errs...))
+	return false, errors.Join(tenant.Wrap(err), errors.Join(errs...))
 }
 
 // quietAmong returns those of many districts that can have nothing to tell, so that their registers need not be
@@ -249,7 +250,7 @@ func (e *Engine) quietAmong(ctx context.Context, districts []string) map[string]
 	if len(quiet) == 0 {
 		return nil
 	}
-	alerts, err := e.notesOf(ctx, kv.Alert, "")
+	alerts, err := e.registry.Items(ctx, kv.Alert, "")
 	if err != nil {
 		return nil
 	}
@@ -308,13 +309,13 @@ func (r *round) hold(ctx context.Context) error {
 	if !isDone {
 		r.comeBack(now.Add(r.config.Lease))
 	}
-	return errors.Join(alertErr, wrap(err))
+	return errors.Join(alertErr, tenant.Wrap(err))
 }
 
 // clock returns the time, and whether the ward is open. If it is not, the next round is when it opens.
 func (r *round) clock(ctx context.Context) (now time.Time, isOpen bool, err error) {
 	if now, err = r.node.Now(ctx); err != nil {
-		return now, false, wrap(err)
+		return now, false, tenant.Wrap(err)
 	}
 	cal := r.district.Calendar()
 	if opens := cal.NextOpen(now); opens.After(now) {
@@ -333,18 +334,18 @@ func (r *round) comeBack(at time.Time) {
 // readNews reads the news of the ward, in the order of cases and entries. An officer's news that is later than now
 // waits: its entry comes from an engine whose clock is ahead, and no query sees it yet.
 func (r *round) readNews(ctx context.Context, now time.Time) error {
-	logs, err := r.logs(ctx, r.ward)
+	logs, err := r.registry.Logs(ctx, r.ward)
 	for _, log := range logs {
 		notes, err := kv.All[news](ctx, r.store, kv.News, log)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		if len(notes) == 0 {
 			continue
 		}
 		handled, err := r.node.Handled(ctx, noticeSubscription, log)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		for _, note := range notes {
 			n := note.Value
@@ -381,7 +382,7 @@ func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Note) er
 func (r *round) saveNotes(ctx context.Context, district string, notes ...store.Note) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Lease)
 	defer cancel()
-	return wrap(kv.Write(ctx, r.store, district, notes...))
+	return tenant.Wrap(kv.Write(ctx, r.store, district, notes...))
 }
 
 // send sends a notice unless the ward has closed or the last one to its recipient has just failed, and

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -34,7 +35,7 @@ type alert struct {
 func (e *Engine) alertNotes(ctx context.Context, district, key string, a alert) ([]store.Note, error) {
 	choice, _, err := kv.Get[noticeChoice](ctx, e.store, kv.Choice, district, a.To.Officer)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	if a.To.Phone = choice.Phone; e.config.Notices.senderTo(a.To) == nil {
 		return nil, nil
@@ -45,7 +46,7 @@ func (e *Engine) alertNotes(ctx context.Context, district, key string, a alert) 
 // storedPerson reads an officer's name and address without the cache. It is zero if none is stored.
 func (e *Engine) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
 	p, _, err := kv.Get[organisation.Person](ctx, e.store, kv.Name, district, officer)
-	return p, wrap(err)
+	return p, tenant.Wrap(err)
 }
 
 // alertOfReset stores the alert of an invitation that can replace a password.
@@ -67,7 +68,7 @@ func (e *Engine) alertOfReset(ctx context.Context, c Credential, by string) erro
 		return err
 	}
 	defer e.rounds.Delete(district)
-	return wrap(kv.Write(ctx, e.store, district, notes...))
+	return tenant.Wrap(kv.Write(ctx, e.store, district, notes...))
 }
 
 // alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets
@@ -126,7 +127,7 @@ func (e *Engine) alertOfPowers(ctx context.Context, before, after *register.Stat
 		a.To.Email, a.By, a.At = p.Email, by, after.At
 		notes, notesErr := e.alertNotes(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
 		if err = cmp.Or(err, notesErr); err == nil && len(notes) > 0 {
-			err = wrap(kv.Write(ctx, e.store, after.District, notes...))
+			err = tenant.Wrap(kv.Write(ctx, e.store, after.District, notes...))
 			e.rounds.Delete(after.District)
 		}
 		if errors.Is(err, ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
@@ -164,7 +165,7 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 // sendAlerts sends the alerts of the ward, whatever the hour.
 func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 	if notes, err := kv.Alert.Items(ctx, r.store, r.ward); len(notes) == 0 {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
 		notes, err := kv.Alert.Items(ctx, r.store, r.ward) // another engine may have sent some
@@ -176,7 +177,7 @@ func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 	if !isDone {
 		r.comeBack(now.Add(r.config.Lease))
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // sendAlert sends an alert, and drops it unless it is to be tried again.

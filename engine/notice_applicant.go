@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -55,7 +57,7 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		r.comeBack(now)
 		return nil
 	}
-	k, lang := keyOf(all[0].log, all[0].Case), r.config.Language
+	k, lang := node.CaseKey(all[0].log, all[0].Case), r.config.Language
 	if r.district.Calendar().Zone().IsVietnam() { // as the slips are
 		lang = i18n.VI
 	}
@@ -68,7 +70,7 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	}
 	progress, withValues := d.Progress(), *d
 	if withValues.Private, err = r.store.Private(ctx, k.District, k.Case); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	to := parseContact(withValues.Values()[procedure.Phone])
 	site := r.site
@@ -104,7 +106,7 @@ func (e *Engine) applicantNotice(ctx context.Context, d *describe.Case) (*view.A
 				continue
 			}
 			sent, _, err := kv.Get[sentNews](ctx, e.store, kv.Sent, d.File.District, d.File.ID)
-			switch err = wrap(err); {
+			switch err = tenant.Wrap(err); {
 			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
 				return &view.ApplicantNotice{Topic: topic, Sent: &sent.At}, err
 			case sent.Seq <= entry.Seq && e.config.Notices.isOn(): // a later one would hide whether this was sent

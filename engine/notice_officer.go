@@ -15,6 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -83,7 +85,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 	}
 	t, _, err := kv.Get[told](ctx, r.store, kv.Told, r.ward, officer)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	if t.Items == nil {
 		t.Items = map[string]calendar.Date{}
@@ -217,7 +219,7 @@ func (r *round) casesToTell(ctx context.Context, officer *Client, q Query) (case
 		if c.Watched == nil {
 			p, err := r.node.Machines.Find(ctx, c.Procedure, c.Version)
 			if err != nil {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 			if p.Machine.Confidential {
 				continue
@@ -233,9 +235,9 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	if len(c.Prompts) == 0 {
 		return nil, nil
 	}
-	var l loadedCase
+	var l node.StoredCase
 	if l.Case = new(casefile.Case); c.Watched == nil {
-		if l, err = r.loadCase(ctx, keyOf(c.District, c.ID)); err != nil {
+		if l, err = r.loadCase(ctx, node.CaseKey(c.District, c.ID)); err != nil {
 			return nil, err
 		}
 	}
@@ -254,7 +256,7 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer *Client)
 		if n.Case != c.ID || !slices.Contains(view.OfficerTopics, n.Topic) {
 			continue
 		}
-		d, err := r.readNow(ctx, keyOf(n.log, n.Case), officer.lang)
+		d, err := r.readNow(ctx, node.CaseKey(n.log, n.Case), officer.lang)
 		if err != nil {
 			return nil, err
 		}

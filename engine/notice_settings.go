@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -53,13 +54,13 @@ func (c *Client) SetNoticeSettings(ctx context.Context, s view.NoticeSettings) (
 		}
 	}
 	if !slices.Contains([]i18n.Lang{"", i18n.VI, i18n.EN}, s.Language) {
-		return doc, errNoLanguage(s.Language)
+		return doc, tenant.LanguageError(s.Language)
 	}
 	if choice.Phone != phoneMarks.Replace(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
 	if err := kv.Choice.Put(ctx, q.store, district, officer, choice); err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	return q.noticeSettings(ctx, district, officer)
 }
@@ -71,7 +72,7 @@ func otherTopics(topics []view.Topic) []view.Topic {
 
 // noticeSettings returns the settings of an officer.
 func (e *Engine) noticeSettings(ctx context.Context, district, officer string) (doc view.NoticeSettings, err error) {
-	names, err := e.displayNames(ctx, district)
+	names, err := e.registry.DisplayNames(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -80,5 +81,5 @@ func (e *Engine) noticeSettings(ctx context.Context, district, officer string) (
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, e.config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
 		HasMail: e.config.Notices.Mail != nil, HasGateway: e.config.Notices.Gateway != nil,
-	}, wrap(err)
+	}, tenant.Wrap(err)
 }

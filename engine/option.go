@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -77,7 +78,7 @@ func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describ
 	if err := c.checkOpening(empty.Machine); err != nil {
 		return nil, err
 	}
-	return c.describeFully(ctx, loadedCase{Case: empty.Case, machine: empty.Machine})
+	return c.describeFully(ctx, node.StoredCase{Case: empty.Case, Machine: empty.Machine})
 }
 
 // nextMoves returns the caller's options for a case, with nothing filled in.
@@ -94,7 +95,7 @@ var noPartInCases = i18n.T("vị trí công tác này không xử lý hồ sơ �
 // options is the one answer to what the actor of a request can do to a case, whichever document
 // shows it. It judges as Do does: first the caller's right, then the procedure.
 func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []view.Option, err error) {
-	r.key = keyOf(d.File.District, d.File.ID)
+	r.key = node.CaseKey(d.File.District, d.File.ID)
 	reach, err := c.reach(ctx, OpCaseDo, r.key.District)
 	if err != nil {
 		return nil, err
@@ -122,7 +123,7 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 		options, err = r.addAnswerOption(d, options)
 	}
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	for i := range options {
 		o := &options[i]

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -72,13 +73,13 @@ type overview struct {
 // catchUp recounts the logs that are short or past, unless their summaries are current. It notes
 // how far those of the others are behind.
 func (o *overview) catchUp(ctx context.Context) error {
-	logs, err := o.logsOfEach(ctx, o.wards)
+	logs, err := o.registry.LogsOfEach(ctx, o.wards)
 	if err != nil || len(logs) == 0 {
 		return err
 	}
 	progress, err := o.node.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	budget := int64(maxRecounted)
 	for _, log := range progress {
@@ -97,15 +98,6 @@ func (o *overview) catchUp(ctx context.Context) error {
 	return nil
 }
 
-// logsOfEach returns the logs of each of some wards.
-func (e *Engine) logsOfEach(ctx context.Context, wards []string) (logs [][]string, err error) {
-	logs = make([][]string, len(wards))
-	for i := 0; err == nil && i < len(wards); i++ {
-		logs[i], err = e.logs(ctx, wards[i])
-	}
-	return logs, err
-}
-
 // recount counts the cases of a log from their journals, and reports whether that was needed.
 func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.projectDistrict(ctx, log); err != nil {
@@ -113,10 +105,10 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	}
 	if o.present == nil {
 		if changed, err := o.node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
-			return false, wrap(err)
+			return false, tenant.Wrap(err)
 		}
 	}
-	reg, err := o.register(ctx, log)
+	reg, err := o.registry.Register(ctx, log)
 	if err != nil {
 		return false, err
 	}
@@ -130,7 +122,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		o.doc.Entries += int(s.Seq)
 	}
 	o.recounted[log] = counts
-	return true, wrap(err)
+	return true, tenant.Wrap(err)
 }
 
 // countCases counts the cases of wards from their summaries, by ward, so its cost does not depend
@@ -138,7 +130,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 // of some logs, and may be nil.
 // Findings that only the passing of time causes may be a quarter of an hour old; Late is exact.
 func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
-	logs, err := c.logsOfEach(ctx, wards)
+	logs, err := c.registry.LogsOfEach(ctx, wards)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +156,7 @@ func (c *call) countLogs(ctx context.Context, logs [][]string, by store.Grouping
 			all[i] = append(all[i], byLog[log]...)
 		}
 	}
-	return all, wrap(err)
+	return all, tenant.Wrap(err)
 }
 
 // addFigures counts the cases of each ward.

@@ -9,7 +9,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -36,23 +35,13 @@ type wardResults struct {
 	readAt  time.Time
 }
 
-// parsePeriod returns the first and the last day of a period, or ErrInvalid.
-func parsePeriod(p view.Period) (first, last calendar.Date, err error) {
-	first, last, ok := p.Dates()
-	if !ok {
-		return 0, 0, errs.New(ErrInvalid, "không đọc được kỳ «"+string(p)+"»", "cannot read the period «"+string(p)+"»").
-			WithHint("viết tháng như 2026-11, quý như 2026-Q4, năm như 2026", "write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
-	}
-	return first, last, nil
-}
-
 // addResults adds the results of the period, and the trend that leads up to it.
 func (o *overview) addResults(ctx context.Context) error {
 	today := o.doc.Zone.DateOf(o.now)
 	if o.doc.Period == "" {
 		o.doc.Period = view.MonthOf(today)
 	}
-	first, last, err := parsePeriod(o.doc.Period)
+	first, last, err := describe.ParsePeriod(o.doc.Period)
 	if err != nil {
 		return err
 	}

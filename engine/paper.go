@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -331,7 +332,7 @@ func (c *call) checkPapers(ctx context.Context, r *request) error {
 			return paperStoreError(err)
 		}
 		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		return &Error{
 			Kind: ErrInvalid, Message: message,
@@ -410,11 +411,11 @@ func (c *call) papers(ctx context.Context, d *describe.Case) ([]view.CasePaper, 
 	info, err := c.backupInfo(ctx)
 	private := d.Private
 	if err == nil && !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
-		k := keyOf(d.File.District, d.File.ID)
+		k := node.CaseKey(d.File.District, d.File.ID)
 		private, err = c.store.Private(ctx, k.District, k.Case)
 	}
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	papers := make([]view.CasePaper, len(d.File.Documents))
 	for i, doc := range d.File.Documents {

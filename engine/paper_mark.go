@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -30,7 +31,7 @@ func (e *Engine) MarkPapers(ctx context.Context, replace bool) error {
 	}
 	marks, err := p.readMarks(ctx)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	if len(marks) > 0 && !replace {
 		return p.find(ctx, marks)
@@ -44,14 +45,14 @@ func (e *Engine) MarkPapers(ctx context.Context, replace bool) error {
 		notes = append(notes, kv.PaperMark.Deletion(old))
 	}
 	if err := kv.Write(ctx, e.store, kv.WholeStore, notes...); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	// Of two engines that began at once, at least one now sees both marks. If it lacks one, it gives way.
 	if marks, err = p.readMarks(ctx); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	if err = p.find(ctx, marks); err != nil {
-		return errors.Join(err, wrap(kv.PaperMark.Delete(ctx, e.store, kv.WholeStore, own)))
+		return errors.Join(err, tenant.Wrap(kv.PaperMark.Delete(ctx, e.store, kv.WholeStore, own)))
 	}
 	return nil
 }
@@ -122,7 +123,7 @@ func (p *markedPapers) check(ctx context.Context) error {
 func (p *markedPapers) checkForCopy(ctx context.Context) error {
 	marks, err := p.readMarks(ctx)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	return unusable(p.find(ctx, marks))
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -26,7 +28,7 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 	if err != nil {
 		return doc, err
 	}
-	logs, err := q.logs(ctx, district)
+	logs, err := q.registry.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -50,7 +52,7 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 		all, name = append(all, products...), cmp.Or(name, d.Names.Officers[officer].Name)
 	}
 	doc = describe.SumProducts(all)
-	if doc.Products, err = withoutHidden(ctx, q, doc.Products, func(p *view.Product) store.Key { return keyOf(p.District, p.Case) }); err != nil {
+	if doc.Products, err = withoutHidden(ctx, q, doc.Products, func(p *view.Product) store.Key { return node.CaseKey(p.District, p.Case) }); err != nil {
 		return view.Products{}, err
 	}
 	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
@@ -66,14 +68,14 @@ func (c *call) products(ctx context.Context, district, officer string, from, to 
 	cases := map[uuid.UUID]bool{}
 	for rec, err := range c.store.Log(ctx, district, 0) {
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		if cases[rec.Case] {
 			continue
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		if describe.IsProduct(&entry, officer, from, to) {
 			cases[rec.Case] = true
@@ -86,7 +88,7 @@ func (c *call) products(ctx context.Context, district, officer string, from, to 
 		}
 		products, err := d.Products(officer, from, to)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		all = append(all, products...)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -43,21 +44,21 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 	if err != nil {
 		return doc, err
 	}
-	doc = view.CaseProof{Format: view.ProofFormat, Number: found.number}
+	doc = view.CaseProof{Format: view.ProofFormat, Number: found.Number}
 	if doc.Values, err = q.disclose(ctx, k, found, o.Values); err != nil {
 		return view.CaseProof{}, err
 	}
 	calendars := map[string]bool{}
 	for rec, err := range q.store.Journal(ctx, k.District, k.Case, 0) { // after the values, so that it has their entries
 		if err != nil {
-			return view.CaseProof{}, wrap(err)
+			return view.CaseProof{}, tenant.Wrap(err)
 		}
 		e, err := record.DecodeEntry(rec)
 		if err != nil {
-			return view.CaseProof{}, wrap(err)
+			return view.CaseProof{}, tenant.Wrap(err)
 		}
 		if err := q.addDefinition(ctx, &doc, &e); err != nil {
-			return view.CaseProof{}, wrap(err)
+			return view.CaseProof{}, tenant.Wrap(err)
 		}
 		calendars[e.Calendar] = true
 		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
@@ -70,7 +71,7 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 		return view.CaseProof{}, err
 	}
 	doc.Seal = s.Text
-	return doc, wrap(addInclusions(&doc, trees, calendars))
+	return doc, tenant.Wrap(addInclusions(&doc, trees, calendars))
 }
 
 // addDefinition adds to a proof the version that an entry pins its case to, if any.
@@ -90,17 +91,17 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 }
 
 // disclose returns the personal values of a case that have one of the names. It is never nil.
-func (c *call) disclose(ctx context.Context, k store.Key, found loadedCase, names []string) ([]view.ProvedValue, error) {
+func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase, names []string) ([]view.ProvedValue, error) {
 	values := []view.ProvedValue{}
 	if len(names) == 0 {
 		return values, nil
 	}
-	if ok, err := c.mayRead(ctx, found.machine, found.Case); !ok {
+	if ok, err := c.mayRead(ctx, found.Machine, found.Case); !ok {
 		return nil, cmp.Or[error](err, errs.Denied(findRight(OpCasePersonal).Title))
 	}
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		before := len(values)
@@ -127,7 +128,7 @@ func (e *Engine) sealCovering(ctx context.Context, district string, position int
 	}
 	if seals == nil {
 		s, err := now.Seal(ctx, isAuditCopy)
-		return now, s, wrap(err)
+		return now, s, tenant.Wrap(err)
 	}
 	kept, err := callersArchive{seals}.Seals(district)
 	if err != nil {
@@ -139,7 +140,7 @@ func (e *Engine) sealCovering(ctx context.Context, district string, position int
 		}
 		then, err := node.ReadTrees(ctx, e.store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
 		if err != nil || then.Checkpoint == k.Checkpoint {
-			return then, k.Seal, wrap(err)
+			return then, k.Seal, tenant.Wrap(err)
 		}
 		if k.Epoch == now.Epoch { // otherwise a restore may have lost what it covers
 			zone, _ := e.Zone(ctx, district) // UTC will do for a message

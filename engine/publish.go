@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"io/fs"
 	"iter"
 	"slices"
@@ -10,12 +9,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -64,7 +62,7 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 		return view.Catalogue{}, err
 	}
 	national := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return c.isOperator && !f.IsNational })
-	published, err := q.publish(ctx, files, missingStatuses(national)...)
+	published, err := q.registry.Publish(ctx, files, missingStatuses(national)...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -76,32 +74,6 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, c.lang)...)
 	}
 	return doc, err
-}
-
-func (e *Engine) publish(ctx context.Context, files []File, faults ...source.Fault) ([]node.Published, error) {
-	compiled, put, err := e.node.Machines.Prepare(ctx, files, beside(files...), e.config.Procedures, faults...)
-	if err == nil {
-		err = put(ctx)
-	}
-	if err != nil {
-		return nil, publishError(err)
-	}
-	return compiled, nil
-}
-
-// beside returns a lookup that finds a name beside any of the files.
-func beside(files ...File) Lookup {
-	return func(name string) ([]byte, error) {
-		for _, f := range files {
-			if f.Beside == nil {
-				continue
-			}
-			if text, err := f.Beside(name); text != nil {
-				return text, err
-			}
-		}
-		return nil, nil
-	}
 }
 
 // Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for
@@ -117,7 +89,7 @@ func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
 	}
 	found, err := q.node.Machines.Check(ctx, f, q.config.Procedures)
 	if err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	doc.Add(f.Name, found.Machine, found.Definition, found.Warnings)
 	return doc, nil
@@ -153,12 +125,4 @@ func missingStatuses(files []File) source.Faults {
 					"it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
 	}
 	return faults
-}
-
-// publishError turns an error about the files into an ErrInvalid, and wraps any other.
-func publishError(err error) error {
-	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
-		return wrap(err)
-	}
-	return errs.Invalid(err)
 }

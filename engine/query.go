@@ -209,7 +209,7 @@ func (l *lister) parseSettled() error {
 	if q.Settled == "" {
 		return nil
 	}
-	first, last, err := parsePeriod(q.Settled)
+	first, last, err := describe.ParsePeriod(q.Settled)
 	l.firstMonth, l.lastMonth = view.MonthOf(first), view.MonthOf(last)
 	l.settledFrom = calendar.Offset(0).Zone().At(first-1, 0) // in any zone
 	return err

@@ -11,63 +11,55 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A case is read in up to four steps, each of which costs more than the last: loadCase reads
-// the row, describe adds the names, addJournal the history, and addPrivate the personal values.
-
-// loadedCase is one of our own cases, as its row has it.
-type loadedCase struct {
-	*casefile.Case
-	machine *procedure.Machine
-	number  string
-}
-
 // loadCase reads the row of a case, as of the engine's instant.
-func (e *Engine) loadCase(ctx context.Context, k store.Key) (loadedCase, error) {
+func (e *Engine) loadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
 	if err := e.project(ctx, k); err != nil {
-		return loadedCase{}, err
+		return node.StoredCase{}, err
 	}
 	row, err := e.node.CaseRow(ctx, k)
 	if err != nil {
-		return loadedCase{}, e.caseNotFound(ctx, k, err)
+		return node.StoredCase{}, e.caseNotFound(ctx, k, err)
 	}
 	return e.decodeRow(ctx, &row)
 }
 
-func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (loadedCase, error) {
+func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (node.StoredCase, error) {
 	f, m, err := e.node.Read(ctx, row)
-	return loadedCase{f, m, row.Number.String()}, wrap(err)
+	return node.StoredCase{Case: f, Machine: m, Number: row.Number.String()}, tenant.Wrap(err)
 }
 
 // caseNotFound explains a missing case. In the past, it says when the case was opened.
 func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
-	err = notFound(err, errs.NoCase(k.Case.String()))
+	err = tenant.NotFound(err, errs.NoCase(k.Case.String()))
 	if e.present == nil || !errors.Is(err, ErrNotFound) {
 		return err
 	}
 	later, laterErr := e.present.loadCase(ctx, k)
-	reg, registerErr := e.present.register(ctx, k.District)
+	reg, registerErr := e.present.registry.Register(ctx, k.District)
 	if laterErr != nil || registerErr != nil {
 		return err
 	}
 	day := reg.LatestCalendar().Local(later.Opened).Format("02/01/2006 15:04")
 	return errs.New(ErrNotFound,
-		"lúc đó chưa tiếp nhận hồ sơ «"+later.number+"»: hồ sơ vào sổ "+day,
-		"the case «"+later.number+"» had not been received at that time: it was opened on "+day)
+		"lúc đó chưa tiếp nhận hồ sơ «"+later.Number+"»: hồ sơ vào sổ "+day,
+		"the case «"+later.Number+"» had not been received at that time: it was opened on "+day)
 }
 
 // describe prepares a case for its summary.
-func (c *call) describe(ctx context.Context, l loadedCase) (*describe.Case, error) {
+func (c *call) describe(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
 	district, err := c.district(ctx, l.District)
-	return &describe.Case{District: district, File: l.Case, Machine: l.machine, Number: l.number, Now: c.now}, err
+	return &describe.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Now: c.now}, err
 }
 
 // describeFully is describe with what entries, forms and values need of the procedure.
-func (c *call) describeFully(ctx context.Context, l loadedCase) (*describe.Case, error) {
+func (c *call) describeFully(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
 	d, err := c.describe(ctx, l)
 	if err != nil {
 		return nil, err
@@ -82,18 +74,18 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	}
 	published, err := c.node.Machines.Find(ctx, d.Machine.Name, d.Machine.Version)
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	d.Definition, d.Labels, d.ChildLabels = published.Definition, c.labelsOf(d.Machine), map[string]*describe.Labels{}
 	if d.Former, err = c.node.Machines.Former(ctx, d.File); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	for _, m := range slices.Backward(d.Former) {
 		d.Labels = d.Labels.Or(c.labelsOf(m))
 	}
 	for i := range d.File.Children {
 		name := d.File.Children[i].Procedure
-		if child, err := c.published(ctx, name, 0); err == nil {
+		if child, err := c.registry.Procedure(ctx, name, 0); err == nil {
 			d.ChildLabels[name] = c.labelsOf(child.Machine)
 		} else if !errors.Is(err, ErrNotFound) { // an unpublished child has no labels
 			return err
@@ -115,13 +107,13 @@ func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
 // entries, which unlike its row knows whether the last move can be taken back.
 func (c *call) addEntries(ctx context.Context, d *describe.Case) (err error) {
 	migrations := len(d.File.Former)
-	d.Entries, d.File, err = c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID))
+	d.Entries, d.File, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if err == nil && len(d.File.Former) != migrations { // it has migrated since its row was read
 		d.Definition = nil
 		d.Machine, err = c.node.Machines.Get(ctx, d.File.Identity)
 	}
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	return c.addProcedure(ctx, d)
 }
@@ -132,30 +124,30 @@ func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
 		return err
 	}
 	if d.IsReplaced, err = c.node.IsReplaced(ctx, d.Register, d.File); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At), d.Former...)
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // inherited returns where an overdue case became late, for a document that is made without its
 // history. It reads the journal up to the case's latest entry. A corrupt journal shows nothing,
 // so that one case cannot take a whole list with it.
 func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited, error) {
-	entries, _, err := c.node.ReadJournal(ctx, keyOf(d.File.District, d.File.ID))
+	entries, _, err := c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	former, err := c.node.Machines.Former(ctx, d.File)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	h, err := history.Of(d.Register, d.Machine, entries[:min(int(d.File.Seq), len(entries))], d.File.At, former...)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	return d.Inherited(h), nil
 }
@@ -173,12 +165,12 @@ func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
 	if info, err := c.backupInfo(ctx); err != nil || info.ForAudit {
 		return err
 	}
-	k := keyOf(d.File.District, d.File.ID)
+	k := node.CaseKey(d.File.District, d.File.ID)
 	d.Private, err = c.store.Private(ctx, k.District, k.Case)
 	if d.IsReadable = err == nil; len(d.Private) > 0 {
 		c.logLook(ctx, k.District, d.File.ID, access)
 	}
-	return wrap(err)
+	return tenant.Wrap(err)
 }
 
 // logLook logs that the caller is given the personal values of a case or a watched dossier. A leader
@@ -236,7 +228,7 @@ func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]stri
 	for page := range slices.Chunk(keys, pageSize) {
 		rows, err := e.node.Rows(ctx, page)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		for i := range rows {
 			if rows[i].Seq > 0 {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -64,7 +65,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	if err != nil {
 		return nil, doc, err
 	}
-	names, err := q.displayNames(ctx, district)
+	names, err := q.registry.DisplayNames(ctx, district)
 	person := func(typed string) (p view.Person) {
 		if err == nil && typed == "" {
 			err = errs.New(ErrInvalid, "chưa nêu đủ người giao lại, người đang giữ và người nhận hồ sơ",
@@ -80,7 +81,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	if c.isOperator {
 		leader.isOperator, leader.who = false, Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
 	} else if r.Actor != "" && r.Actor != c.who.Officer {
-		return nil, doc, errImpersonation()
+		return nil, doc, tenant.ImpersonationError()
 	}
 	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
 	if err == nil && doc.From == doc.To {

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -21,14 +22,14 @@ import (
 
 // isFollowed reports whether a case of the ward follows the given one and was not voided.
 func (c *call) isFollowed(ctx context.Context, k store.Key) (bool, error) {
-	logs, err := c.wardLogs(ctx, k.District)
+	logs, err := c.registry.WardLogs(ctx, k.District)
 	if err != nil {
 		return false, err
 	}
 	for _, log := range logs {
 		ids, err := c.store.Followers(ctx, log, k.Case)
 		if err != nil {
-			return false, wrap(err)
+			return false, tenant.Wrap(err)
 		}
 		for _, id := range ids {
 			if follower, err := c.loadCase(ctx, store.Key{District: log, Case: id}); err != nil || !follower.Voided {
@@ -101,7 +102,7 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 		delete(r.cmd.Values, Reason)
 	}
 
-	d, err := c.describeFully(ctx, loadedCase{Case: empty.Case, machine: m})
+	d, err := c.describeFully(ctx, node.StoredCase{Case: empty.Case, Machine: m})
 	if err != nil {
 		return t, err
 	}
@@ -128,7 +129,7 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 	}
 	options, err := trial.forms(d)
 	if err != nil {
-		return t, wrap(err)
+		return t, tenant.Wrap(err)
 	}
 	refusal := options[0].Refusal
 	if refusal == nil && r.id != uuid.Nil && strings.TrimSpace(trial.cmd.Values[Reason]) == "" { // a draft may still lack it

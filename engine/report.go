@@ -11,8 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -75,12 +77,12 @@ func (c *call) wardsToReport(ctx context.Context) ([]string, error) {
 	if err != nil || c.client.district == "" {
 		return wards, err
 	}
-	logs, err := c.logs(ctx, c.client.district)
+	logs, err := c.registry.Logs(ctx, c.client.district)
 	if err != nil || logs[0] == c.client.district {
 		return wards, err
 	}
 	slices.Sort(logs)
-	return c.wardsAmong(ctx, logs)
+	return c.registry.WardsAmong(ctx, logs)
 }
 
 // ownerIn finds an id in a ward, as a unit or else as an officer.
@@ -120,7 +122,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 		}
 		s.Survey.Register = reportRegister{State: state, indicators: q.Indicators}
 		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 	}
 	for _, u := range s.Sum.Units {
@@ -130,7 +132,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 			}
 		}
 	}
-	if s.Runs, err = c.runs(ctx, d.Organisation()); err != nil {
+	if s.Runs, err = c.registry.Procedures(ctx, d.Organisation()); err != nil {
 		return nil, err
 	}
 	return s, c.addSurveyedCases(ctx, s)
@@ -159,7 +161,7 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 	s.Journals = map[string][]view.Entry{}
 	for i := range s.Cases {
 		found := &s.Cases[i]
-		k := keyOf(found.District, found.Case)
+		k := node.CaseKey(found.District, found.Case)
 		if keys[k] = true; len(found.Answers) == 0 || s.Journals[found.Case] != nil {
 			continue
 		}
@@ -173,7 +175,7 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 		s.Journals[found.Case] = d.Journal()
 	}
 	for i := range s.Accounts {
-		keys[keyOf(s.Accounts[i].District, s.Accounts[i].Case)] = true
+		keys[node.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
 	}
 	s.Numbers, err = c.numbers(ctx, slices.Collect(maps.Keys(keys)))
 	return err
@@ -185,7 +187,7 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
 			continue
 		}
-		cycles, err := c.findCycles(ctx, s.Organisation(), m)
+		cycles, err := c.registry.FindCycles(ctx, s.Organisation(), m)
 		if err != nil {
 			return err
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -62,7 +63,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	}
 	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
 	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, OpCaseDo, "") == nil
-	if isTrusted && c.applyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
+	if isTrusted && c.registry.ApplyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
 		if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
@@ -86,7 +87,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	who := &c.client.who
 	switch {
 	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
-		return nil, errImpersonation()
+		return nil, tenant.ImpersonationError()
 	case cmd.Expect < 0:
 		return nil, errs.New(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
 	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
@@ -168,8 +169,8 @@ func (r *request) target() node.Request {
 
 // commandTime returns the instant of a command: now, or at on a virtual clock.
 func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
-	if !at.IsZero() && !e.virtual {
-		return at, errNotVirtual()
+	if !at.IsZero() && !e.registry.IsVirtual {
+		return at, tenant.NotVirtualError()
 	}
 	if !at.IsZero() {
 		return calendar.Truncate(at), nil

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 )
 
 // Scope limits where a name is looked up, besides the client's district. An empty field does not
@@ -93,28 +94,28 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	e := c.today()
 	names, err := e.node.Directory.Names(ctx)
 	if err != nil || slices.Contains(names, typed) {
-		return typed, wrap(err)
+		return typed, tenant.Wrap(err)
 	}
 	logs, err := e.node.Logs(ctx)
 	missing, err := node.Missing(err)
 	if err != nil {
-		return "", wrap(err)
+		return "", tenant.Wrap(err)
 	}
 	var all match.Candidates
 	for _, name := range missing {
-		all.Add(name, false, e.lastTitle(name))
+		all.Add(name, false, e.registry.LastTitle(name))
 	}
-	outlines, err := e.outlines(ctx, logs)
+	outlines, err := e.registry.Outlines(ctx, logs)
 	if err != nil {
 		return "", err
 	}
-	title := c.client.engine.titlesOfWards(ctx, len(outlines))
+	title := c.client.engine.registry.TitlesOfWards(ctx, len(outlines))
 	for _, o := range outlines {
 		all.Add(o.District, o.ContinuedBy != "", title(o.District))
 	}
-	plans, err := e.notesOf(ctx, kv.Plan, "")
+	plans, err := e.registry.Items(ctx, kv.Plan, "")
 	if _, err := node.Missing(err); err != nil {
-		return "", wrap(err)
+		return "", tenant.Wrap(err)
 	}
 	for _, n := range plans { // the command that names a planned district may be the one that creates it
 		all.Add(n.District, false, i18n.Text{})
@@ -180,15 +181,15 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (bool, error) {
 	if noun == NounProcedure {
 		if versions, err := c.node.Machines.Versions(ctx, typed); err != nil || len(versions) > 0 {
-			return true, wrap(err)
+			return true, tenant.Wrap(err)
 		}
 	}
 	if district == "" {
 		return false, nil
 	}
-	state, err := c.register(ctx, district)
+	state, err := c.registry.Register(ctx, district)
 	if errors.Is(err, ErrNotFound) { // if its file is only planned, its ids are not known yet
-		dates, err := c.plannedDates(ctx, district)
+		dates, err := c.registry.PlannedDates(ctx, district)
 		return len(dates) > 0, err
 	}
 	if err != nil {
@@ -209,7 +210,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 		officer, err = c.resolve(ctx, NounOfficer, district, "", typed)
 		return district, officer, err
 	}
-	wards, err := c.wards(ctx)
+	wards, err := c.registry.WardIDs(ctx)
 	if err != nil {
 		return "", "", err
 	}
@@ -222,7 +223,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 		if err != nil {
 			return "", "", err
 		}
-		names, err := c.displayNames(ctx, ward)
+		names, err := c.registry.DisplayNames(ctx, ward)
 		if err != nil {
 			return "", "", err
 		}

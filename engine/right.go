@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -202,7 +203,7 @@ func (c *call) checkServing(ctx context.Context) error {
 		return nil
 	}
 	p, err := c.post(ctx, who.District)
-	if err != nil || p.org != nil && p.org.IsServing(who.Officer) {
+	if err != nil || p.Organisation != nil && p.Organisation.IsServing(who.Officer) {
 		return err
 	}
 	return &Error{
@@ -222,10 +223,10 @@ func (c *call) districtsConcerned(ctx context.Context, r *Right, district, offic
 		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other ward is asked
 			return []string{home}, err
 		}
-		all, err := c.client.engine.logs(ctx, "")
+		all, err := c.client.engine.registry.Logs(ctx, "")
 		return append(all, home), err // never none, in which anybody would have every right
 	case (r.Operation == OpPasswordReset || r.Operation == OpDistrictErase) && officer != "": // their sign-in is good in these too
-		others, err := c.client.engine.delegatingDistricts(ctx, district, officer)
+		others, err := c.client.engine.registry.DelegatingDistricts(ctx, district, officer)
 		return append(others, district), err
 	}
 	return []string{district}, nil
@@ -301,7 +302,7 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
 		return casefile.MemberAccess, nil
 	}
-	if p, err := c.post(ctx, f.District); err != nil || p.org == nil { // in another ward their id may be somebody else's
+	if p, err := c.post(ctx, f.District); err != nil || p.Organisation == nil { // in another ward their id may be somebody else's
 		return casefile.NoAccess, err
 	}
 	return c.accessOf(ctx, m, f, c.client.who.Officer)
@@ -312,7 +313,7 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.Case, officer string) (casefile.Access, error) {
 	today := c.client.engine
 	if c.present != nil {
-		current, err := today.loadCase(ctx, keyOf(f.District, f.ID))
+		current, err := today.loadCase(ctx, node.CaseKey(f.District, f.ID))
 		if errors.Is(err, ErrNotFound) { // a child that is only projected
 			return casefile.NoAccess, nil
 		}
@@ -321,7 +322,7 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 		}
 		f = current.Case
 	}
-	reg, err := today.register(ctx, f.District)
+	reg, err := today.registry.Register(ctx, f.District)
 	if err != nil {
 		return casefile.NoAccess, err
 	}
@@ -341,31 +342,16 @@ func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, e
 		return reach >= ReachDistrict, err
 	}
 	p, err := c.post(ctx, district)
-	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.org.Units(), func(u organisation.Unit) bool {
+	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.Organisation.Units(), func(u organisation.Unit) bool {
 		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s watch.Snapshot) bool {
 			return describe.HasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})
 	})), err
 }
 
-func errImpersonation() error {
-	return errs.New(ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
-}
-
-// postFacts says which kinds of post an officer has in a district. The zero value is no post.
-type postFacts struct {
-	// id is the id of the officer.
-	id string
-	// org is the organisation of the district, or nil if the officer belongs to another district.
-	org                                           *organisation.View
-	isOfficer, isHead, isAuditor, isAdministrator bool
-	// keepsLists reports that the officer has the role [organisation.ListKeeper].
-	keepsLists bool
-}
-
 // post is the post of a caller, from which their rights follow.
 type post struct {
-	postFacts
+	tenant.Post
 	only []Operation // for a service, all that it may do
 }
 
@@ -379,7 +365,7 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 	if who := c.client.who; who.Service != nil {
 		p, err = c.client.engine.servicePost(ctx, who, district)
 	} else {
-		p.postFacts, err = c.client.engine.postOf(ctx, who.District, who.Officer, district)
+		p.Post, err = c.client.engine.registry.PostOf(ctx, who.District, who.Officer, district)
 	}
 	if errors.Is(err, ErrNotFound) { // nobody has a post in, or from, an unknown district
 		p, err = post{}, nil
@@ -395,14 +381,14 @@ func (p *post) reach(r *Right) Reach {
 	if p.only != nil && !slices.Contains(p.only, r.Operation) {
 		return ReachNothing
 	}
-	if p.keepsLists && r.Operation == OpCaseWatch {
+	if p.KeepsLists && r.Operation == OpCaseWatch {
 		return ReachDistrict
 	}
 	reach := ReachNothing
 	for _, c := range []struct {
 		is    bool
 		reach Reach
-	}{{p.isOfficer, r.Officer}, {p.isHead, r.Head}, {p.isAuditor, r.Auditor}, {p.isAdministrator, r.Administrator}} {
+	}{{p.IsOfficer, r.Officer}, {p.IsHead, r.Head}, {p.IsAuditor, r.Auditor}, {p.IsAdministrator, r.Administrator}} {
 		if c.is {
 			reach = max(reach, c.reach)
 		}
@@ -413,60 +399,20 @@ func (p *post) reach(r *Right) Reach {
 // allows reports whether the post has right r for the data of officer.
 func (p *post) allows(r *Right, officer string) bool {
 	reach := p.reach(r)
-	own := p.org != nil && (officer == "" || officer == p.id)
+	own := p.Organisation != nil && (officer == "" || officer == p.Officer)
 	return reach >= ReachDistrict || reach >= ReachOwn && own || reach == ReachUnits && p.leads(officer)
 }
 
 // leads reports whether the post's holder heads a unit of officer, or a unit above one.
 func (p *post) leads(officer string) bool {
-	if p.org == nil {
+	if p.Organisation == nil {
 		return false
 	}
-	units := p.org.Units()
+	units := p.Organisation.Units()
 	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
 		in := u.Head == officer || u.ListsOfficer(officer)
-		return in && (u.Head == p.id || slices.ContainsFunc(units, func(above organisation.Unit) bool {
-			return above.Head == p.id && p.org.IsAbove(above.ID, u.ID)
+		return in && (u.Head == p.Officer || slices.ContainsFunc(units, func(above organisation.Unit) bool {
+			return above.Head == p.Officer && p.Organisation.IsAbove(above.ID, u.ID)
 		}))
 	})
-}
-
-// postOf returns the post that an officer of the district own has in a district today. It returns
-// ErrNotFound if either district is unknown.
-func (e *Engine) postOf(ctx context.Context, own, officer, district string) (postFacts, error) {
-	home, org, err := e.wardOf(ctx, own)
-	if err != nil {
-		return postFacts{}, err
-	}
-	p := postFacts{id: officer}
-	if district != home && district != own && !slices.Contains(org.Continues(), district) && !mayBeDelegate(org, officer) {
-		return p, nil
-	}
-	ward, wardOrg, err := e.wardOf(ctx, district)
-	if err != nil {
-		return postFacts{}, err
-	}
-	if ward != home {
-		return delegatedPost(officer, home, org, register.Overseers(wardOrg)), nil
-	}
-	p.org = org
-	for _, u := range org.Units() {
-		p.isHead = p.isHead || u.Head == officer
-		for _, o := range u.Officers {
-			if o.ID != officer {
-				continue
-			}
-			for _, role := range o.Roles {
-				switch role {
-				case organisation.Auditor:
-					p.isAuditor = true
-				case organisation.Administrator:
-					p.isAdministrator = true
-				default:
-					p.isOfficer, p.keepsLists = true, p.keepsLists || role == organisation.ListKeeper
-				}
-			}
-		}
-	}
-	return p, nil
 }

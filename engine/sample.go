@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -48,7 +49,7 @@ func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
 		}
 		then, err := node.ReadTrees(ctx, c.client.engine.store, store.District{Name: sealed.District, Log: sealed.Log.N, Register: now.Register.N})
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		if then.Log != sealed.Log {
 			return nil, errs.New(ErrConflict, "nhật ký của «"+sealed.District+"» không khớp niêm phong", "the log of «"+sealed.District+"» disagrees with the seal").
@@ -94,7 +95,7 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 	q.Own, q.Limit = true, 0
 	l := lister{call: c, q: q}
 	err = l.list(ctx, district, func(item listItem) bool {
-		lots = append(lots, lot{keyOf(item.log, item.id), sha256.Sum256([]byte(q.Sample.Seed + "\n" + item.view.Number))})
+		lots = append(lots, lot{node.CaseKey(item.log, item.id), sha256.Sum256([]byte(q.Sample.Seed + "\n" + item.view.Number))})
 		return true
 	})
 	if err == nil {
@@ -160,7 +161,7 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
 		return nil, errs.New(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal is of none of the districts asked about")
 	}
-	return bounds, wrap(err)
+	return bounds, tenant.Wrap(err)
 }
 
 // openedAfter returns the cases that were opened after a position of their log.
@@ -169,7 +170,7 @@ func (c *call) openedAfter(ctx context.Context, positions map[string]int64) (map
 	for log, position := range positions {
 		for rec, err := range c.store.Log(ctx, log, position) {
 			if err != nil {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 			if rec.Seq == 1 {
 				later[store.Key{District: log, Case: rec.Case}] = true

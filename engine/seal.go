@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,7 +18,7 @@ func (e *Engine) SealedLogs(ctx context.Context) (view.SealedLogs, error) {
 	for _, d := range all {
 		doc.Districts = append(doc.Districts, d.Name)
 	}
-	return doc, wrap(err)
+	return doc, tenant.Wrap(err)
 }
 
 // Seal returns the seal of a district's log and register as they are now; see package seal. With the
@@ -32,7 +33,7 @@ func (e *Engine) Seal(ctx context.Context, district string, since view.SealSizes
 	case e.sealing <- struct{}{}:
 		defer func() { <-e.sealing }()
 	case <-ctx.Done():
-		return doc, wrap(ctx.Err())
+		return doc, tenant.Wrap(ctx.Err())
 	}
 	trees, isAuditCopy, err := e.trees(ctx, district)
 	if err != nil {
@@ -40,14 +41,14 @@ func (e *Engine) Seal(ctx context.Context, district string, since view.SealSizes
 	}
 	s, err := trees.Seal(ctx, isAuditCopy)
 	if err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	proof, err := trees.ProveSince(since.Entries, since.Records)
 	return view.Seal{
 		District: s.District, SealSizes: view.SealSizes{Entries: s.Log.N, Records: s.Register.N},
 		Root: s.Log.Hash.String(), Epoch: s.Epoch, Key: s.Key, Signed: s.Text,
 		Proof: proof.Log, RegisterProof: proof.Register,
-	}, wrap(err)
+	}, tenant.Wrap(err)
 }
 
 // trees returns the trees over a district as it is now, and whether the store is an audit copy.
@@ -55,15 +56,15 @@ func (e *Engine) trees(ctx context.Context, district string) (t *node.Trees, isA
 	var found []store.District
 	if store.CheckNotes(district, nil) == nil { // otherwise no store could hold the name
 		if found, err = e.store.Districts(ctx, district); err != nil {
-			return nil, false, wrap(err)
+			return nil, false, tenant.Wrap(err)
 		}
 	}
 	if len(found) == 0 {
 		return nil, false, errs.NoDistrict(district)
 	}
-	info, err := copyInfo(ctx, e.store)
+	info, err := node.CopyInfo(ctx, e.store)
 	if err == nil {
 		t, err = node.ReadTrees(ctx, e.store, found[0])
 	}
-	return t, info.ForAudit, wrap(err)
+	return t, info.ForAudit, tenant.Wrap(err)
 }

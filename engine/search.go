@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -73,7 +74,7 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 	}
 	if l.search.NumberEnd.Count > 0 {
 		if ids, err = l.store.CasesByNumberEnd(ctx, district, l.search.NumberEnd, limit); err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 	}
 	for _, text := range l.search.Prefixes {
@@ -82,7 +83,7 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 		}
 		more, err := l.store.Search(ctx, district, text, limit)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		ids = store.Distinct(append(ids, more...), limit)
 	}
@@ -123,7 +124,7 @@ func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) 
 		return may, err
 	}
 	private, err := l.store.Private(ctx, item.log, uuid.MustParse(item.id))
-	return slices.ContainsFunc(private, l.search.Matches), wrap(err)
+	return slices.ContainsFunc(private, l.search.Matches), tenant.Wrap(err)
 }
 
 // parseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It

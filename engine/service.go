@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -99,7 +100,7 @@ func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, e
 	who := &c.client.who
 	secret, err := c.secret(ctx, who.District)
 	if err != nil {
-		return uuid.Nil, notFound(err, errs.NoDistrict(who.District))
+		return uuid.Nil, tenant.NotFound(err, errs.NoDistrict(who.District))
 	}
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprintf(mac, "command %q %q", who.person(), id)
@@ -145,7 +146,7 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !p.isOfficer && !p.isHead {
+	if !p.IsOfficer && !p.IsHead {
 		return errs.New(ErrDenied, "không có công chức nào mang mã ấy xử lý hồ sơ ở đây", "no officer with that id works on cases here").
 			WithHint("dùng đúng mã công chức của địa phương", "use the officer's id as the district has it")
 	}
@@ -153,7 +154,7 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 		return nil
 	}
 	now, err := c.Now(ctx)
-	if err == nil && (p.isHead || slices.ContainsFunc(p.org.StandsInFor(who.Officer, now), p.org.HeadsAnyUnit)) {
+	if err == nil && (p.IsHead || slices.ContainsFunc(p.Organisation.StandsInFor(who.Officer, now), p.Organisation.HeadsAnyUnit)) {
 		return errs.New(ErrDenied, "dịch vụ này không được làm thay người đứng đầu đơn vị, hay người đang thay họ",
 			"this service may not act for the head of a unit, or for a head's substitute").
 			WithHint("người ấy tự đăng nhập, hoặc người vận hành cho dịch vụ làm thay cả người đứng đầu",
@@ -162,19 +163,19 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 	return err
 }
 
-// servicePost is postOf for a service.
+// servicePost is PostOf for a service.
 func (e *Engine) servicePost(ctx context.Context, who Identity, district string) (post, error) {
-	home, org, err := e.wardOf(ctx, who.District)
+	home, org, err := e.registry.WardOf(ctx, who.District)
 	switch {
 	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
 		return post{}, err
 	case who.isApplicant():
-		return post{postFacts: postFacts{org: org, isOfficer: true}, only: opsForApplicants}, nil
+		return post{Post: tenant.Post{Organisation: org, IsOfficer: true}, only: opsForApplicants}, nil
 	case who.isOutsider():
-		return post{postFacts: postFacts{org: org, isOfficer: true}, only: opsForTasks}, nil
+		return post{Post: tenant.Post{Organisation: org, IsOfficer: true}, only: opsForTasks}, nil
 	}
-	p, err := e.postOf(ctx, home, who.Officer, district)
-	return post{postFacts: postFacts{id: p.id, org: p.org, isOfficer: p.isOfficer, isHead: p.isHead}, only: opsForOfficers}, err
+	p, err := e.registry.PostOf(ctx, home, who.Officer, district)
+	return post{Post: tenant.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, only: opsForOfficers}, err
 }
 
 // covers reports whether the service deals with the cases of a procedure.
@@ -205,7 +206,7 @@ func (c *call) nameApplicant(o *Opening) error {
 	}
 	own := norm.NFC.String(c.client.who.Applicant)
 	if o.Applicant != "" && o.Applicant != own {
-		return errImpersonation()
+		return tenant.ImpersonationError()
 	}
 	o.Applicant = own
 	return nil
@@ -222,7 +223,7 @@ func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.C
 		return true, nil
 	}
 	// It must still learn that its move has landed, or has come too late.
-	for e, err := range c.journal(ctx, keyOf(f.District, f.ID), 0) {
+	for e, err := range c.journal(ctx, node.CaseKey(f.District, f.ID), 0) {
 		if s := m.State(e.To); err != nil || s != nil && c.client.who.Service.does(s.Task) {
 			return err == nil, err
 		}
@@ -244,7 +245,7 @@ func (c *call) outsidersAccess(ctx context.Context, m *procedure.Machine, f *cas
 // isApplicants reports whether the caller's service opened a case for the caller's applicant. What
 // others have typed as Opening.Applicant proves nothing: it may be a name that many people have.
 func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error) {
-	who, k := &c.client.who, keyOf(f.District, f.ID)
+	who, k := &c.client.who, node.CaseKey(f.District, f.ID)
 	for opening, err := range c.journal(ctx, k, 0) {
 		if err != nil || opening.Service != who.Service.Name {
 			return false, err
@@ -252,7 +253,7 @@ func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error)
 		break
 	}
 	private, err := c.store.Private(ctx, k.District, k.Case)
-	return err == nil && string(record.Find(private, f.Applicant)) == norm.NFC.String(who.Applicant), wrap(err)
+	return err == nil && string(record.Find(private, f.Applicant)) == norm.NFC.String(who.Applicant), tenant.Wrap(err)
 }
 
 // entryToShow returns the entry of the caller's command for its Result.
@@ -290,16 +291,16 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 // applicantsCases returns the ids of the cases that may be those of the caller's applicant. It is never nil.
 func (c *call) applicantsCases(ctx context.Context) ([]string, error) {
 	who, all := &c.client.who, []string{}
-	logs, err := c.logs(ctx, who.District)
+	logs, err := c.registry.Logs(ctx, who.District)
 	for _, log := range logs {
 		secret, err := c.secret(ctx, log)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		for _, name := range who.Service.Procedures {
 			ids, err := c.store.CasesByHandle(ctx, log, record.Handle(secret, name, who.Applicant), maxPortalCases)
 			if err != nil {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 			for _, id := range ids {
 				all = append(all, id.String())

@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -140,7 +142,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if err != nil {
 		return doc, err
 	}
-	code, err := q.receiptCode(ctx, keyOf(d.File.District, d.File.ID))
+	code, err := q.receiptCode(ctx, node.CaseKey(d.File.District, d.File.ID))
 	return view.ReceiptCode{Number: d.Number, Code: code}, err
 }
 
@@ -232,7 +234,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 		return slices.Contains(numberLabels, office) || strings.Contains(office+end, i18n.Fold(code))
 	}
 	byEnd := func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
-		return c.casesByNumberEnd(ctx, ref, c.today().withCode(ctx, logs, isOfOffice))
+		return c.casesByNumberEnd(ctx, ref, c.today().registry.WithCode(ctx, logs, isOfOffice))
 	}
 	alike, err := c.visibleMatches(ctx, byEnd, end[:6]+"-"+end[6:], "")
 	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
@@ -241,7 +243,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 	for _, f := range alike {
 		row, err := c.node.CaseRow(ctx, f.Key)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		if label, ok := strings.CutSuffix(office+end, i18n.Fold(row.Number.String())); ok && slices.Contains(numberLabels, label) {
 			found = append(found, f)
@@ -260,7 +262,7 @@ const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
 func (e *Engine) receiptCode(ctx context.Context, k store.Key) (string, error) {
 	secret, err := e.secret(ctx, k.District)
 	if err != nil {
-		return "", wrap(err)
+		return "", tenant.Wrap(err)
 	}
 	mac := hmac.New(sha256.New, secret)
 	mac.Write([]byte("receipt " + k.Case.String()))

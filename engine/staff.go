@@ -3,11 +3,10 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -39,7 +38,7 @@ func (c *Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, er
 			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
 		}
 	}
-	err = retryConflicts(func() error {
+	err = tenant.RetryConflicts(func() error {
 		current, err := c.DistrictFile(ctx)
 		if err != nil {
 			return err
@@ -49,7 +48,7 @@ func (c *Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, er
 		if len(s.Roles) > 0 {
 			f.Roles = s.Roles
 		}
-		doc, err = c.loadDistrict(ctx, File{Name: "staff", Text: source.FormatDistrict(f)}, loadOptions{
+		doc, err = c.loadDistrict(ctx, File{Name: "staff", Text: source.FormatDistrict(f)}, tenant.LoadOptions{
 			Position: current.Position, KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err
@@ -89,14 +88,4 @@ func keepStaff(f, current *organisation.File) {
 		}
 	}
 	f.Leave = current.Leave
-}
-
-// retryConflicts repeats a change that is made from what it reads, while others are faster.
-func retryConflicts(change func() error) (err error) {
-	for range node.Retries {
-		if err = change(); !errors.Is(err, ErrConflict) {
-			break
-		}
-	}
-	return err
 }

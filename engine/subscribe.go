@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -59,7 +60,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 		return err
 	}
 	if err := e.node.BeginSubscription(ctx, name); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	return e.subscribe(&node.Subscription{Name: name, Handle: func(ctx context.Context, d node.Delivery) error {
 		return e.callHandler(ctx, name, d, func(ctx context.Context) error {
@@ -105,7 +106,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	}
 	j, err := e.node.JournalUpTo(ctx, delivery)
 	if err != nil {
-		return view.Event{}, wrap(err)
+		return view.Event{}, tenant.Wrap(err)
 	}
 	entry := &j.Entries[len(j.Entries)-1]
 	district, err := q.district(ctx, delivery.District)
@@ -128,7 +129,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		x.Lacks, x.Slips, x.Cites = slices.Clone(x.Lacks), slices.Clone(x.Slips), slices.Clone(x.Cites)
 		return nil
 	})
-	return event, wrap(err)
+	return event, tenant.Wrap(err)
 }
 
 // callHandler calls a handler of the program, which may panic, end its goroutine or never return. A goroutine
@@ -187,7 +188,7 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 func (e *Engine) Retry(ctx context.Context, name string) error {
 	all, err := e.parked(ctx, "")
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	all = slices.DeleteFunc(all, func(p node.Parked) bool { return p.Subscription != name && p.Subscription != taskPrefix+name })
 	if err := e.requestRetries(ctx, all); err != nil || e.node.IsRunning() {
@@ -201,7 +202,7 @@ func (e *Engine) requestRetries(ctx context.Context, all []node.Parked) error {
 	all = slices.CompactFunc(all, func(a, b node.Parked) bool { return a.District == b.District && a.Subscription == b.Subscription })
 	for _, p := range all {
 		if err := e.node.RequestRetry(ctx, p.District, p.Subscription); err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 	}
 	if len(all) == 0 {
@@ -211,9 +212,9 @@ func (e *Engine) requestRetries(ctx context.Context, all []node.Parked) error {
 }
 
 // parked returns the parked cases of a district, or of all for "", sorted by district and subscription.
-// Its errors are those of notesOf.
+// Its errors are those of Items.
 func (e *Engine) parked(ctx context.Context, district string) ([]node.Parked, error) {
-	notes, readErr := e.notesOf(ctx, kv.Parked, district)
+	notes, readErr := e.registry.Items(ctx, kv.Parked, district)
 	all, err := node.DecodeParked(notes)
 	return all, cmp.Or(err, readErr)
 }
@@ -231,7 +232,7 @@ func (e *Engine) ownParked(ctx context.Context) (docs []view.Parked, err error) 
 		}
 	}
 	_, err = node.Missing(err)
-	return docs, wrap(err)
+	return docs, tenant.Wrap(err)
 }
 
 func describeParked(p node.Parked, lang i18n.Lang) view.Parked {
@@ -257,7 +258,7 @@ type scanMark struct {
 
 // announceSubscriptions tells running engines to scan.
 func (e *Engine) announceSubscriptions(ctx context.Context) error {
-	return wrap(kv.SubscriptionsChanged.PutBytes(ctx, e.store, kv.WholeStore, "", []byte(rand.Text())))
+	return tenant.Wrap(kv.SubscriptionsChanged.PutBytes(ctx, e.store, kv.WholeStore, "", []byte(rand.Text())))
 }
 
 // scanIfChanged is the job that scans subscriptions. A running engine calls it in every poll, so it then
@@ -303,5 +304,5 @@ func (e *Engine) settleSubscriptions(ctx context.Context) error {
 	}
 	scanErr := e.scanSubscriptions(ctx)
 	_, err := e.node.SettleSubscriptions(ctx)
-	return wrap(errors.Join(scanErr, err))
+	return tenant.Wrap(errors.Join(scanErr, err))
 }

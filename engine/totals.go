@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -36,11 +37,11 @@ func (e *Engine) Totals(ctx context.Context) (t Totals, err error) {
 	}
 	logs, err := e.node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
-		return t, wrap(err)
+		return t, tenant.Wrap(err)
 	}
 	outlines, err := e.node.Outlines(ctx, logs) // Districts shows if some are missing
 	if errors.Is(err, store.ErrCorrupt) {
-		return t, wrap(err)
+		return t, tenant.Wrap(err)
 	}
 	var names []string
 	for _, o := range outlines {
@@ -60,7 +61,7 @@ func (e *Engine) Totals(ctx context.Context) (t Totals, err error) {
 			t.Districts, t.Open, t.Overdue = t.Districts+part.Districts, t.Open+part.Open, t.Overdue+part.Overdue
 		}
 	}
-	return t, wrap(ctx.Err())
+	return t, tenant.Wrap(ctx.Err())
 }
 
 // count counts the open and the overdue cases of districts.

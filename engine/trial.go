@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -44,7 +45,7 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 	name, _ := e.node.Machines.Declares(draft)
 	others, err := e.copyTrialData(ctx, in, district, name)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, tenant.Wrap(err)
 	}
 	for _, other := range others {
 		if err := trial.staffWithPlayers(ctx, other); err != nil {
@@ -52,11 +53,11 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 		}
 	}
 	trial.node.Machines.CopyFrom(e.node.Machines)
-	published, err := trial.publish(ctx, []File{draft})
+	published, err := trial.registry.Publish(ctx, []File{draft})
 	if err != nil {
 		return nil, err
 	}
-	p, err := trial.published(ctx, name, published[0].Version)
+	p, err := trial.registry.Procedure(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +154,7 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 
 // staffWithPlayers replaces all officers of a district with players.
 func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
-	state, err := e.register(ctx, district)
+	state, err := e.registry.Register(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -174,14 +175,14 @@ func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
 
 // putInForce makes a district run a procedure, and staffs each of its vacant roles.
 func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
-	state, err := e.register(ctx, district)
+	state, err := e.registry.Register(ctx, district)
 	if err != nil {
 		return err
 	}
 	org := state.Timeline.Latest()
 	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
 	for _, r := range m.Roles {
-		if !isStaffed(org, m.Name, r.Name) {
+		if !tenant.IsStaffed(org, m.Name, r.Name) {
 			u := organisation.Unit{ID: "trial-" + r.Name, Title: r.Title, Officers: players(r.Name, r.Title, []string{r.Name})}
 			f.Units = append(f.Units, u)
 			f.Procedures[0].Roles = append(f.Procedures[0].Roles, organisation.Binding{Role: r.Name, Units: []string{u.ID}})
@@ -198,7 +199,7 @@ func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.M
 
 // amend adds the facts of a partial file, and further changes, to a district's register.
 func (e *Engine) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	_, err := e.appendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
+	_, err := e.registry.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)

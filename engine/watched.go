@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -102,15 +102,15 @@ func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 	if err != nil {
 		return doc, err
 	}
-	stored, err := q.loadLists(ctx, name)
+	stored, err := q.registry.LoadLists(ctx, name)
 	if err != nil {
 		return doc, err
 	}
 	if c.isRewound() {
-		stored = slices.DeleteFunc(slices.Clone(stored), func(n listNote) bool { return n.Day > d.Calendar().DateOf(q.now) })
+		stored = slices.DeleteFunc(slices.Clone(stored), func(n tenant.List) bool { return n.Day > d.Calendar().DateOf(q.now) })
 	}
 	lists, notes := currentLists(stored)
-	m, err := readLists(lists, d, time.Time{})
+	m, err := tenant.ReadLists(lists, d, time.Time{})
 	if err != nil {
 		return doc, errs.New(ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
 	}
@@ -118,15 +118,9 @@ func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 	return view.NewMorning(m), nil
 }
 
-// readLists is [watch.Read] with the calendar of a district and the shipped indicators.
-func readLists(lists []watch.List, d *describe.District, at time.Time) (*watch.Morning, error) {
-	framework, _ := indicators.Framework("lists") // embedded: cannot fail
-	return watch.Read(lists, d.Calendar(), framework, at)
-}
-
 // currentLists returns the lists of the systems that have one of the latest day, without applicants, and
 // a note for each other system. Read with the rest, its dossiers would seem to have ended.
-func currentLists(stored []listNote) (lists []watch.List, notes []i18n.Text) {
+func currentLists(stored []tenant.List) (lists []watch.List, notes []i18n.Text) {
 	latest, day := map[string]calendar.Date{}, calendar.Date(0)
 	for _, n := range stored {
 		latest[n.System], day = max(latest[n.System], n.Day), max(day, n.Day)
@@ -156,7 +150,7 @@ func (c *call) dossiers(ctx context.Context, district string) ([]describe.Dossie
 
 // dossiersAt is dossiers as of an earlier instant, unless that is zero.
 func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([]describe.Dossier, error) {
-	stored, err := c.loadLists(ctx, district)
+	stored, err := c.registry.LoadLists(ctx, district)
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
@@ -183,7 +177,7 @@ func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([
 	var all []describe.Dossier
 	staff := describe.NewStaff(d)
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
-		m, err := readLists(lists[system], d, at)
+		m, err := tenant.ReadLists(lists[system], d, at)
 		if err != nil { // the system has no list up to that instant
 			continue
 		}

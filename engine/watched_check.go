@@ -11,26 +11,27 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
 // checkLists says what storing each of the incoming lists would do, and why it may be a mistake.
-func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []listNote) (checked []view.CheckedList, err error) {
-	stored, err := c.loadLists(ctx, d.Register.District)
+func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []tenant.List) (checked []view.CheckedList, err error) {
+	stored, err := c.registry.LoadLists(ctx, d.Register.District)
 	if err != nil {
 		return nil, err
 	}
-	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old listNote) bool {
-		return slices.ContainsFunc(incoming, func(n listNote) bool { return n.id() == old.id() })
+	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old tenant.List) bool {
+		return slices.ContainsFunc(incoming, func(n tenant.List) bool { return n.ID() == old.ID() })
 	}))
 	for i, n := range incoming {
-		effect, warnings := n.compare(listsOf(stored, n.System))
+		effect, warnings := compareList(&n, listsOf(stored, n.System))
 		if effect != view.ListUnchanged {
-			warnings = append(warnings, n.checkWard(d.Names.District, slices.Concat(stored, incoming[:i]))...)
+			warnings = append(warnings, checkListWard(&n, d.Names.District, slices.Concat(stored, incoming[:i]))...)
 		}
 		if all := listsOf(after, n.System); effect != view.ListUnchanged && latestDay(all) == n.Day {
-			m, err := readLists(all, d, time.Time{})
+			m, err := tenant.ReadLists(all, d, time.Time{})
 			if err != nil {
 				return nil, errs.Invalid(err)
 			}
@@ -49,7 +50,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 	return checked, nil
 }
 
-func listsOf(notes []listNote, system string) (lists []watch.List) {
+func listsOf(notes []tenant.List, system string) (lists []watch.List) {
 	for _, n := range notes {
 		if n.System == system {
 			lists = append(lists, n.List)
@@ -65,8 +66,8 @@ func latestDay(lists []watch.List) (day calendar.Date) {
 	return day
 }
 
-// compare compares a list with the stored ones of its system.
-func (n *listNote) compare(stored []watch.List) (effect view.ListEffect, warnings []i18n.Text) {
+// compareList compares a list with the stored ones of its system.
+func compareList(n *tenant.List, stored []watch.List) (effect view.ListEffect, warnings []i18n.Text) {
 	warn := func(vi, en string, args ...any) { warnings = append(warnings, i18n.Textf(vi, en, args...)) }
 	latest := latestDay(stored)
 	if effect = view.ListAdded; n.Day < latest {
@@ -76,7 +77,7 @@ func (n *listNote) compare(stored []watch.List) (effect view.ListEffect, warning
 		if old.Day != n.Day {
 			continue
 		}
-		same, changed := n.overlap(&old)
+		same, changed := overlap(n, &old)
 		switch lost := len(old.Dossiers) - same - changed; {
 		case same == len(n.Dossiers) && lost == 0:
 			return view.ListUnchanged, nil
@@ -105,7 +106,7 @@ func (n *listNote) compare(stored []watch.List) (effect view.ListEffect, warning
 }
 
 // overlap counts the dossiers that two lists share, by whether their rows agree. Applicants do not count.
-func (n *listNote) overlap(other *watch.List) (same, changed int) {
+func overlap(n *tenant.List, other *watch.List) (same, changed int) {
 	public := func(d watch.Dossier) watch.Dossier {
 		d.Applicant, d.Phone = "", ""
 		return d
@@ -124,12 +125,12 @@ func (n *listNote) overlap(other *watch.List) (same, changed int) {
 	return same, changed
 }
 
-// checkWard warns of a list that seems to be another ward's: by its title, or by the office in its
+// checkListWard warns of a list that seems to be another ward's: by its title, or by the office in its
 // codes. What an earlier list has had is taken for the ward's own.
-func (n *listNote) checkWard(ward i18n.Text, earlier []listNote) []i18n.Text {
+func checkListWard(n *tenant.List, ward i18n.Text, earlier []tenant.List) []i18n.Text {
 	place, isCommune := communeIn(n.Place)
 	own, _ := communeIn(cmp.Or(ward.VI, ward.EN))
-	if isCommune && place != own && !slices.ContainsFunc(earlier, func(e listNote) bool { return e.Place == n.Place }) {
+	if isCommune && place != own && !slices.ContainsFunc(earlier, func(e tenant.List) bool { return e.Place == n.Place }) {
 		return []i18n.Text{i18n.Textf("Tiêu đề danh sách ghi «%s», còn đây là %s.", "The list's title says «%s», but this is %s.", n.Place, ward)}
 	}
 	office, usual := n.Office(), ""

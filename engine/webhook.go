@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -65,7 +66,7 @@ func (c *Client) AddWebhook(ctx context.Context, w Webhook) (doc view.Webhook, e
 		err = kv.Webhook.Put(ctx, q.store, hook.district, hook.id, hook)
 	}
 	if err != nil {
-		return doc, wrap(err)
+		return doc, tenant.Wrap(err)
 	}
 	_ = q.announceSubscriptions(ctx) // else the next scan finds it; the secret must not be lost for that
 	doc, err = q.describeWebhook(ctx, hook)
@@ -88,7 +89,7 @@ func (c *call) newWebhook(ctx context.Context, district string, w Webhook) (hook
 	var random [6 + 32]byte
 	rand.Read(random[:]) // never fails; Config.Random may be guessable
 	hook = storedWebhook{id: hex.EncodeToString(random[:6]), URL: u.String(), Secret: "whsec_" + base64.StdEncoding.EncodeToString(random[6:])}
-	if hook.district, _, err = c.wardOf(ctx, district); err != nil {
+	if hook.district, _, err = c.registry.WardOf(ctx, district); err != nil {
 		return hook, err
 	}
 	for _, typed := range w.Procedures {
@@ -98,12 +99,12 @@ func (c *call) newWebhook(ctx context.Context, district string, w Webhook) (hook
 		}
 		hook.Procedures = append(hook.Procedures, name)
 	}
-	if hook.Logs, err = c.logs(ctx, hook.district); err != nil {
+	if hook.Logs, err = c.registry.Logs(ctx, hook.district); err != nil {
 		return hook, err
 	}
 	others, err := c.storedWebhooks(ctx, hook.district)
 	if err != nil {
-		return hook, wrap(err)
+		return hook, tenant.Wrap(err)
 	}
 	if len(others) >= maxWebhooks {
 		return hook, &Error{
@@ -117,7 +118,7 @@ func (c *call) newWebhook(ctx context.Context, district string, w Webhook) (hook
 
 // recordWebhook records in the register that a webhook is added or removed.
 func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved bool) error {
-	ward, _, err := c.wardOf(ctx, hook.district)
+	ward, _, err := c.registry.WardOf(ctx, hook.district)
 	if err != nil {
 		return err
 	}
@@ -129,7 +130,7 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved 
 	if u, err := url.Parse(hook.URL); err == nil {
 		body.Host = u.Host
 	}
-	return c.appendEvidence(ctx, ward, by, func(*register.State) ([]register.Record, error) {
+	return c.registry.AppendEvidence(ctx, ward, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(register.WebhookKind, hook.id, body)}, nil
 	})
 }
@@ -171,11 +172,11 @@ func (e *Engine) entriesBehind(ctx context.Context, hook storedWebhook) (n int64
 	for _, log := range hook.Logs {
 		handled, err := e.node.Handled(ctx, hook.subscription(), log)
 		if err != nil {
-			return 0, wrap(err)
+			return 0, tenant.Wrap(err)
 		}
 		ends, err := e.node.Logs(ctx, log)
 		if err != nil {
-			return 0, wrap(err)
+			return 0, tenant.Wrap(err)
 		}
 		for _, end := range ends {
 			n += end.Log - handled
@@ -189,7 +190,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.We
 	if err != nil {
 		return view.Webhook{}, err
 	}
-	logs, err := c.wardLogs(ctx, hook.district)
+	logs, err := c.registry.WardLogs(ctx, hook.district)
 	address, _, hasQuery := strings.Cut(hook.URL, "?")
 	if hasQuery {
 		address += "?…"
@@ -211,11 +212,11 @@ func (c *Client) RemoveWebhook(ctx context.Context, id string) error {
 		return err
 	}
 	if err := kv.Webhook.Delete(ctx, q.store, hook.district, id); err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	for _, log := range hook.Logs {
 		if err := q.node.ForgetParked(ctx, log, hook.subscription()); err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 	}
 	return q.announceSubscriptions(ctx)
@@ -257,14 +258,14 @@ func (c *call) webhooksFor(ctx context.Context, op Operation) (all []storedWebho
 		return nil, err
 	}
 	for _, ward := range wards {
-		logs, err := c.wardLogs(ctx, ward)
+		logs, err := c.registry.WardLogs(ctx, ward)
 		if err != nil {
 			return nil, err
 		}
 		for _, log := range logs {
 			hooks, err := c.storedWebhooks(ctx, log)
 			if err != nil {
-				return nil, wrap(err)
+				return nil, tenant.Wrap(err)
 			}
 			slices.SortStableFunc(hooks, func(a, b storedWebhook) int { return a.Added.Compare(b.Added) })
 			all = append(all, hooks...)
@@ -278,7 +279,7 @@ func (e *Engine) parkedBy(ctx context.Context, hook storedWebhook) (all []node.P
 	for _, log := range hook.Logs {
 		parked, err := e.parked(ctx, log)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, tenant.Wrap(err)
 		}
 		all = append(all, slices.DeleteFunc(parked, func(p node.Parked) bool { return p.Subscription != hook.subscription() })...)
 	}

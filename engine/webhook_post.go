@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -39,9 +40,9 @@ type storedWebhook struct {
 
 func (w *storedWebhook) subscription() string { return webhookPrefix + w.id }
 
-// storedWebhooks returns the webhooks that a district has added, or all for "". Its errors are those of notesOf.
+// storedWebhooks returns the webhooks that a district has added, or all for "". Its errors are those of Items.
 func (e *Engine) storedWebhooks(ctx context.Context, district string) (all []storedWebhook, err error) {
-	notes, err := e.notesOf(ctx, kv.Webhook, district)
+	notes, err := e.registry.Items(ctx, kv.Webhook, district)
 	for _, note := range notes {
 		hook, err := kv.Decode[storedWebhook](note)
 		if err != nil {
@@ -105,5 +106,5 @@ func (e *Engine) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 
 func (e *Engine) isRemoved(ctx context.Context, hook *storedWebhook) (bool, error) {
 	isStored, err := kv.Webhook.Has(ctx, e.store, hook.district, hook.id)
-	return !isStored && err == nil, wrap(err)
+	return !isStored && err == nil, tenant.Wrap(err)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -59,13 +60,13 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 func (e *Engine) checkTask(ctx context.Context, task string) error {
 	all, err := e.node.Machines.Mentioning(ctx, "task") // compiling a whole catalogue takes seconds
 	if err != nil {
-		return wrap(err)
+		return tenant.Wrap(err)
 	}
 	var known match.Candidates
 	for _, identity := range all {
 		m, err := e.node.Machines.Get(ctx, identity)
 		if err != nil {
-			return wrap(err)
+			return tenant.Wrap(err)
 		}
 		for _, s := range m.States {
 			if s.Task == task {
@@ -87,7 +88,7 @@ func concernsTask(e *casefile.Entry) bool {
 // awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.
 func (e *Engine) awaitsTask(ctx context.Context, d node.Delivery, task string) (bool, error) {
 	l, err := e.loadCase(ctx, store.Key{District: d.District, Case: d.Case})
-	return err == nil && l.Task(l.machine) == task, err
+	return err == nil && l.Task(l.Machine) == task, err
 }
 
 // runTask calls a worker and makes its move, unless the case no longer waits for the task.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/tenant"
 )
 
 // Zone returns the local time of a district, in which people read and type times. For "" it
@@ -13,7 +14,7 @@ import (
 func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
 	zone, err := e.node.Zone(ctx, district)
 	if err != nil {
-		return zone, notFound(err, errs.NoDistrict(district))
+		return zone, tenant.NotFound(err, errs.NoDistrict(district))
 	}
 	return zone, nil
 }

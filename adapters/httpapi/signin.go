@@ -230,7 +230,7 @@ func personas(roster engine.Roster, lang i18n.Lang) (all []unitChoice) {
 	return all
 }
 
-// displayNames returns the display names of an officer and their district.
+// DisplayNames returns the display names of an officer and their district.
 func displayNames(rosters engine.Officers, who engine.Identity, lang i18n.Lang) (name, district string) {
 	roster := rosters[who.District]
 	return cmp.Or(roster.People[who.Officer].Name, who.Officer), roster.Title.In(lang)

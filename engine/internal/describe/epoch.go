@@ -15,3 +15,9 @@ func Epochs(state *register.State) (all []view.Epoch) {
 	}
 	return all
 }
+
+// LastEpoch describes the latest epoch of a district that has one.
+func LastEpoch(state *register.State) view.Epoch {
+	all := Epochs(state)
+	return all[len(all)-1]
+}

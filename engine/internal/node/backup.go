@@ -628,3 +628,11 @@ func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names
 	}
 	return nil
 }
+
+// CopyInfo describes a store if it is a backup that nobody has written to since.
+func CopyInfo(ctx context.Context, s store.Store) (store.Copy, error) {
+	if d, ok := s.(store.CopyMarker); ok {
+		return d.CopyInfo(ctx)
+	}
+	return store.Copy{}, nil
+}

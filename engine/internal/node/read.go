@@ -226,3 +226,19 @@ func emptyCase(k store.Key) *casefile.Case {
 }
 
 func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
+
+// CaseKey returns the key of a case that a journal names. Such an id is always a UUID.
+func CaseKey(district, id string) store.Key {
+	parsed, _ := uuid.Parse(id)
+	return store.Key{District: district, Case: parsed}
+}
+
+// A case is read in up to four steps, each of which costs more than the last: loadCase reads
+// the row, describe adds the names, addJournal the history, and addPrivate the personal values.
+
+// StoredCase is one of our own cases, as its row has it.
+type StoredCase struct {
+	*casefile.Case
+	Machine *procedure.Machine
+	Number  string
+}

@@ -1,10 +1,11 @@
-package engine
+package tenant
 
 import (
 	"cmp"
 	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -12,7 +13,7 @@ import (
 
 // checkLogins returns ErrInvalid if a valid file gives one login to two officers. Its author must
 // also administer every other ward in which a new login is in use, because its owner could no longer
-// sign in without naming their district. by is as in [loadOptions].
+// sign in without naming their district. by is as in [LoadOptions].
 func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	people, owners := file.People(), map[string]string{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
@@ -34,9 +35,9 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 		}
 	}
 	if delete(owners, ""); len(owners) == 0 {
-		return wrap(o.err)
+		return Wrap(o.err)
 	}
-	wards, err := o.engine.allWards(o.ctx)
+	wards, err := o.registry.AllWards(o.ctx)
 	if err != nil {
 		return err
 	}
@@ -53,12 +54,12 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 			}
 		}
 	}
-	return wrap(o.err)
+	return Wrap(o.err)
 }
 
 // logins returns the logins of the officers who serve in a district.
 func (o *organisations) logins(district string) (logins []string) {
-	o.engine.names.Delete(district) // another engine may have changed one
+	o.registry.names.Delete(district) // another engine may have changed one
 	if org, people := o.withNames(district); org != nil {
 		for _, id := range org.People() {
 			logins = append(logins, people[id].Login)
@@ -68,5 +69,5 @@ func (o *organisations) logins(district string) (logins []string) {
 }
 
 func errLoginTaken(message i18n.Text) error {
-	return &Error{Kind: ErrInvalid, Message: message, Hint: i18n.T("chọn tên đăng nhập khác", "choose another login")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("chọn tên đăng nhập khác", "choose another login")}
 }

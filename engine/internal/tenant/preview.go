@@ -1,4 +1,4 @@
-package engine
+package tenant
 
 import (
 	"context"
@@ -16,10 +16,10 @@ import (
 
 // preview returns what recording a file now would change. In a dry run it also finds the open cases that
 // the file would touch. It writes nothing.
-func (e *Engine) preview(ctx context.Context, f *checkedFile) (loaded, error) {
+func (r *Registry) preview(ctx context.Context, f *checkedFile) (Loaded, error) {
 	l := f.result()
 	for _, log := range append([]string{f.District}, f.Continues...) {
-		state, next, records, err := e.tryFile(ctx, f, log)
+		state, next, records, err := r.tryFile(ctx, f, log)
 		if err != nil {
 			return l, err
 		}
@@ -28,16 +28,16 @@ func (e *Engine) preview(ctx context.Context, f *checkedFile) (loaded, error) {
 				return l, err
 			}
 			l.Records, l.Position = len(records), state.Position
-			if err := e.describeChanges(ctx, &l, f, next, records); err != nil {
+			if err := r.describeChanges(ctx, &l, f, next, records); err != nil {
 				return l, err
 			}
 		}
 		if !f.opts.DryRun || state.Position == 0 || len(records) == 0 {
 			continue
 		}
-		adjusted, err := e.node.Foresee(ctx, state, next)
+		adjusted, err := r.Node.Foresee(ctx, state, next)
 		if l.Adjusted = append(l.Adjusted, adjusted...); err != nil {
-			return l, wrap(err)
+			return l, Wrap(err)
 		}
 	}
 	return l, nil
@@ -45,10 +45,10 @@ func (e *Engine) preview(ctx context.Context, f *checkedFile) (loaded, error) {
 
 // tryFile returns the register of a file's district, or of one that it continues, before and after the records
 // that the file would add now.
-func (e *Engine) tryFile(ctx context.Context, f *checkedFile, district string) (before, after *register.State, records []register.Record, err error) {
-	now, err := e.Now(ctx)
+func (r *Registry) tryFile(ctx context.Context, f *checkedFile, district string) (before, after *register.State, records []register.Record, err error) {
+	now, err := r.Now(ctx)
 	if err == nil {
-		before, err = e.registerToChange(ctx, district)
+		before, err = r.registerToChange(ctx, district)
 	}
 	if err != nil {
 		return nil, nil, nil, err
@@ -57,16 +57,16 @@ func (e *Engine) tryFile(ctx context.Context, f *checkedFile, district string) (
 	if district != f.District {
 		file = f.ForContinued(district, before.Timeline.Latest())
 	}
-	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, calendar.Later(calendar.Later(now, virtualEpoch), before.At))
+	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, calendar.Later(calendar.Later(now, VirtualEpoch), before.At))
 	if err == nil {
 		after, err = before.With(records)
 	}
-	return before, after, records, wrap(err)
+	return before, after, records, Wrap(err)
 }
 
 // describeChanges says in l what a file changes. records are those that lead to the register next.
-func (e *Engine) describeChanges(ctx context.Context, l *loaded, f *checkedFile, next *register.State, records []register.Record) error {
-	before, err := e.displayNames(ctx, f.District)
+func (r *Registry) describeChanges(ctx context.Context, l *Loaded, f *checkedFile, next *register.State, records []register.Record) error {
+	before, err := r.DisplayNames(ctx, f.District)
 	if err != nil {
 		return err
 	}
@@ -74,15 +74,15 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f *checkedFile,
 	if maps.Copy(after.Officers, f.People()); f.Title.IsZero() {
 		after.District = i18n.Verbatim(f.District)
 	}
-	l.foreseen = &describe.District{Register: next, Names: after}
-	stored, err := e.node.Districts.Records(ctx, f.District, 0)
+	l.Foreseen = &describe.District{Register: next, Names: after}
+	stored, err := r.Node.Districts.Records(ctx, f.District, 0)
 	if err != nil && !errors.Is(err, node.ErrNoDistrict) {
-		return wrap(err)
+		return Wrap(err)
 	}
 	changes := register.Changes(append(stored[:min(int64(len(stored)), l.Position)], records...))
 	var runs []*procedure.Machine
 	if l.Position > 0 { // for the titles of what the file drops
-		if runs, err = e.runs(ctx, e.node.Districts.Cached(f.District).Timeline.Latest()); err != nil {
+		if runs, err = r.Procedures(ctx, r.Node.Districts.Cached(f.District).Timeline.Latest()); err != nil {
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f *checkedFile,
 	}
 	var described [2][]string
 	for i, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-		history, err := e.describeHistory(ctx, &describe.District{Lang: lang, Register: next, Names: after}, changes, runs)
+		history, err := r.config.Above.History(ctx, &describe.District{Lang: lang, Register: next, Names: after}, changes, runs)
 		if err != nil {
 			return err
 		}
@@ -103,7 +103,7 @@ func (e *Engine) describeChanges(ctx context.Context, l *loaded, f *checkedFile,
 		l.Changes = append(l.Changes, i18n.T(described[0][i], described[1][i]))
 	}
 	if l.Position > 0 {
-		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), e.node.Districts.Cached(f.District).Timeline.Latest().People())
+		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), r.Node.Districts.Cached(f.District).Timeline.Latest().People())
 		l.Changes = slices.Concat(l.Changes, describe.Renamed(before, after, slices.Compact(slices.Sorted(slices.Values(known)))))
 	}
 	return nil

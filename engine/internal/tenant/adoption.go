@@ -1,4 +1,4 @@
-package engine
+package tenant
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -19,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// adoption is what [Client.Adopt] records in one ward, at once or as a plan.
-type adoption struct {
+// Adoption is what [Client.Adopt] records in one ward, at once or as a plan.
+type Adoption struct {
 	organisation.Adoption
 	// Procedure is organisation.BaseCalendar for a calendar.
 	Procedure string `json:"procedure,omitempty"`
@@ -33,17 +34,17 @@ type adoption struct {
 	Withdraws int `json:"withdraws,omitempty"`
 }
 
-// planName returns the name of the note that keeps the adoption for a date.
-func (a *adoption) planName(on calendar.Date) string {
+// PlanName returns the name of the note that keeps the adoption for a date.
+func (a *Adoption) PlanName(on calendar.Date) string {
 	if a.Calendar != nil {
 		return on.String() + " adopt"
 	}
 	return on.String() + " adopt " + a.Procedure + "@" + strconv.Itoa(a.To)
 }
 
-// undoesCommon reports whether it would undo what was decided for all wards. Taking up a later
+// UndoesCommon reports whether it would undo what was decided for all wards. Taking up a later
 // version does not, unless that was withdrawn.
-func (a *adoption) undoesCommon(s *register.State) bool {
+func (a *Adoption) UndoesCommon(s *register.State) bool {
 	last, running := s.Timeline.Adoption(a.Procedure), s.Timeline.Latest().Version(a.Procedure)
 	switch {
 	case a.IsCommon || last == nil || !last.IsCommon:
@@ -54,13 +55,13 @@ func (a *adoption) undoesCommon(s *register.State) bool {
 	return a.To < running || a.To > running && (running == 0 || slices.Contains(s.Timeline.Withdrawn(a.Procedure), a.To))
 }
 
-// isOvertaken reports whether a scheduled adoption would undo what the ward has got since.
-func (a *adoption) isOvertaken(s *register.State) bool {
-	return a.undoesCommon(s) || a.isBehind(s.LatestCalendar().Data().Edition, s.Timeline.Latest().Version(a.Procedure))
+// IsOvertaken reports whether a scheduled adoption would undo what the ward has got since.
+func (a *Adoption) IsOvertaken(s *register.State) bool {
+	return a.UndoesCommon(s) || a.IsBehind(s.LatestCalendar().Data().Edition, s.Timeline.Latest().Version(a.Procedure))
 }
 
-// isBehind reports whether a ward with that edition of the calendar and that version has gone past the adoption.
-func (a *adoption) isBehind(edition string, running int) bool {
+// IsBehind reports whether a ward with that edition of the calendar and that version has gone past the adoption.
+func (a *Adoption) IsBehind(edition string, running int) bool {
 	if a.Calendar != nil {
 		return edition != a.FromEdition && edition > a.Calendar.Edition
 	}
@@ -68,7 +69,7 @@ func (a *adoption) isBehind(edition string, running int) bool {
 }
 
 // facts returns the changes that the adoption makes to a register.
-func (a *adoption) facts(s *register.State) (facts []organisation.Fact) {
+func (a *Adoption) facts(s *register.State) (facts []organisation.Fact) {
 	running, mark := s.Timeline.Latest().Version(a.Procedure), a.Adoption
 	last := s.Timeline.Adoption(a.Procedure)
 	if last != nil {
@@ -94,32 +95,32 @@ func jsonOf(v any) string {
 	return string(b)
 }
 
-// recordAdoption appends an adoption to the registers of a ward, and returns the open cases whose dues
+// RecordAdoption appends an adoption to the registers of a ward, and returns the open cases whose dues
 // have moved. The ward's own register comes last, since it tells whether anything is left to do.
-func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, by string) (_ []node.Adjustment, err error) {
-	state, err := e.node.Districts.Refresh(ctx, ward)
+func (r *Registry) RecordAdoption(ctx context.Context, ward string, a *Adoption, by string) (_ []node.Adjustment, err error) {
+	state, err := r.Node.Districts.Refresh(ctx, ward)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, Wrap(err)
 	}
 	var (
-		l    loaded
+		l    Loaded
 		cal  *calendar.Calendar
 		kept keptOverlay
 	)
 	if a.Calendar != nil {
-		if cal, kept, err = e.rebased(ctx, state, a.Calendar); err != nil {
+		if cal, kept, err = r.Rebased(ctx, state, a.Calendar); err != nil {
 			return nil, err
 		}
 	}
 	for _, log := range append(state.Timeline.Latest().Continues(), ward) {
-		l.registerUpdate, err = e.appendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
+		l.registerUpdate, err = r.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			if cal != nil {
 				if log == ward && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
-					return nil, errs.New(ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
+					return nil, errs.New(errs.ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
 				}
 				return s.RecordsForCalendar(cal, a.facts(s), by, now)
 			}
-			if err := e.checkStillFits(ctx, s, a); err != nil {
+			if err := r.checkStillFits(ctx, s, a); err != nil {
 				return nil, err
 			}
 			return s.RecordsForFacts(a.facts(s), by, now)
@@ -132,22 +133,22 @@ func (e *Engine) recordAdoption(ctx context.Context, ward string, a *adoption, b
 		}
 	}
 	if cal != nil {
-		err = e.keepOverlay(ctx, ward, kept)
+		err = r.keepOverlay(ctx, ward, kept)
 	}
-	err = cmp.Or(err, e.correctOpenCases(ctx, &l))
+	err = cmp.Or(err, r.correctOpenCases(ctx, &l))
 	return l.Adjusted, err
 }
 
 // checkStillFits returns an ErrInvalid if a ward can no longer run the version that it was checked
 // for. A role that has fallen vacant is no obstacle, just as under the version in force.
-func (e *Engine) checkStillFits(ctx context.Context, s *register.State, a *adoption) error {
+func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Adoption) error {
 	org := s.Timeline.Latest()
 	if a.To == 0 || a.To == org.Version(a.Procedure) {
 		return nil
 	}
-	p, err := e.published(ctx, a.Procedure, a.To)
-	if errors.Is(err, ErrNotFound) { // the ward has come from another database, with only the versions that it has run
-		return &Error{Kind: ErrInvalid, Message: i18n.Textf("phiên bản %d của «%s» phải chờ đến khi được công bố ở đây",
+	p, err := r.Procedure(ctx, a.Procedure, a.To)
+	if errors.Is(err, errs.ErrNotFound) { // the ward has come from another database, with only the versions that it has run
+		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("phiên bản %d của «%s» phải chờ đến khi được công bố ở đây",
 			"version %d of «%s» has to wait until it is published here", a.To, a.Procedure)}
 	}
 	if err != nil {
@@ -157,38 +158,29 @@ func (e *Engine) checkStillFits(ctx context.Context, s *register.State, a *adopt
 	if len(o.Unbound)+len(o.Others) == 0 {
 		return nil
 	}
-	return &Error{Kind: ErrInvalid, Message: i18n.Textf("phiên bản %d của «%v» phải chờ; %v", "version %d of «%v» has to wait; %v",
-		a.To, p.Title, obstaclesText(o, p))}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("phiên bản %d của «%v» phải chờ; %v", "version %d of «%v» has to wait; %v",
+		a.To, p.Title, ObstaclesText(o, p))}
 }
 
 // applyAdoption records a planned adoption, in the ward that its district is part of by now.
-func (e *Engine) applyAdoption(ctx context.Context, p *plan) error {
-	state, err := e.wardRegister(ctx, p.district)
-	if err == nil && !p.Adoption.isOvertaken(state) {
-		_, err = e.recordAdoption(ctx, state.District, p.Adoption, p.By)
+func (r *Registry) applyAdoption(ctx context.Context, p *Plan) error {
+	state, err := r.wardRegister(ctx, p.District)
+	if err == nil && !p.Adoption.IsOvertaken(state) {
+		_, err = r.RecordAdoption(ctx, state.District, p.Adoption, p.By)
 	}
 	if err != nil {
 		return err
 	}
-	return e.dropPlan(ctx, p)
+	return r.DropPlan(ctx, p)
 }
 
-// wardRegister returns the current register of the ward that a district is part of.
-func (e *Engine) wardRegister(ctx context.Context, district string) (*register.State, error) {
-	state, err := e.register(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	return e.register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
-}
-
-// holdUp returns why a ward cannot take a scheduled adoption that it awaits, or the zero text.
-func (e *Engine) holdUp(ctx context.Context, s *register.State, a *adoption) (i18n.Text, error) {
-	if a == nil || a.isOvertaken(s) {
+// HoldUp returns why a ward cannot take a scheduled adoption that it awaits, or the zero text.
+func (r *Registry) HoldUp(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
+	if a == nil || a.IsOvertaken(s) {
 		return i18n.Text{}, nil
 	}
-	err := e.checkStillFits(ctx, s, a)
-	if errors.Is(err, ErrInvalid) {
+	err := r.checkStillFits(ctx, s, a)
+	if errors.Is(err, errs.ErrInvalid) {
 		return i18n.ErrorText(err), nil
 	}
 	return i18n.Text{}, err
@@ -201,56 +193,56 @@ func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 		if o.find(log) == nil {
 			continue
 		}
-		plans, err := o.engine.loadPlans(o.ctx, log)
+		plans, err := o.registry.LoadPlans(o.ctx, log)
 		for i := 0; err == nil && i < len(plans); i++ {
 			if a := plans[i].Adoption; a != nil && a.To != 0 {
-				err = o.engine.checkKeepsPlan(o.ctx, f, &plans[i])
+				err = o.registry.checkKeepsPlan(o.ctx, f, &plans[i])
 			}
 		}
 		if err != nil {
-			return wrap(err)
+			return Wrap(err)
 		}
 	}
-	return wrap(o.err)
+	return Wrap(o.err)
 }
 
-func (e *Engine) checkKeepsPlan(ctx context.Context, f *checkedFile, p *plan) error {
-	before, err := e.wardRegister(ctx, p.district)
+func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) error {
+	before, err := r.wardRegister(ctx, p.District)
 	if err != nil {
 		return err
 	}
-	if why, err := e.holdUp(ctx, before, p.Adoption); err != nil || !why.IsZero() {
+	if why, err := r.HoldUp(ctx, before, p.Adoption); err != nil || !why.IsZero() {
 		return err
 	}
-	_, after, _, err := e.tryFile(ctx, f, f.District)
+	_, after, _, err := r.tryFile(ctx, f, f.District)
 	if err != nil {
 		return err
 	}
-	why, err := e.holdUp(ctx, after, p.Adoption)
+	why, err := r.HoldUp(ctx, after, p.Adoption)
 	if err != nil || why.IsZero() {
 		return err
 	}
-	return &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("thay đổi này cản trở việc áp dụng đã lên lịch cho ngày %s: %v",
-			"this change would hold up what is scheduled for %s: %v", view.FormatDate(p.date()), why),
+	return &errs.Error{
+		Kind: errs.ErrInvalid, Message: i18n.Textf("thay đổi này cản trở việc áp dụng đã lên lịch cho ngày %s: %v",
+			"this change would hold up what is scheduled for %s: %v", view.FormatDate(p.Date()), why),
 		Hint: i18n.T("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
 			"begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
 	}
 }
 
 // scheduleWarnings warns of the adoptions that a ward has scheduled and does not fit.
-func (e *Engine) scheduleWarnings(ctx context.Context, file source.DistrictFile) (warnings source.Faults, err error) {
-	state, err := e.register(ctx, file.District)
+func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFile) (warnings source.Faults, err error) {
+	state, err := r.Register(ctx, file.District)
 	if err != nil {
 		return nil, err
 	}
 	for _, log := range append([]string{file.District}, file.Continues...) {
-		plans, err := e.loadPlans(ctx, log)
+		plans, err := r.LoadPlans(ctx, log)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, Wrap(err)
 		}
 		for _, p := range plans {
-			why, err := e.holdUp(ctx, state, p.Adoption)
+			why, err := r.HoldUp(ctx, state, p.Adoption)
 			if err != nil {
 				return nil, err
 			}
@@ -261,4 +253,21 @@ func (e *Engine) scheduleWarnings(ctx context.Context, file source.DistrictFile)
 		}
 	}
 	return warnings, nil
+}
+
+// ObstaclesText says in one line what keeps a ward from running a version.
+func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
+	var parts []i18n.Text
+	add := func(roles []string, vi, en string) {
+		var all match.Candidates
+		for _, role := range roles {
+			all.Add(role, false, p.Role(role).Title)
+		}
+		if len(all) > 0 {
+			parts = append(parts, i18n.Textf(vi, en, all.List(len(all))))
+		}
+	}
+	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")
+	add(o.Vacant, "cần giao cho một người: %v", "give to an officer: %v")
+	return i18n.Join(append(parts, o.Others...), "; ")
 }

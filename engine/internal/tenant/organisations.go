@@ -1,4 +1,4 @@
-package engine
+package tenant
 
 import (
 	"context"
@@ -22,19 +22,19 @@ import (
 // organisations looks up the current organisations of districts while a district file is loaded. It
 // keeps the store's error for its caller, because find is also a callback that cannot return one.
 type organisations struct {
-	engine *Engine
-	ctx    context.Context
-	err    error
+	registry *Registry
+	ctx      context.Context
+	err      error
 
 	// These are read once, when they are needed.
-	withdrawn withdrawals
+	withdrawn Withdrawals
 	published map[string][]int
 	wards     []*register.Outline
 }
 
 // find returns the current organisation of a district, or nil.
 func (o *organisations) find(district string) *organisation.View {
-	state, err := o.engine.node.Districts.Refresh(o.ctx, district)
+	state, err := o.registry.Node.Districts.Refresh(o.ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
 		return nil
 	}
@@ -66,12 +66,6 @@ func (o *organisations) maySign(file *organisation.File, officer string) bool {
 		file.HasOfficer(officer) && slices.ContainsFunc(continued, func(log string) bool { return o.serves(log, officer) })
 }
 
-// hasOfficer reports whether a district lists an officer, with or without a role.
-func (o *organisations) hasOfficer(district, officer string) bool {
-	org := o.find(district)
-	return org != nil && slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool { return u.Head == officer || u.ListsOfficer(officer) })
-}
-
 // allContinued returns the sorted districts that a file's district continues: those that
 // the file names, those recorded before, and those that they continue.
 func (o *organisations) allContinued(file *organisation.File) []string {
@@ -101,7 +95,7 @@ func (o *organisations) withNames(district string) (*organisation.View, map[stri
 	if org == nil {
 		return nil, nil
 	}
-	names, err := o.engine.displayNames(o.ctx, district)
+	names, err := o.registry.DisplayNames(o.ctx, district)
 	if err != nil {
 		o.err = err
 		return org, nil
@@ -126,10 +120,10 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 	for _, p := range file.Procedures {
 		versions[p.Name] = p.Version
 	}
-	all, err := o.engine.node.Machines.List(o.ctx)
+	all, err := o.registry.Node.Machines.List(o.ctx)
 	for _, p := range all {
 		if version, isOwn := versions[p.Name]; isOwn && version != p.Version {
-			m, err := o.engine.node.Machines.Get(o.ctx, p.Identity)
+			m, err := o.registry.Node.Machines.Get(o.ctx, p.Identity)
 			if err != nil {
 				return nil, err
 			}
@@ -156,7 +150,7 @@ func (o *organisations) strandedCaseWarnings(name string, file *organisation.Fil
 			}
 			open, err := o.openCasesText(log, m)
 			if err != nil {
-				return nil, wrap(err)
+				return nil, Wrap(err)
 			}
 			if open.IsZero() {
 				continue
@@ -181,12 +175,12 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 		return text, o.err
 	}
 	if m.Confidential {
-		if vacantRole(org, m) == "" && slices.Contains(o.engine.node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
+		if vacantRole(org, m) == "" && slices.Contains(o.registry.Node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
 			text = i18n.T("có thể có (bảo mật)", "there may be some (confidential)")
 		}
 		return text, nil
 	}
-	open, err := o.engine.openCases(o.ctx, log, m.Name, time.Time{}, time.Time{})
+	open, err := o.registry.config.Above.OpenCases(o.ctx, log, m.Name, time.Time{}, time.Time{})
 	if n := len(slices.DeleteFunc(open.Cases, func(c view.ListedCase) bool { return c.District != log || c.Version != m.Version })); n > 0 {
 		text = i18n.Verbatim(strconv.Itoa(n))
 	}
@@ -242,7 +236,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.engine.allWards(o.ctx)
+	all, err := o.registry.AllWards(o.ctx)
 	if err != nil {
 		return err
 	}
@@ -251,7 +245,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 		if name == file.District || !slices.ContainsFunc(file.Continues, func(gone string) bool { return slices.Contains(ward.Bound, gone) }) {
 			continue
 		}
-		_, err = o.engine.appendToRegister(o.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {
+		_, err = o.registry.AppendToRegister(o.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {
 			changes, err := o.redirectedBindings(s.Timeline.Facts(), name, file.Continues)
 			if err != nil || len(changes) == 0 {
 				return nil, err
@@ -262,7 +256,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			return err
 		}
 	}
-	return wrap(o.err)
+	return Wrap(o.err)
 }
 
 // redirectedBindings returns new facts for the bindings of a district that name units of
@@ -289,16 +283,16 @@ func (o *organisations) redirectedBindings(facts []organisation.Fact, district s
 // vacantRole returns the first owner role of a procedure that nobody has in an organisation, or "".
 func vacantRole(org *organisation.View, m *procedure.Machine) string {
 	for _, s := range m.States {
-		if s.Owner != "" && !isStaffed(org, m.Name, s.Owner) {
+		if s.Owner != "" && !IsStaffed(org, m.Name, s.Owner) {
 			return s.Owner
 		}
 	}
 	return ""
 }
 
-// isStaffed reports whether a role of a procedure is bound to a unit in which someone has
+// IsStaffed reports whether a role of a procedure is bound to a unit in which someone has
 // it, or to a unit of another district.
-func isStaffed(org *organisation.View, procedure, role string) bool {
+func IsStaffed(org *organisation.View, procedure, role string) bool {
 	return slices.ContainsFunc(org.BoundUnits(procedure, role), func(unit string) bool {
 		return strings.Contains(unit, ":") || len(org.OfficersInRole(unit, role)) > 0
 	})

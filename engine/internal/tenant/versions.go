@@ -1,4 +1,4 @@
-package engine
+package tenant
 
 import (
 	"cmp"
@@ -37,7 +37,7 @@ func (o *organisations) timelines(f *organisation.File) (list []*organisation.Ti
 	}
 	for _, log := range logs {
 		if o.find(log) != nil {
-			list = append(list, o.engine.node.Districts.Cached(log).Timeline)
+			list = append(list, o.registry.Node.Districts.Cached(log).Timeline)
 		}
 	}
 	return list
@@ -66,8 +66,8 @@ func (o *organisations) inForce(f *organisation.File) (versions map[string]int, 
 }
 
 // chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
-// those that were withdrawn. It warns where the file says otherwise. isAlone is as in [loadOptions].
-func (o *organisations) chooseVersions(file source.DistrictFile, local Lookup, isAlone bool) (warnings source.Faults) {
+// those that were withdrawn. It warns where the file says otherwise. isAlone is as in [LoadOptions].
+func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lookup, isAlone bool) (warnings source.Faults) {
 	f := file.File
 	running, adoptions := o.inForce(f)
 	f.Inherited = maps.Clone(adoptions)
@@ -79,7 +79,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local Lookup, i
 		_, isAdopted := adoptions[p.Name]
 		delete(adoptions, p.Name)
 		named := p.Version
-		if !isAdopted && named != running[p.Name] && o.withdrawals().has(p.Name, named) {
+		if !isAdopted && named != running[p.Name] && o.withdrawals().Has(p.Name, named) {
 			warn(p.Name, "phiên bản %d của «%s» đã bị thu hồi nên không được dùng; bỏ «version: %d» khỏi tệp",
 				"version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file", named, p.Name, named)
 			named = 0
@@ -132,7 +132,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local Lookup, i
 func (o *organisations) publishedVersions(name string) []int {
 	if o.published == nil {
 		var err error
-		o.published, err = o.engine.node.Machines.AllVersions(o.ctx)
+		o.published, err = o.registry.Node.Machines.AllVersions(o.ctx)
 		o.err = cmp.Or(o.err, err)
 	}
 	return slices.Clone(o.published[name])
@@ -140,16 +140,16 @@ func (o *organisations) publishedVersions(name string) []int {
 
 // unpublishedVersion returns the version of a procedure's file, beside a district's or shipped, if that is
 // above all that are published. Otherwise it returns 0.
-func (o *organisations) unpublishedVersion(name string, local Lookup) int {
-	version := cmp.Or(declaredVersion(name, local), declaredVersion(name, o.engine.config.Procedures))
+func (o *organisations) unpublishedVersion(name string, local source.Lookup) int {
+	version := cmp.Or(DeclaredVersion(name, local), DeclaredVersion(name, o.registry.config.Procedures))
 	if version <= slices.Max(append(o.publishedVersions(name), 0)) {
 		return 0
 	}
 	return version
 }
 
-// declaredVersion returns the version in the file of a procedure, or 0. find may be nil.
-func declaredVersion(name string, find func(string) ([]byte, error)) int {
+// DeclaredVersion returns the version in the file of a procedure, or 0. find may be nil.
+func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
 	if find == nil {
 		return 0
 	}
@@ -175,18 +175,18 @@ func (o *organisations) mayTakeAlone(name string, from, to int) bool {
 
 // usualVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
 // isGone is set if all that exist were withdrawn.
-func (o *organisations) usualVersion(name string, local Lookup) (version int, isGone bool) {
+func (o *organisations) usualVersion(name string, local source.Lookup) (version int, isGone bool) {
 	versions := o.publishedVersions(name)
 	if later := o.unpublishedVersion(name, local); later != 0 {
 		versions = append(versions, later)
 	}
 	exists := len(versions) > 0
-	if versions = o.withdrawals().without(name, versions); len(versions) < 2 {
+	if versions = o.withdrawals().Without(name, versions); len(versions) < 2 {
 		return slices.Max(append(versions, 0)), exists && len(versions) == 0
 	}
 	if o.wards == nil {
 		var err error
-		o.wards, err = o.engine.allWards(o.ctx)
+		o.wards, err = o.registry.AllWards(o.ctx)
 		o.err = cmp.Or(o.err, err)
 	}
 	uses, usedLast := map[int]int{}, map[int]int{}
@@ -224,10 +224,10 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 	if roles = slices.DeleteFunc(roles, organisation.IsBuiltInRole); len(roles) == 0 {
 		return nil, nil
 	}
-	published, err := o.engine.node.Machines.List(o.ctx)
+	published, err := o.registry.Node.Machines.List(o.ctx)
 	for i := 0; err == nil && len(roles) > 0 && i < len(published); i++ {
 		var m *procedure.Machine
-		if m, err = o.engine.node.Machines.Get(o.ctx, published[i].Identity); err == nil && explains(m) {
+		if m, err = o.registry.Node.Machines.Get(o.ctx, published[i].Identity); err == nil && explains(m) {
 			awaited = append(awaited, m)
 		}
 	}
@@ -236,17 +236,17 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 
 // withdrawalWarnings counts the open cases under the versions that a file has left for earlier ones,
 // unless they are confidential. before is the ward before the file was recorded, or nil.
-func (e *Engine) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
+func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
 	for _, p := range file.Procedures {
 		if before == nil || before.Version(p.Name) <= p.Version {
 			continue
 		}
 		left := before.Version(p.Name)
-		if m, readErr := e.published(ctx, p.Name, left); readErr != nil || m.Confidential {
+		if m, readErr := r.Procedure(ctx, p.Name, left); readErr != nil || m.Confidential {
 			err = errors.Join(err, readErr)
 			continue
 		}
-		open, readErr := e.openByVersion(ctx, file.District, p.Name, time.Time{}, time.Time{})
+		open, readErr := r.OpenByVersion(ctx, file.District, p.Name, time.Time{}, time.Time{})
 		if err = errors.Join(err, readErr); open[left] > 0 {
 			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.Textf(
 				"hồ sơ «%s» đang giải quyết vẫn theo phiên bản %d: %d; nếu phiên bản đó có lỗi, hãy chuyển chúng sang phiên bản %d",
@@ -256,10 +256,10 @@ func (e *Engine) withdrawalWarnings(ctx context.Context, file source.DistrictFil
 	return warnings, err
 }
 
-// openByVersion counts the open cases of a procedure in a ward, whoever may see them. The times are
+// OpenByVersion counts the open cases of a procedure in a ward, whoever may see them. The times are
 // those of [Above].OpenCases.
-func (e *Engine) openByVersion(ctx context.Context, ward, procedure string, at, openedBefore time.Time) (map[int]int, error) {
-	list, err := e.openCases(ctx, ward, procedure, at, openedBefore)
+func (r *Registry) OpenByVersion(ctx context.Context, ward, procedure string, at, openedBefore time.Time) (map[int]int, error) {
+	list, err := r.config.Above.OpenCases(ctx, ward, procedure, at, openedBefore)
 	open := map[int]int{}
 	for i := range list.Cases {
 		open[list.Cases[i].Version]++
@@ -267,18 +267,18 @@ func (e *Engine) openByVersion(ctx context.Context, ward, procedure string, at, 
 	return open, err
 }
 
-// usualVersionOf returns the version of a procedure that most districts run, among those that are not
+// UsualVersion returns the version of a procedure that most districts run, among those that are not
 // withdrawn. It returns 0 if there is none.
-func (e *Engine) usualVersionOf(ctx context.Context, procedure string, withdrawn withdrawals) (int, error) {
-	orgs := &organisations{engine: e, ctx: ctx, withdrawn: withdrawn}
+func (r *Registry) UsualVersion(ctx context.Context, procedure string, withdrawn Withdrawals) (int, error) {
+	orgs := &organisations{registry: r, ctx: ctx, withdrawn: withdrawn}
 	version, _ := orgs.usualVersion(procedure, nil)
-	return version, wrap(orgs.err)
+	return version, Wrap(orgs.err)
 }
 
-// mayAdoptAlone reports whether somebody who does not administer all districts may take a district from
-// one version of a procedure to another. They may only catch up with [Engine.usualVersionOf].
-func (e *Engine) mayAdoptAlone(ctx context.Context, procedure string, from, to int, withdrawn withdrawals) (bool, error) {
-	orgs := &organisations{engine: e, ctx: ctx, withdrawn: withdrawn}
+// MayAdoptAlone reports whether somebody who does not administer all districts may take a district from
+// one version of a procedure to another. They may only catch up with [Registry.UsualVersion].
+func (r *Registry) MayAdoptAlone(ctx context.Context, procedure string, from, to int, withdrawn Withdrawals) (bool, error) {
+	orgs := &organisations{registry: r, ctx: ctx, withdrawn: withdrawn}
 	may := orgs.mayTakeAlone(procedure, from, to)
-	return may, wrap(orgs.err)
+	return may, Wrap(orgs.err)
 }

@@ -1,0 +1,117 @@
+// Package hook lets a plugin take part in the engine's work, without the engine knowing the plugin.
+//
+// A plugin fills in a [Set] when it is attached. The engine keeps the sets in a [List], and calls them
+// in the order in which the plugins were attached. Recurring work is not a hook; see node.Job.
+package hook
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Set has the functions of one plugin. Any of them may be nil. All must be safe for concurrent use.
+type Set struct {
+	// Scan brings the plugin's subscriptions up to date with what any engine has stored. It is called when
+	// a change is announced, and regularly besides.
+	Scan func(ctx context.Context) error
+	// Appended is called after records have been added to a district's register. by is their author.
+	Appended func(ctx context.Context, before, after *register.State, by string) error
+	// Renaming is called before the items in names replace the names of some officers. It may be called
+	// again for the same change. It returns further items, which are stored together with the names.
+	Renaming func(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) ([]store.Note, error)
+	// Wake is called after items of Renaming have been stored in a district.
+	Wake func(district string)
+	// Reset is called when by has issued an invitation that can replace an officer's password.
+	Reset func(ctx context.Context, district, officer, invitation, by string) error
+	// Told says whether the applicant of a case was sent its latest news. It returns nil if there is
+	// nothing to say. The case has its journal.
+	Told func(ctx context.Context, c *describe.Case) (*view.ApplicantNotice, error)
+	// Failed returns how many attempts to send a notification have failed since the engine was opened.
+	Failed func() int64
+}
+
+// List has the sets of all plugins of an engine. It must not change once the engine is open. Each method
+// calls the function of its name in every set, and stops at the first error.
+type List []Set
+
+// Scans reports whether any set has a Scan function.
+func (l List) Scans() bool { return slices.ContainsFunc(l, func(s Set) bool { return s.Scan != nil }) }
+
+// Scan calls [Set].Scan. It continues after an error, because plugins do not depend on each other, and
+// returns the first.
+func (l List) Scan(ctx context.Context) (err error) {
+	for _, s := range l {
+		if s.Scan != nil {
+			err = cmp.Or(err, s.Scan(ctx))
+		}
+	}
+	return err
+}
+
+// Appended calls [Set].Appended.
+func (l List) Appended(ctx context.Context, before, after *register.State, by string) (err error) {
+	for _, s := range l {
+		if s.Appended != nil && err == nil {
+			err = s.Appended(ctx, before, after, by)
+		}
+	}
+	return err
+}
+
+// Renaming calls [Set].Renaming, and returns the items of all sets.
+func (l List) Renaming(ctx context.Context, state *register.State, names []store.Note, by string, now time.Time) (all []store.Note, err error) {
+	for _, s := range l {
+		if s.Renaming != nil && err == nil {
+			var items []store.Note
+			items, err = s.Renaming(ctx, state, names, by, now)
+			all = append(all, items...)
+		}
+	}
+	return all, err
+}
+
+// Wake calls [Set].Wake.
+func (l List) Wake(district string) {
+	for _, s := range l {
+		if s.Wake != nil {
+			s.Wake(district)
+		}
+	}
+}
+
+// Reset calls [Set].Reset.
+func (l List) Reset(ctx context.Context, district, officer, invitation, by string) (err error) {
+	for _, s := range l {
+		if s.Reset != nil && err == nil {
+			err = s.Reset(ctx, district, officer, invitation, by)
+		}
+	}
+	return err
+}
+
+// Told calls [Set].Told, and returns the first answer that is not nil.
+func (l List) Told(ctx context.Context, c *describe.Case) (told *view.ApplicantNotice, err error) {
+	for _, s := range l {
+		if s.Told != nil && told == nil && err == nil {
+			told, err = s.Told(ctx, c)
+		}
+	}
+	return told, err
+}
+
+// Failed returns the sum of [Set].Failed.
+func (l List) Failed() (n int64) {
+	for _, s := range l {
+		if s.Failed != nil {
+			n += s.Failed()
+		}
+	}
+	return n
+}

@@ -1,0 +1,115 @@
+package tenant
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// Publish stores files of procedures and of their children, all or none. Faulty files give an ErrInvalid that
+// carries their faults, after those that the caller passes in.
+func (r *Registry) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]node.Published, error) {
+	compiled, put, err := r.Node.Machines.Prepare(ctx, files, Beside(files...), r.config.Procedures, faults...)
+	if err == nil {
+		err = put(ctx)
+	}
+	if err != nil {
+		return nil, PublishError(err)
+	}
+	return compiled, nil
+}
+
+// Beside returns a lookup that finds a name beside any of the files.
+func Beside(files ...source.File) source.Lookup {
+	return func(name string) ([]byte, error) {
+		for _, f := range files {
+			if f.Beside == nil {
+				continue
+			}
+			if text, err := f.Beside(name); text != nil {
+				return text, err
+			}
+		}
+		return nil, nil
+	}
+}
+
+// Procedure returns a version of a procedure, the highest for 0.
+func (r *Registry) Procedure(ctx context.Context, name string, version int) (node.Published, error) {
+	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
+	if version == 0 {
+		missing = i18n.T("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
+		versions, err := r.Node.Machines.Versions(ctx, name)
+		if err != nil {
+			return node.Published{}, Wrap(err)
+		}
+		if len(versions) > 0 {
+			version = versions[len(versions)-1]
+		}
+	}
+	p, err := r.Node.Machines.Find(ctx, name, version)
+	return p, NotFound(err, &errs.Error{Kind: errs.ErrNotFound, Message: missing, Noun: errs.NounProcedure})
+}
+
+// Procedures returns the procedures that a district runs, sorted by name, in the version that new cases get.
+func (r *Registry) Procedures(ctx context.Context, org *organisation.View) (runs []*procedure.Machine, err error) {
+	for _, name := range org.Procedures() {
+		published, err := r.Node.Machines.Find(ctx, name, org.Version(name))
+		if err != nil {
+			return nil, Wrap(err)
+		}
+		runs = append(runs, published.Machine)
+	}
+	return runs, nil
+}
+
+// latestVersions finds the highest published version of procedures that a district does
+// not run itself. It reads the versions once, and keeps the store's error for its caller
+// because find is a callback that cannot return one.
+type latestVersions struct {
+	registry   *Registry
+	ctx        context.Context
+	identities map[string]string // by procedure name
+	err        error
+}
+
+func (l *latestVersions) find(name string) *procedure.Machine {
+	if l.identities == nil {
+		l.identities, l.err = l.registry.Node.Machines.Latest(l.ctx)
+	}
+	if l.identities[name] == "" {
+		return nil
+	}
+	m, err := l.registry.Node.Machines.Get(l.ctx, l.identities[name])
+	if err != nil {
+		l.err = err
+	}
+	return m
+}
+
+func (r *Registry) newLatestVersions(ctx context.Context) *latestVersions {
+	return &latestVersions{registry: r, ctx: ctx}
+}
+
+// FindCycles finds the documents of m that nobody can obtain for the first time, given the
+// versions that a district runs.
+func (r *Registry) FindCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
+	latest := r.newLatestVersions(ctx)
+	found := m.DependencyCycles(func(name string) *procedure.Machine {
+		version := org.Version(name)
+		if version == 0 {
+			return latest.find(name)
+		}
+		own, err := r.Node.Machines.Find(ctx, name, version)
+		if err != nil {
+			latest.err = err
+		}
+		return own.Machine
+	})
+	return found, Wrap(latest.err)
+}

@@ -1,0 +1,318 @@
+package tenant
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// checkedFile is a valid district file, with everything that it refers to.
+type checkedFile struct {
+	source.DistrictFile
+	// opts has the id of the author in By.
+	opts      LoadOptions
+	before    *organisation.View // the district as it was when the file was checked, or nil
+	calendar  *calendar.Calendar
+	overlay   keptOverlay
+	framework *finding.Framework // nil keeps the one in force
+	machines  map[string]node.Published
+	// publish stores those of machines that the store lacks.
+	publish  func(context.Context) error
+	warnings source.Faults
+}
+
+// result returns the result of loading the file, as far as it is known from the check alone.
+func (f *checkedFile) result() Loaded {
+	return Loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: f.calendar.Version(), Warnings: f.warnings}
+}
+
+// checkFile parses a district file and checks it against the store. It writes nothing.
+func (r *Registry) checkFile(ctx context.Context, file source.File, opts LoadOptions) (_ *checkedFile, err error) {
+	f := &checkedFile{DistrictFile: source.District(file.Name, file.Text), opts: opts}
+	if opts.Amend != nil {
+		opts.Amend(&f.DistrictFile)
+	}
+	orgs := &organisations{registry: r, ctx: ctx}
+	orgs.updateBindings(f.File)
+	f.before = orgs.find(f.District)
+	procedures, err := orgs.checkProcedures(f, file.Beside)
+	if err != nil {
+		return nil, err
+	}
+	if err := orgs.checkAuthor(f); err != nil {
+		return nil, err
+	}
+	adopted, overruled := adoptedCalendar(f.DistrictFile, file.Beside)
+	f.warnings = append(f.warnings, overruled...)
+	if f.calendar, f.overlay, f.framework, err = r.loadRules(ctx, f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
+		return nil, err
+	}
+	if err := orgs.checkDates(f, procedures); err != nil {
+		return nil, err
+	}
+	f.Continues = orgs.allContinued(f.File)
+	if err := orgs.checkKeepsSchedule(f); err != nil {
+		return nil, err
+	}
+	stranded, err := orgs.strandedCaseWarnings(file.Name, f.File, procedures.older)
+	f.warnings = append(f.warnings, stranded...)
+	return f, err
+}
+
+// fileProcedures are the procedure versions against which the roles of a district file are checked.
+type fileProcedures struct {
+	// running finds the versions that the file runs, and the latest version of any other procedure.
+	running source.ProcedureLookup
+	// older are the versions that open cases may still have. awaited are those whose roles the file
+	// fills before it runs them.
+	older, awaited []*procedure.Machine
+}
+
+// checkProcedures chooses and compiles the versions that a file runs, and checks the file against them.
+func (o *organisations) checkProcedures(f *checkedFile, beside source.Lookup) (found fileProcedures, err error) {
+	overruled := o.chooseVersions(f.DistrictFile, beside, f.opts.IsAlone)
+	if f.machines, f.publish, err = o.registry.compileProcedures(o.ctx, f.File, beside); err != nil {
+		return found, PublishError(err)
+	}
+	if found.older, err = o.olderVersions(f.File); err != nil {
+		return found, Wrap(err)
+	}
+	known := slices.Clone(found.older)
+	for _, p := range f.machines {
+		known = append(known, p.Machine)
+	}
+	if found.awaited, err = o.awaitedProcedures(f.File, known); err != nil {
+		return found, Wrap(err)
+	}
+	latest := o.registry.newLatestVersions(o.ctx)
+	found.running = func(name string, version int) (*procedure.Machine, *procedure.Definition) {
+		if version == 0 {
+			return latest.find(name), nil
+		}
+		return f.machines[name].Machine, f.machines[name].Definition
+	}
+	f.warnings = append(f.Check(found.running, o.withNames, slices.Concat(found.older, found.awaited)...), overruled...)
+	if err := errors.Join(latest.err, o.err); err != nil {
+		return found, Wrap(err)
+	}
+	return found, PublishError(f.warnings.Err())
+}
+
+// checkAuthor replaces the name of a file's author with their id, and checks that the file changes
+// nothing that is beyond them.
+func (o *organisations) checkAuthor(f *checkedFile) (err error) {
+	if typed := f.opts.By; typed != register.CommandLine && !f.opts.isPlanned && !o.maySign(f.File, typed) {
+		if f.opts.By, err = o.registry.config.Above.Officer(o.ctx, f.District, typed); err != nil || !o.serves(f.District, f.opts.By) {
+			title := o.registry.DistrictTitle(o.ctx, f.District)
+			return errs.New(errs.ErrInvalid, "không có công chức «"+typed+"» ở "+title.VI, "no officer «"+typed+"» in "+title.EN)
+		}
+	}
+	for _, check := range []func(*organisation.File, string) error{o.checkDelegation, o.checkLogins, o.checkKeepsRight} {
+		if err := check(f.File, f.opts.By); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkDates warns of the versions that do not apply on the date on which a file takes effect. The
+// district stays on its current version of such a procedure, so the file must suit that version too.
+func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) error {
+	on := f.opts.On
+	if on == 0 {
+		now, err := o.registry.Now(o.ctx)
+		if err != nil {
+			return err
+		}
+		on = f.calendar.DateOf(now)
+	}
+	if on <= 0 { // a virtual clock has not started
+		return nil
+	}
+	f.warnings = append(f.warnings, f.CheckValidOn(procedures.running, on)...)
+	early, err := o.registry.holdBackEarly(o.ctx, f.File, o.find(f.District), f.machines, on)
+	if err == nil && len(early) > 0 {
+		err = f.Check(procedures.running, o.withNames, slices.Concat(procedures.older, procedures.awaited, early)...).Err()
+	}
+	return PublishError(cmp.Or(o.err, err))
+}
+
+// holdBackEarly keeps a district on the version that it runs wherever its file names one that takes
+// effect only after the date on. It changes f and machines to match, and returns the versions
+// that must wait. current is nil for a new district.
+func (r *Registry) holdBackEarly(
+	ctx context.Context, f *organisation.File, current *organisation.View, machines map[string]node.Published, on calendar.Date,
+) (early []*procedure.Machine, err error) {
+	if current == nil {
+		return nil, nil
+	}
+	for i := range f.Procedures {
+		p := &f.Procedures[i]
+		m, running := machines[p.Name].Machine, current.Version(p.Name)
+		if on >= m.Legal.From || running == 0 || running == p.Version {
+			continue
+		}
+		if machines[p.Name], err = r.Node.Machines.Find(ctx, p.Name, running); err != nil {
+			return nil, err
+		}
+		p.Version, early = running, append(early, m)
+	}
+	return early, nil
+}
+
+// compileProcedures finds the procedure versions that a district file names: with local,
+// with Config.Procedures, or in the store. It leaves missing ones to the checks of the
+// file. Calling publish stores the new ones, once the file has passed those checks.
+func (r *Registry) compileProcedures(
+	ctx context.Context, f *organisation.File, local source.Lookup,
+) (found map[string]node.Published, publish func(context.Context) error, err error) {
+	found = map[string]node.Published{}
+	var files []source.File
+	for _, p := range f.Procedures {
+		if _, seen := found[p.Name]; seen {
+			continue
+		}
+		file, err := r.FindProcedureFile(p, local)
+		if err != nil {
+			return nil, nil, err
+		}
+		if file.Text != nil {
+			files, found[p.Name] = append(files, file), node.Published{}
+			continue
+		}
+		published, err := r.Node.Machines.Find(ctx, p.Name, p.Version)
+		if err == nil {
+			found[p.Name] = published
+		} else if !errors.Is(err, store.ErrNotFound) {
+			return nil, nil, err
+		}
+	}
+	compiled, publish, err := r.Node.Machines.Prepare(ctx, files, local, r.config.Procedures)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, published := range compiled {
+		found[published.Name] = published
+	}
+	return found, publish, nil
+}
+
+// FindProcedureFile returns the file of the procedure version that a district names, or
+// the zero File.
+func (r *Registry) FindProcedureFile(p organisation.Procedure, local source.Lookup) (source.File, error) {
+	for _, try := range []struct {
+		look source.Lookup
+		name string
+	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {r.config.Procedures, p.Name}} {
+		if try.look == nil {
+			continue
+		}
+		b, err := try.look(try.name)
+		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
+			return source.File{}, err
+		}
+		if err != nil || b == nil {
+			continue
+		}
+		f := source.File{Name: p.Name, Text: b}
+		name, version := r.Node.Machines.Declares(f)
+		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
+		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
+			return f, nil
+		}
+	}
+	return source.File{}, nil
+}
+
+// loadRules returns the calendar and the indicators of a district file. If it keeps them, they are the
+// calendar in force and nil.
+func (r *Registry) loadRules(
+	ctx context.Context, f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
+) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
+	if state := r.Node.Districts.Cached(f.District); keeps && state != nil {
+		kept, err = r.overlayOf(ctx, state)
+		return state.LatestCalendar(), kept, nil, err
+	}
+	if cal, kept, err = r.loadCalendar(ctx, f, local, adopted); err == nil {
+		framework, err = r.loadIndicators(f, cal)
+	}
+	return cal, kept, framework, err
+}
+
+// loadIndicators returns the framework that a district file names, or the default for its calendar.
+func (r *Registry) loadIndicators(f *organisation.File, cal *calendar.Calendar) (*finding.Framework, error) {
+	framework, err := r.config.Indicators(f.Indicators)
+	if standard, _ := indicators.Framework(""); f.Indicators == "" && framework == standard && !cal.Zone().IsVietnam() {
+		framework, err = indicators.General()
+	}
+	if err != nil {
+		return nil, errs.Invalid(err)
+	}
+	return framework, nil
+}
+
+// checkIsCurrent returns ErrConflict if a register has changed since the position from which a file was
+// made, or has had a higher revision.
+func checkIsCurrent(f *organisation.File, position int64, s *register.State) error {
+	if f.Revision != 0 && f.Revision < s.Revision {
+		return errOlderFile(f.Revision, s.Revision)
+	}
+	return checkPosition(position, s.Changed, s.Position)
+}
+
+func errOlderFile(revision, inForce int) error {
+	t := i18n.Textf("tệp là lần sửa đổi %d, mà địa phương đã có lần sửa đổi %d", "the file is revision %d, but the district has had revision %d", revision, inForce)
+	return errs.New(errs.ErrConflict, t.VI, t.EN).WithHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
+}
+
+// checkPosition returns ErrConflict unless a register says what it did at a position, or that is 0.
+// changed and last are the positions of its last change and of its last record.
+func checkPosition(position, changed, last int64) error {
+	if position == 0 || changed <= position && position <= last {
+		return nil
+	}
+	return errs.New(errs.ErrConflict, "trong lúc đó đã có người khác thay đổi địa phương này", "somebody else has changed the district in the meantime").
+		WithHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
+}
+
+// checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district from
+// its own author. So a ward always keeps an administrator who is known to be able to sign in.
+func (o *organisations) checkKeepsRight(file *organisation.File, by string) error {
+	home, officer := o.author(file, by)
+	if o.find(file.District) == nil || !o.administers(home, officer, file.District) {
+		return Wrap(o.err)
+	}
+	after, err := (*organisation.Timeline)(nil).Preview(file)
+	if err != nil {
+		return errs.Invalid(err)
+	}
+	keeps := slices.ContainsFunc(file.Units, func(u organisation.Unit) bool {
+		return slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
+	})
+	if home != file.District {
+		ward, org, err := o.registry.WardOf(o.ctx, home)
+		if err != nil {
+			return err
+		}
+		keeps = keeps && slices.Contains(o.allContinued(file), home) || DelegatedPost(officer, ward, org, register.Overseers(after)).IsAdministrator
+	}
+	if keeps {
+		return nil
+	}
+	return errs.New(errs.ErrInvalid, "không ai tự bỏ được quyền quản trị của mình: hãy giao quyền cho người khác, rồi để người đó thực hiện thay đổi này",
+		"nobody can give up their own administration: make somebody else an administrator, and let them make this change")
+}

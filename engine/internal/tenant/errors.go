@@ -1,0 +1,134 @@
+package tenant
+
+import (
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/match"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Wrap converts an error of the store or the node into an *Error.
+func Wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	_, isError := errors.AsType[*errs.Error](err)
+	_, isRefusal := errors.AsType[*errs.RefusedError](err)
+	skew, isSkew := errors.AsType[*node.SkewError](err)
+	hold, isHeld := errors.AsType[*node.HoldError](err)
+	switch {
+	case isError || isRefusal:
+		return err
+	case isHeld:
+		return errHeld(hold)
+	case errors.Is(err, register.ErrLeft):
+		return errLeft(err)
+	case isSkew:
+		by := skew.By.Round(time.Millisecond).String()
+		return errs.New(errs.ErrUnavailable,
+			"đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)",
+			"this machine's clock is ahead of the database's by "+by+" (behind if negative)").
+			WithHint("chỉnh lại đồng hồ của máy sai", "correct the clock that is wrong").WithCause(err)
+	case errors.Is(err, store.ErrNotFound):
+		return errs.New(errs.ErrNotFound, "không có trong cơ sở dữ liệu này", "not found in this database").
+			WithCause(err)
+	case errors.Is(err, store.ErrCorrupt):
+		return errs.New(errs.ErrCorrupt, "dữ liệu lưu không đọc được", "the stored data cannot be read").
+			WithHint("kiểm tra lại nhật ký để tìm chỗ hỏng", "audit the journals to find the damage").WithCause(err)
+	case errors.Is(err, store.ErrFull):
+		return errs.New(errs.ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
+			WithHint("tiếp nhận vào ngày mai", "open the case tomorrow").WithCause(err)
+	case errors.Is(err, store.ErrNotVirtual):
+		return NotVirtualError()
+	case errors.Is(err, store.ErrInvalid):
+		return errs.New(errs.ErrInvalid, "cơ sở dữ liệu không nhận", "the database rejected the data").
+			WithCause(err)
+	}
+	if missing, _ := node.Missing(err); missing != nil {
+		return MissingError(missing).WithCause(err)
+	}
+	return errs.New(errs.ErrUnavailable, "cơ sở dữ liệu không trả lời", "the database did not respond").
+		WithHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").WithCause(err)
+}
+
+// NotFound is wrap with a specific error for ErrNotFound.
+func NotFound(err error, specific *errs.Error) error {
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
+		return specific
+	}
+	return Wrap(err)
+}
+
+// NotVirtualError rejects a given instant on a store with a real clock.
+func NotVirtualError() error {
+	return errs.New(errs.ErrInvalid,
+		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "a time can be given only if the database has a virtual clock").
+		WithHint("bỏ thời điểm", "leave the time out").WithCause(store.ErrNotVirtual)
+}
+
+// PublishError turns an error about the files into an ErrInvalid, and wraps any other.
+func PublishError(err error) error {
+	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
+		return Wrap(err)
+	}
+	return errs.Invalid(err)
+}
+
+// errHeld is the error of a change during a hold.
+func errHeld(hold *node.HoldError) *errs.Error {
+	return &errs.Error{
+		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
+		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
+			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
+	}
+}
+
+// errLeft is the error of a change in a district that has moved to another database.
+func errLeft(err error) *errs.Error {
+	return errs.New(errs.ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
+		"the district has moved to another database, and can only be read here").
+		WithHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
+			"work on its new server; the file that moves it must be restored first").WithCause(err)
+}
+
+// MissingError is the error of a call that needs districts which do not answer.
+func MissingError(districts []string) *errs.Error {
+	var names []i18n.Text
+	for _, name := range districts[:min(len(districts), match.MaxSuggestions)] {
+		names = append(names, i18n.Verbatim(name))
+	}
+	if len(districts) > len(names) {
+		names = append(names, i18n.Verbatim("…"))
+	}
+	return &errs.Error{
+		Kind:    errs.ErrUnavailable,
+		Message: i18n.Textf("lúc này không đọc được dữ liệu của %v", "the data of %v cannot be read right now", i18n.Join(names, ", ")),
+		Hint:    i18n.T("thử lại sau, hoặc nêu một địa phương khác", "try again later, or name another district"),
+	}
+}
+
+// ImpersonationError returns the ErrDenied for a caller who acts under another person's name.
+func ImpersonationError() error {
+	return errs.New(errs.ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
+}
+
+// LanguageError returns the ErrInvalid for a language other than Vietnamese and English.
+func LanguageError(l i18n.Lang) error {
+	return errs.New(errs.ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").WithHint("chọn vi hoặc en", "choose vi or en")
+}
+
+// RetryConflicts repeats a change that is made from what it reads, while others are faster.
+func RetryConflicts(change func() error) (err error) {
+	for range node.Retries {
+		if err = change(); !errors.Is(err, errs.ErrConflict) {
+			break
+		}
+	}
+	return err
+}

@@ -1,0 +1,275 @@
+package tenant
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// namesTTL is how long names are cached. Changes and erasures by another engine show after that.
+const namesTTL = 10 * time.Second
+
+// cachedNames are the names of a district, and when they were read.
+type cachedNames struct {
+	describe.Names
+	readAt time.Time
+}
+
+// DisplayNames returns the display names of a district and its officers. The result is shared and
+// must not be changed.
+func (r *Registry) DisplayNames(ctx context.Context, district string) (*describe.Names, error) {
+	now := r.Node.LocalNow()
+	if n, ok := r.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
+		return &n.Names, nil
+	}
+	notes, err := kv.Name.Items(ctx, r.Store, district)
+	if err != nil {
+		return nil, Wrap(err)
+	}
+	n := &cachedNames{describe.Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}}, now}
+	for _, note := range notes {
+		if note.Name == "" {
+			n.District, err = kv.Decode[i18n.Text](note)
+		} else {
+			n.Officers[note.Name], err = kv.Decode[organisation.Person](note)
+		}
+		if err != nil {
+			return nil, Wrap(err)
+		}
+	}
+	r.names.Put(district, n)
+	return &n.Names, nil
+}
+
+// DistrictTitle returns the title of a district for a message, or its id if the title cannot be read.
+func (r *Registry) DistrictTitle(ctx context.Context, district string) i18n.Text {
+	if n, err := r.DisplayNames(ctx, district); err == nil {
+		return n.District
+	}
+	return i18n.Verbatim(district)
+}
+
+// AppendWithNames is AppendToRegister that also gives officers their names; the zero Person erases
+// one. The register gets the commitments first. If storing the names then fails, an audit reports
+// them until the call is repeated.
+func (r *Registry) AppendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	var notes, alerts []store.Note
+	update, err := r.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
+		records, err := changes(s, now)
+		if err != nil {
+			return nil, err
+		}
+		var names register.Names
+		if names, notes, err = r.renamed(ctx, s, people); err != nil {
+			return nil, err
+		}
+		if alerts, err = r.config.Hooks.Renaming(ctx, s, notes, by, now); err != nil {
+			return nil, err
+		}
+		return s.WithNames(records, names, by, now)
+	})
+	if err != nil {
+		return update, err
+	}
+	if len(alerts) > 0 {
+		defer r.config.Hooks.Wake(district)
+	}
+	return update, r.putNames(ctx, district, append(notes, alerts...))
+}
+
+// renamed returns the commitments to record and the notes to write, so that officers have their names.
+func (r *Registry) renamed(
+	ctx context.Context, s *register.State, people map[string]organisation.Person,
+) (changes register.Names, notes []store.Note, err error) {
+	stored, err := kv.Name.Items(ctx, r.Store, s.District)
+	if err != nil {
+		return nil, nil, err
+	}
+	old := map[string][]byte{}
+	for _, n := range stored {
+		old[n.Name] = n.Value
+	}
+	changes = register.Names{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		var name register.Name
+		_ = json.Unmarshal(old[id], &name) // one that cannot be read is replaced
+		note := kv.Name.Deletion(id)
+		switch {
+		case people[id] == organisation.Person{}:
+			if s.Names()[id] != "" {
+				changes[id] = ""
+			}
+		case name.Person == people[id] && name.Commitment() == s.Names()[id]:
+			continue
+		default:
+			name = register.Name{Person: people[id], Salt: make([]byte, 32)}
+			if _, err := io.ReadFull(r.config.Random, name.Salt); err != nil {
+				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
+			}
+			changes[id] = name.Commitment()
+			note = kv.Name.JSON(id, name)
+		}
+		if !bytes.Equal(note.Value, old[id]) {
+			notes = append(notes, note)
+		}
+	}
+	return changes, notes, nil
+}
+
+// saveTitle stores the title that a file gives its district, and lists the ward in place of those
+// that it continues.
+func (r *Registry) saveTitle(ctx context.Context, f *organisation.File) error {
+	name := kv.Name.Deletion("")
+	if !f.Title.IsZero() {
+		name = kv.Name.JSON("", f.Title)
+	}
+	defer r.wardTitles.Clear()
+	err := r.replaceNotes(ctx, f.District, name, kv.Ward.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District))))
+	for i := 0; err == nil && i < len(f.Continues); i++ {
+		err = r.replaceNotes(ctx, f.Continues[i], kv.Ward.Deletion(""))
+	}
+	return err
+}
+
+// replaceNotes is putNames for those notes that would change.
+func (r *Registry) replaceNotes(ctx context.Context, district string, notes ...store.Note) error {
+	changed, err := kv.Changed(ctx, r.Store, district, notes...)
+	if err != nil {
+		return Wrap(err)
+	}
+	return r.putNames(ctx, district, changed)
+}
+
+// cachedTitles are the titles of all wards, and when they were read.
+type cachedTitles struct {
+	byWard map[string]i18n.Text
+	readAt time.Time
+}
+
+// Wards returns the titles of all wards that answer, by id, for those who are about to sign in. It
+// reads no register, so it is quick however many there are. A ward that another engine has loaded
+// shows within ten seconds. The result is shared and must not be changed.
+func (r *Registry) Wards(ctx context.Context) (map[string]i18n.Text, error) {
+	now := r.Node.LocalNow()
+	if cached, ok := r.wardTitles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
+		return cached.byWard, nil
+	}
+	notes, err := r.Items(ctx, kv.Ward, "")
+	if _, err := node.Missing(err); err != nil {
+		return nil, Wrap(err)
+	}
+	titles := make(map[string]i18n.Text, len(notes))
+	for _, note := range notes {
+		if titles[note.District], err = kv.Decode[i18n.Text](note); err != nil {
+			return nil, Wrap(err)
+		}
+	}
+	r.lastTitles.remember(titles)
+	r.wardTitles.Put(struct{}{}, cachedTitles{titles, now})
+	return titles, nil
+}
+
+// TitlesOfWards returns DistrictTitle for a caller that needs those of many wards.
+func (r *Registry) TitlesOfWards(ctx context.Context, count int) func(district string) i18n.Text {
+	var titles map[string]i18n.Text
+	if count > node.FewDistricts {
+		titles, _ = r.Wards(ctx) // if it fails, each is read
+	}
+	return func(district string) i18n.Text {
+		if title, ok := titles[district]; ok {
+			return title
+		}
+		return r.DistrictTitle(ctx, district)
+	}
+}
+
+func (r *Registry) putNames(ctx context.Context, district string, notes []store.Note) error {
+	if len(notes) == 0 {
+		return nil
+	}
+	defer r.names.Delete(district)
+	return Wrap(kv.Write(ctx, r.Store, district, notes...))
+}
+
+// ForgetOfficer erases an officer's name and login in a district and those that it continues, and
+// records that by did so. It returns ErrNotFound if no name is stored.
+func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by string) error {
+	if officer == "" || store.CheckNotes(district, []store.Note{kv.Name.Deletion(officer)}) != nil {
+		return r.noName(ctx, district, officer)
+	}
+	logs, err := r.Logs(ctx, district)
+	if err != nil {
+		return err
+	}
+	erased, err := kv.ForgetOfficer(ctx, r.Store, logs, officer, map[kv.Table]kv.Eraser{
+		kv.Plan: func() (bool, error) { return r.forgetInPlans(ctx, district, logs, officer) },
+	})
+	if err != nil {
+		return Wrap(err)
+	}
+	for _, log := range logs {
+		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
+		if _, err := r.AppendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
+			return err
+		}
+	}
+	if !erased {
+		return r.noName(ctx, district, officer)
+	}
+	return nil
+}
+
+func (r *Registry) noName(ctx context.Context, district, officer string) error {
+	message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, r.DistrictTitle(ctx, district))
+	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
+}
+
+// LastTitle returns the title of a district as it was last read, or its id. It asks no store.
+func (r *Registry) LastTitle(district string) i18n.Text {
+	if cached, ok := r.names.Get(district); ok {
+		return cached.District
+	}
+	return r.lastTitles.recall(district)
+}
+
+// titleMemory remembers the last title that was read of each district. It is not a cache: it is needed
+// when a district does not answer, and its title cannot be read again.
+type titleMemory struct {
+	mu         sync.Mutex
+	byDistrict map[string]i18n.Text
+}
+
+func (m *titleMemory) remember(titles map[string]i18n.Text) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.byDistrict == nil {
+		m.byDistrict = map[string]i18n.Text{}
+	}
+	maps.Copy(m.byDistrict, titles)
+}
+
+// recall returns the last title of a district, or its id if none was read.
+func (m *titleMemory) recall(district string) i18n.Text {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return cmp.Or(m.byDistrict[district], i18n.Verbatim(district))
+}

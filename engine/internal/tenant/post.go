@@ -1,0 +1,70 @@
+package tenant
+
+import (
+	"context"
+	"slices"
+
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// Post says which kinds of post an officer has in a district. The zero value is no post.
+type Post struct {
+	// Officer is the id of the officer.
+	Officer string
+	// Organisation is the organisation of the district, or nil if the officer belongs to another district.
+	Organisation                                  *organisation.View
+	IsOfficer, IsHead, IsAuditor, IsAdministrator bool
+	// KeepsLists reports that the officer has the role [organisation.ListKeeper].
+	KeepsLists bool
+}
+
+// PostOf returns the post that an officer of the district own has in a district today. It returns
+// ErrNotFound if either district is unknown.
+func (r *Registry) PostOf(ctx context.Context, own, officer, district string) (Post, error) {
+	home, org, err := r.WardOf(ctx, own)
+	if err != nil {
+		return Post{}, err
+	}
+	p := Post{Officer: officer}
+	if district != home && district != own && !slices.Contains(org.Continues(), district) && !MayBeDelegate(org, officer) {
+		return p, nil
+	}
+	ward, wardOrg, err := r.WardOf(ctx, district)
+	if err != nil {
+		return Post{}, err
+	}
+	if ward != home {
+		return DelegatedPost(officer, home, org, register.Overseers(wardOrg)), nil
+	}
+	p.Organisation = org
+	for _, u := range org.Units() {
+		p.IsHead = p.IsHead || u.Head == officer
+		for _, o := range u.Officers {
+			if o.ID != officer {
+				continue
+			}
+			for _, role := range o.Roles {
+				switch role {
+				case organisation.Auditor:
+					p.IsAuditor = true
+				case organisation.Administrator:
+					p.IsAdministrator = true
+				default:
+					p.IsOfficer, p.KeepsLists = true, p.KeepsLists || role == organisation.ListKeeper
+				}
+			}
+		}
+	}
+	return p, nil
+}
+
+// ListsOfficer reports whether any of some districts lists an officer, with or without a role.
+func (r *Registry) ListsOfficer(ctx context.Context, districts []string, officer string) (bool, error) {
+	orgs := &organisations{registry: r, ctx: ctx}
+	isListed := slices.ContainsFunc(districts, func(district string) bool {
+		org := orgs.find(district)
+		return org != nil && slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool { return u.Head == officer || u.ListsOfficer(officer) })
+	})
+	return isListed, Wrap(orgs.err)
+}

@@ -1,0 +1,112 @@
+package tenant
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Register returns the current register of a district for a query.
+func (r *Registry) Register(ctx context.Context, district string) (*register.State, error) {
+	state, err := r.Node.Districts.Recent(ctx, district)
+	if err != nil {
+		return nil, NotFound(err, errs.NoDistrict(district))
+	}
+	return state, nil
+}
+
+// wardRegister returns the current register of the ward that a district is part of.
+func (r *Registry) wardRegister(ctx context.Context, district string) (*register.State, error) {
+	state, err := r.Register(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return r.Register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
+}
+
+// registerUpdate is what a file added to the register of one district.
+type registerUpdate struct {
+	District string
+	// Records is the number of new records, 0 if the file changed nothing. Position and At
+	// belong to the register's last record.
+	Records  int
+	Position int64
+	At       time.Time
+}
+
+// AppendToRegister appends the records that changes builds from a district's current
+// register. It calls changes again if someone else was faster.
+func (r *Registry) AppendToRegister(
+	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	now, err := r.Now(ctx)
+	if err != nil {
+		return registerUpdate{District: district}, err
+	}
+	if now.IsZero() {
+		now = VirtualEpoch
+	}
+	return r.AppendAt(ctx, district, now, changes)
+}
+
+// AppendAt is AppendToRegister at an instant, or as soon after it as the store allows.
+func (r *Registry) AppendAt(
+	ctx context.Context, district string, now time.Time, changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	out := registerUpdate{District: district}
+	for range 1 + node.Retries {
+		state, err := r.registerToChange(ctx, district)
+		if err != nil {
+			return out, err
+		}
+		now = calendar.Later(now, state.At)
+		records, err := changes(state, now)
+		if err != nil || len(records) == 0 {
+			out.Position, out.At = state.Position, state.At
+			return out, Wrap(err)
+		}
+		next, err := r.Node.Districts.Append(ctx, state, records)
+		var past *store.PastError
+		switch {
+		case errors.As(err, &past):
+			now = past.NotBefore
+		case errors.Is(err, store.ErrConflict):
+		case err != nil:
+			return out, Wrap(err)
+		default:
+			out.Records, out.Position, out.At = len(records), next.Position, next.At
+			return out, errors.Join(r.advancePast(ctx, next.ChangedAt), r.config.Hooks.Appended(ctx, state, next, records[0].By))
+		}
+	}
+	return out, errs.New(errs.ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
+		WithHint("thử lại", "try again")
+}
+
+// AppendEvidence appends the records of evidence that a function builds from a district's register.
+func (r *Registry) AppendEvidence(ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error)) error {
+	_, err := r.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
+		records, err := build(s)
+		if err != nil {
+			return nil, err
+		}
+		return s.RecordsForEvidence(records, by, now)
+	})
+	return err
+}
+
+// registerToChange reads a district's register afresh. That of a new district is empty.
+func (r *Registry) registerToChange(ctx context.Context, district string) (*register.State, error) {
+	state, err := r.Node.Districts.Refresh(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		state, err = r.Node.Districts.Empty(district), nil
+		state.Virtual = r.IsVirtual
+	}
+	return state, Wrap(err)
+}

@@ -1,0 +1,128 @@
+package tenant
+
+import (
+	"context"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Config is what a registry needs besides its node. Calendars may be nil; all else is required.
+type Config struct {
+	// Procedures, Calendars and Indicators find what a district file names and the store lacks. They are
+	// the functions of the same names in the engine's configuration.
+	Procedures source.Lookup
+	Calendars  func(name string) (*calendar.Calendar, error)
+	Indicators func(name string) (*finding.Framework, error)
+	// Random supplies the salts of the commitments to officers' names.
+	Random io.Reader
+	Above  Above
+	// Hooks are those of the engine's plugins.
+	Hooks *hook.List
+}
+
+// Above has the three questions that loading a district must ask the core, which stands above this
+// package. They are answered without checking any right.
+type Above struct {
+	// OpenCases lists the open cases of a procedure in a lineage, as they were at a time, and only those
+	// opened before another. A zero at means now, and a zero openedBefore sets no bound.
+	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error)
+	// History describes the changes of a register in the language of d. runs are the procedures whose
+	// titles it may need.
+	History func(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
+	// Officer returns the id of the officer of a district whom somebody has typed by id or by name.
+	Officer func(ctx context.Context, district, typed string) (string, error)
+}
+
+// Registry reads and changes the districts of one store. It is safe for concurrent use.
+//
+// An engine has one registry for the present. Each query gets another from [Registry.Over], which sees
+// the store as of the query's time.
+type Registry struct {
+	// Store and Node are what the registry reads and writes. Store is that of the node.
+	Store store.Store
+	Node  *node.Node
+	// IsVirtual reports that the clock moves only when it is advanced. That is also so within a query.
+	IsVirtual bool
+	// Present is nil, unless this registry shows the past. Then it is the registry of the present.
+	Present *Registry
+
+	*shared
+	plans planSchedule
+}
+
+// shared is what a registry has in common with those that serve its queries.
+type shared struct {
+	config     Config
+	names      *cache.Cache[string, *cachedNames] // by district
+	wardTitles *cache.Cache[struct{}, cachedTitles]
+	lists      listCache
+	lastTitles titleMemory
+}
+
+// New returns the registry of a node, and adds to the node the job that records scheduled changes.
+func New(n *node.Node, config Config) *Registry {
+	r := &Registry{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
+		config:     config,
+		names:      cache.New[string, *cachedNames](&n.Caches),
+		wardTitles: cache.New[struct{}, cachedTitles](&n.Caches),
+		lists:      listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
+	}}
+	n.AddJob(node.Job{Name: "plans", Do: r.applyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
+	return r
+}
+
+// Over returns a registry for one query, which reads through an overlay of the store. isPast says that
+// the overlay shows an earlier time. The result shares the caches of r, and writes only to the overlay.
+func (r *Registry) Over(overlay *node.Overlay, isPast bool) *Registry {
+	config := node.Config{
+		Store: overlay, Machines: r.Node.Machines, Directory: r.Node.Directory, Log: r.Node.Log, LocalNow: r.Node.LocalNow,
+		Virtual: true, InstantDelivery: true, Lease: r.Node.Lease,
+	}
+	derived := &Registry{Store: overlay, IsVirtual: true, shared: r.shared}
+	if isPast {
+		derived.Present = r
+	} else {
+		config.Districts = r.Node.Districts
+	}
+	derived.Node = node.New(config)
+	return derived
+}
+
+// Items returns the items of a table in a district, or in all for "". If it has to ask them one by
+// one, its errors are those of [node.Gather], and it misses districts that are only planned.
+func (r *Registry) Items(ctx context.Context, table kv.Table, district string) ([]store.Note, error) {
+	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
+		for i := 0; err == nil && i < len(districts); i++ {
+			var notes []store.Note
+			notes, err = table.Items(ctx, r.Store, districts[i])
+			all = append(all, notes...)
+		}
+		return all, err
+	}
+	if district != "" || r.IsVirtual {
+		return read(ctx, []string{district})
+	}
+	if notes, err := node.Ask(ctx, r.Node.Directory, "", read); err == nil {
+		return notes, nil
+	}
+	names, err := r.Node.Directory.Names(ctx)
+	if err != nil {
+		return nil, err
+	}
+	parts, err := node.Gather(ctx, r.Node.Directory, names, read)
+	return slices.Concat(parts...), err
+}
