@@ -70,7 +70,7 @@ type Adoption struct {
 func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	checkCtx, q, err := c.beginChange(ctx) // writing must see every new record, so it uses no cache
 	if err == nil {
-		err = cmp.Or(q.check(checkCtx, OpProcedureAdopt, c.who.District, ""), a.check())
+		err = cmp.Or(q.Check(checkCtx, OpProcedureAdopt, c.who.District, ""), a.check())
 	}
 	if err != nil {
 		return view.Rollout{}, err
@@ -219,7 +219,7 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 	if err != nil || r.isCommon {
 		return tenant.DistrictsOf(all), err
 	}
-	scope, err := r.scope(ctx)
+	scope, err := r.Scope(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -247,7 +247,7 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 
 func (r *rollout) checkRights(ctx context.Context) error {
 	for _, w := range r.wards {
-		err := r.call.check(ctx, OpProcedureAdopt, w.district, "")
+		err := r.call.Check(ctx, OpProcedureAdopt, w.district, "")
 		if errors.Is(err, ErrDenied) {
 			return &Error{
 				Kind: ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.registry.DistrictTitle(ctx, w.district)),

@@ -82,7 +82,7 @@ func (r *rollout) replaces(a *tenant.Adoption) bool {
 // checkWards decides what is to happen in each ward, and finds what stands in the way.
 func (r *rollout) checkWards(ctx context.Context) (err error) {
 	for _, w := range r.wards {
-		if w.by, err = r.authorIn(ctx, w.district); err != nil {
+		if w.by, err = r.AuthorIn(ctx, w.district); err != nil {
 			return err
 		}
 		if r.Cancel || r.Withdraw && !r.isInForce(w) {
@@ -329,7 +329,7 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 			d.OpenCases, err = r.countOpen(ctx, w)
 			errs = append(errs, err)
 		}
-		adjusted, err := r.withoutHiddenMoves(ctx, w.adjusted)
+		adjusted, err := r.WithoutHiddenMoves(ctx, w.adjusted)
 		for _, a := range adjusted {
 			d.MovedDues += len(a.Dues)
 		}
@@ -345,7 +345,7 @@ func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if may, err := r.mayCount(ctx, w.district, left.Confidential); err != nil || !may {
+	if may, err := r.MayCount(ctx, w.district, left.Confidential); err != nil || !may {
 		return 0, err
 	}
 	open, err := r.registry.OpenByVersion(ctx, w.district, r.Procedure, time.Time{}, time.Time{})

@@ -78,7 +78,7 @@ func (c *city) checkHolderTimes(v *view.CaseDetail) {
 	}
 }
 
-// asOf returns the city with a client for an instant.
+// AsOf returns the city with a client for an instant.
 func (c *city) asOf(at time.Time) *city {
 	then := *c
 	then.Client = c.At(at)

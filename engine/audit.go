@@ -111,7 +111,7 @@ func (c *Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err
 	if ref != "" {
 		return q.auditCase(ctx, ref)
 	}
-	district, err := q.districtFor(ctx, OpAudit)
+	district, err := q.DistrictFor(ctx, OpAudit)
 	if err != nil {
 		return doc, err
 	}
@@ -128,7 +128,7 @@ func (c *Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err
 }
 
 func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
-	k, err := c.findOwnCase(ctx, ref, OpAudit)
+	k, err := c.FindOwnCase(ctx, ref, OpAudit)
 	if err != nil {
 		return doc, err
 	}

@@ -70,7 +70,7 @@ func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions)
 // an audit copy, a procedure that the store has with other rules under the same version, and a store
 // that is no [store.Atomic].
 func (e *Engine) Restore(ctx context.Context, backup store.Store, opts BackupOptions) (result BackupResult, epochs []view.Epoch, err error) {
-	from, err := openUnguarded(ctx, Config{Store: backup, Papers: opts.Papers, Now: e.config.Now, Log: e.config.Log, Skew: -1})
+	from, err := runner{e}.Reader(ctx, backup, opts.Papers)
 	if err != nil {
 		return result, nil, err
 	}

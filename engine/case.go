@@ -44,7 +44,7 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 		doc, err = q.caseDetail(ctx, found.Key)
 	}
 	if err == nil {
-		doc.AsOf, err = q.asOf(ctx, found.District)
+		doc.AsOf, err = q.AsOf(ctx, found.District)
 	}
 	if err != nil {
 		return view.CaseDetail{}, err
@@ -53,9 +53,9 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 }
 
 func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail, err error) {
-	d, err := c.readCase(ctx, k)
+	d, err := c.ReadCase(ctx, k)
 	if err == nil {
-		err = c.addPrivate(ctx, d)
+		err = c.AddPrivate(ctx, d)
 	}
 	if err != nil {
 		return doc, err
@@ -95,7 +95,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 // addChildren adds the child cases, and says which relatives the caller may see.
 func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) error {
 	if parent := d.File.Parent; parent.Case != "" && c.answers(ctx, parent.District) {
-		reach, err := c.reach(ctx, OpCaseShow, parent.District)
+		reach, err := c.Reach(ctx, OpCaseShow, parent.District)
 		if doc.IsParentVisible = reach > ReachNothing; err != nil {
 			return err
 		}
@@ -108,7 +108,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 			continue
 		}
 		child.DistrictTitle = c.registry.DistrictTitle(ctx, child.District).In(d.Lang)
-		reach, err := c.reach(ctx, OpCaseShow, child.District)
+		reach, err := c.Reach(ctx, OpCaseShow, child.District)
 		if child.IsVisible = reach > ReachNothing; err == nil && child.Outcome == nil {
 			child.Vacant, err = c.isVacant(ctx, node.CaseKey(child.District, child.ID))
 		}
@@ -193,7 +193,7 @@ func (c *Client) Dues(ctx context.Context, ref, clock string) (doc view.CaseDues
 	if clock != "" && len(doc.Dues) == 0 {
 		return doc, errs.New(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "clock «"+clock+"» has never run in this case").About(NounClock)
 	}
-	doc.AsOf, err = q.asOf(ctx, doc.District)
+	doc.AsOf, err = q.AsOf(ctx, doc.District)
 	return doc, err
 }
 
@@ -204,7 +204,7 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 		ctx, q, err := c.beginCaseQuery(ctx)
 		var k store.Key
 		if err == nil {
-			k, err = q.findOwnCase(ctx, ref, OpCaseShow)
+			k, err = q.FindOwnCase(ctx, ref, OpCaseShow)
 		}
 		if err == nil {
 			err = q.project(ctx, k)

@@ -15,23 +15,23 @@ import (
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err == nil {
-		err = q.check(ctx, OpProcedureShow, "", "")
+		err = q.Check(ctx, OpProcedureShow, "", "")
 	}
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	return q.catalogue(ctx)
+	return q.Catalogue(ctx)
 }
 
-func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
+func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	wards := make([]tenant.TitledWard, 1)
 	if c.client.isConfined {
 		var d *describe.District
-		if d, err = c.district(ctx, c.client.district); err == nil {
+		if d, err = c.District(ctx, c.client.district); err == nil {
 			wards[0] = tenant.TitledWard{Outline: d.Register.Outline(), Title: d.Title()}
 		}
 	} else {
-		wards, err = c.titledWards(ctx)
+		wards, err = c.TitledWards(ctx)
 	}
 	if err != nil {
 		return doc, err
@@ -40,7 +40,7 @@ func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}
-	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.missingWards()}
+	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.MissingWards()}
 	for i := range published {
 		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
@@ -64,8 +64,8 @@ func (c *call) catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	return doc, nil
 }
 
-// titledWards returns all wards that answer, sorted by id.
-func (c *call) titledWards(ctx context.Context) ([]tenant.TitledWard, error) {
+// TitledWards returns all wards that answer, sorted by id.
+func (c *call) TitledWards(ctx context.Context) ([]tenant.TitledWard, error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (c *call) titledWards(ctx context.Context) ([]tenant.TitledWard, error) {
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err == nil {
-		err = q.check(ctx, OpProcedureShow, "", "")
+		err = q.Check(ctx, OpProcedureShow, "", "")
 	}
 	if err != nil {
 		return doc, err

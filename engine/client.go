@@ -224,7 +224,7 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 
 // rewindToEntry makes a call answer as of an entry.
 func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entryRef) error {
-	k, err := c.findOwnCase(ctx, entry.ref, OpCaseShow)
+	k, err := c.FindOwnCase(ctx, entry.ref, OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -281,9 +281,9 @@ func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 	return tenant.Wrap(e.projector.District(ctx, district))
 }
 
-// asOf states what an answer about a district, or about all for "", rests on. It names
+// AsOf states what an answer about a district, or about all for "", rests on. It names
 // only the logs that the caller may see.
-func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
+func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	info, err := c.backupInfo(ctx)
 	if err != nil {
 		return view.AsOf{}, err
@@ -294,15 +294,15 @@ func (c *call) asOf(ctx context.Context, district string) (view.AsOf, error) {
 	}
 	var all []store.District
 	if district == "" {
-		all, err = c.scope(ctx)
+		all, err = c.Scope(ctx)
 	} else {
 		all, err = c.store.Districts(ctx, district)
 	}
-	if doc.Missing = c.missingWards(); err != nil {
+	if doc.Missing = c.MissingWards(); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	for _, d := range all {
-		reach, err := c.reach(ctx, OpDistrictShow, d.Name)
+		reach, err := c.Reach(ctx, OpDistrictShow, d.Name)
 		if err != nil {
 			return doc, err
 		}

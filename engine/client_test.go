@@ -549,6 +549,7 @@ func TestEveryMethodIsProbed(t *testing.T) {
 	for _, q := range p.questions() {
 		names = append(names, q.name)
 	}
+	names = append(names, "Core") // the methods of the features probe it
 	for method := range reflect.TypeFor[*engine.Client]().Methods() {
 		if !slices.ContainsFunc(names, func(name string) bool { return name == method.Name || strings.HasPrefix(name, method.Name+", ") }) {
 			t.Errorf("Client.%s is not probed", method.Name)

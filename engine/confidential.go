@@ -31,25 +31,25 @@ func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.C
 	if seesAll, err := c.seesAll(ctx, f.District); err != nil || seesAll {
 		return false, err
 	}
-	may, err := c.mayRead(ctx, m, f)
+	may, err := c.MayRead(ctx, m, f)
 	return !may, err
 }
 
 // seesAll reports whether no case of a district is hidden from the caller.
 func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
-	reach, err := c.reach(ctx, OpAuditExport, district)
+	reach, err := c.Reach(ctx, OpAuditExport, district)
 	return reach > ReachNothing && c.actor == "", err
 }
 
-// mayCount reports whether the caller may be told how many cases a procedure has in a ward that they
+// MayCount reports whether the caller may be told how many cases a procedure has in a ward that they
 // administer. Of a confidential one, even that needs the right to see reports.
-func (c *call) mayCount(ctx context.Context, ward string, isConfidential bool) (bool, error) {
-	reach, err := c.reach(ctx, OpReport, ward)
+func (c *call) MayCount(ctx context.Context, ward string, isConfidential bool) (bool, error) {
+	reach, err := c.Reach(ctx, OpReport, ward)
 	return !isConfidential || reach > ReachNothing, err
 }
 
-// hides is isHidden for a case that is not read yet. One that does not exist is not hidden.
-func (c *call) hides(ctx context.Context, k store.Key) (bool, error) {
+// Hides is isHidden for a case that is not read yet. One that does not exist is not hidden.
+func (c *call) Hides(ctx context.Context, k store.Key) (bool, error) {
 	if seesAll, err := c.seesAll(ctx, k.District); err != nil || seesAll {
 		return false, err
 	}
@@ -70,7 +70,7 @@ func (c *call) hides(ctx context.Context, k store.Key) (bool, error) {
 func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) store.Key) ([]T, error) {
 	shown := items[:0]
 	for i := range items {
-		isHidden, err := c.hides(ctx, key(&items[i]))
+		isHidden, err := c.Hides(ctx, key(&items[i]))
 		if err != nil {
 			return nil, err
 		}
@@ -81,8 +81,8 @@ func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) 
 	return shown, nil
 }
 
-// withoutHiddenMoves is withoutHidden for the cases that a change of a ward touches.
-func (c *call) withoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error) {
+// WithoutHiddenMoves is withoutHidden for the cases that a change of a ward touches.
+func (c *call) WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error) {
 	return withoutHidden(ctx, c, moved, func(a *node.Adjustment) store.Key { return node.CaseKey(a.District, a.Case) })
 }
 
@@ -92,7 +92,7 @@ func (c *call) unlessHidden(ctx context.Context, k store.Key, err error) error {
 	if err == nil || errors.Is(err, ErrUnavailable) {
 		return err
 	}
-	switch isHidden, failure := c.hides(ctx, k); {
+	switch isHidden, failure := c.Hides(ctx, k); {
 	case failure != nil:
 		return failure
 	case isHidden:

@@ -17,7 +17,7 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	}
 	inWard := *c
 	inWard.client = c.client.Within(r.key.District)
-	k, err := inWard.findOwnCase(ctx, ref, OpCaseShow)
+	k, err := inWard.FindOwnCase(ctx, ref, OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (er
 	}
 	anybody := *c // the request names the twin to every reader already
 	anybody.client, anybody.actor = c.client.engine.Operator().Within(r.key.District), ""
-	k, err := anybody.findOwnCase(ctx, f.Pending.Twin, OpCaseShow)
+	k, err := anybody.FindOwnCase(ctx, f.Pending.Twin, OpCaseShow)
 	if err != nil {
 		return err
 	}

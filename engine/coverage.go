@@ -26,7 +26,7 @@ const minSettled = 20
 func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	ctx, q, err := c.beginQuery(ctx)
 	if err == nil {
-		err = q.check(ctx, OpProcedureShow, "", "")
+		err = q.Check(ctx, OpProcedureShow, "", "")
 	}
 	if err != nil {
 		return view.Coverage{}, err
@@ -64,7 +64,7 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		}
 		doc.Procedures, published = append(doc.Procedures, p), published[n:]
 	}
-	doc.Calendars, doc.Missing = q.calendarsOf(wards), q.missingWards()
+	doc.Calendars, doc.Missing = q.calendarsOf(wards), q.MissingWards()
 	return doc, nil
 }
 
@@ -77,11 +77,11 @@ type coveredWard struct {
 }
 
 func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error) {
-	scope, err := c.scope(ctx) // first, because it forgets missing wards in which the caller has no post
+	scope, err := c.Scope(ctx) // first, because it forgets missing wards in which the caller has no post
 	if err != nil {
 		return nil, err
 	}
-	all, err := c.titledWards(ctx)
+	all, err := c.TitledWards(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +92,7 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 			wards = append(wards, coveredWard{TitledWard: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
 		}
 	}
-	counts, err := c.countLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
+	counts, err := c.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -102,8 +102,8 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 		var report, adopt Reach
 		if _, hasPost := slices.BinarySearch(withPost, w.District); hasPost {
 			var reportErr error
-			report, reportErr = c.reach(ctx, OpReport, w.District)
-			if adopt, err = c.reach(ctx, OpProcedureAdopt, w.District); reportErr != nil || err != nil {
+			report, reportErr = c.Reach(ctx, OpReport, w.District)
+			if adopt, err = c.Reach(ctx, OpProcedureAdopt, w.District); reportErr != nil || err != nil {
 				return nil, cmp.Or(reportErr, err)
 			}
 		}

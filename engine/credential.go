@@ -36,7 +36,7 @@ func (e *Engine) RecordCredential(ctx context.Context, c Credential) error {
 	if err != nil {
 		return err
 	}
-	by, err := q.authorIn(checkCtx, c.For.District)
+	by, err := q.AuthorIn(checkCtx, c.For.District)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
@@ -25,7 +27,7 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	if err != nil {
 		return view.Districts{}, err
 	}
-	names, err := q.wardsFor(ctx, OpDistrictShow)
+	names, err := q.WardsFor(ctx, OpDistrictShow)
 	if err != nil {
 		return view.Districts{}, err
 	}
@@ -35,7 +37,7 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 			return view.Districts{}, err
 		}
 	}
-	doc.AsOf, err = q.asOf(ctx, c.district)
+	doc.AsOf, err = q.AsOf(ctx, c.district)
 	return doc, err
 }
 
@@ -46,7 +48,7 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 	if err != nil {
 		return view.District{}, err
 	}
-	name, err := q.districtFor(ctx, OpDistrictShow)
+	name, err := q.DistrictFor(ctx, OpDistrictShow)
 	if err != nil {
 		return view.District{}, err
 	}
@@ -54,7 +56,7 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 }
 
 func (c *call) districtDocument(ctx context.Context, name string) (doc view.District, err error) {
-	d, err := c.district(ctx, name)
+	d, err := c.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -62,7 +64,7 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	if err != nil {
 		return doc, err
 	}
-	mayOpen, err := c.reach(ctx, OpCaseOpen, name)
+	mayOpen, err := c.Reach(ctx, OpCaseOpen, name)
 	if err != nil {
 		return doc, err
 	}
@@ -118,8 +120,8 @@ func opens(org *organisation.View, m *procedure.Machine, officer string) bool {
 	})
 }
 
-// district returns what documents need to know of a district.
-func (c *call) district(ctx context.Context, name string) (d *describe.District, err error) {
+// District returns what documents need to know of a district.
+func (c *call) District(ctx context.Context, name string) (d *describe.District, err error) {
 	if d = c.described[name]; d == nil {
 		if d, err = c.describeDistrict(ctx, name); err == nil {
 			c.described[name] = d
@@ -169,7 +171,7 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 		if titles[name] = names.District.In(c.client.lang); !isUnit {
 			continue
 		}
-		if d, err := c.district(ctx, district); err == nil {
+		if d, err := c.District(ctx, district); err == nil {
 			unit = d.UnitTitle(unit)
 		} else if !errors.Is(err, ErrNotFound) {
 			return nil, err
@@ -186,11 +188,11 @@ func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory,
 	if err != nil {
 		return doc, err
 	}
-	name, err := q.districtFor(ctx, OpDistrictHistory)
+	name, err := q.DistrictFor(ctx, OpDistrictHistory)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.district(ctx, name)
+	d, err := q.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -202,14 +204,14 @@ func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory,
 	if err != nil {
 		return doc, err
 	}
-	if doc, err = q.history(ctx, d, changes, runs); err == nil && !c.isRewound() {
+	if doc, err = q.History(ctx, d, changes, runs); err == nil && !c.isRewound() {
 		doc.Plans, err = q.describePlans(ctx, d)
 	}
 	return doc, err
 }
 
-// history describes the changes of a register. runs are the procedures whose titles it may need.
-func (c *call) history(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
+// History describes the changes of a register. runs are the procedures whose titles it may need.
+func (c *call) History(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
 	districts, units, err := describe.Elsewhere(changes)
 	if err != nil {
 		return doc, tenant.Wrap(err)
@@ -236,7 +238,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		return nil, err
 	}
 	if version == "" {
-		name, err := q.districtFor(ctx, OpDistrictShow)
+		name, err := q.DistrictFor(ctx, OpDistrictShow)
 		if err != nil {
 			return nil, err
 		}
@@ -246,12 +248,12 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		}
 		return state.LatestCalendar(), nil
 	}
-	wards, err := q.wardsFor(ctx, OpDistrictShow)
+	wards, err := q.WardsFor(ctx, OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
 	for _, ward := range wards {
-		d, err := q.district(ctx, ward)
+		d, err := q.District(ctx, ward)
 		if err != nil {
 			return nil, err
 		}
@@ -330,7 +332,7 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string, at, 
 
 func (e *Engine) describeHistory(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
 	ctx, q, _ := e.Operator().In(d.Lang).begin(ctx) // the operator is never refused
-	return q.history(ctx, d, changes, runs)
+	return q.History(ctx, d, changes, runs)
 }
 
 func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
@@ -342,4 +344,67 @@ func (e *Engine) findOfficer(ctx context.Context, district, typed string) (strin
 // shows within ten seconds. The result is shared and must not be changed.
 func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.registry.Wards(ctx)
+}
+
+// Zone returns the local time of a district, in which people read and type times. For "" it
+// returns that of the first district by id, which serves for what concerns them all, or UTC if
+// the store has none. An unknown district is an ErrNotFound.
+func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
+	zone, err := e.node.Zone(ctx, district)
+	if err != nil {
+		return zone, tenant.NotFound(err, errs.NoDistrict(district))
+	}
+	return zone, nil
+}
+
+// wardsInScope returns the wards of [call.scope].
+func (c *call) wardsInScope(ctx context.Context) ([]string, error) {
+	all, err := c.logsInScope(ctx, c.Engine, "")
+	if err != nil {
+		return nil, err
+	}
+	return c.registry.WardsAmong(ctx, all)
+}
+
+// OneDistrict returns the district of a call that needs exactly one: the client's, or else the
+// caller's own, or else the only one of the store.
+func (c *call) OneDistrict(ctx context.Context) (string, error) {
+	if district := cmp.Or(c.client.district, c.client.who.District); district != "" {
+		return district, nil
+	}
+	all, err := c.registry.WardIDs(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(all) == 1:
+		return all[0], nil
+	case len(all) == 0:
+		return "", errs.New(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").About(NounDistrict)
+	}
+	var titles []i18n.Text
+	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
+		title := c.registry.DistrictTitle(ctx, name)
+		if title.VI != name {
+			title = i18n.Textf("%s: %v", "%s: %v", name, title)
+		}
+		titles = append(titles, title)
+	}
+	if len(all) > match.MaxSuggestions {
+		titles = append(titles, i18n.Verbatim("…"))
+	}
+	return "", &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
+		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
+	}
+}
+
+// IsEmpty reports whether the store has no district. It uses no cache, and never takes a district
+// that does not answer for absent.
+func (e *Engine) IsEmpty(ctx context.Context) (bool, error) { return e.registry.IsEmpty(ctx) }
+
+// WardsByLogin narrows the search for somebody who signs in without naming their ward. asLogin has every
+// ward that answers in which a serving officer has that login, and asID those in which one has it as their
+// id and has no login. Both are sorted, and may have a few wards too many; [Engine.Officers] tells.
+func (e *Engine) WardsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
+	return e.registry.WardsByLogin(ctx, login)
 }

@@ -16,7 +16,7 @@ func (c *Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
-	district, err := q.districtFor(checkCtx, OpDistrictLoad)
+	district, err := q.DistrictFor(checkCtx, OpDistrictLoad)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}

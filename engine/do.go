@@ -29,7 +29,7 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 		result, err := c.do(ctx, ref, cmd, (*call).findCaseToChange)
 		if errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil { // it was taken for an id, but may be a key
 			return c.do(ctx, ref, cmd, func(q *call, ctx context.Context, ref string) (store.Key, error) {
-				return q.findOwnCase(ctx, ref, OpCaseDo)
+				return q.FindOwnCase(ctx, ref, OpCaseDo)
 			})
 		}
 		return result, err
@@ -72,7 +72,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		err = q.findTwin(ctx, r)
 	case cmd.Event == AnswerFinding:
 		var d *describe.Case
-		if d, err = q.readCase(ctx, r.key); err == nil {
+		if d, err = q.ReadCase(ctx, r.key); err == nil {
 			r.questions = r.questionsIn(d)
 		}
 	}
@@ -86,13 +86,13 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	return result, err
 }
 
-// findCaseToChange is findOwnCase for a command. An id in the client's own ward is not looked
+// findCaseToChange is FindOwnCase for a command. An id in the client's own ward is not looked
 // up, because the command finds out whether the case exists.
 func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := c.client.district
 	k.Case, err = uuid.Parse(ref)
-	if err != nil || district == "" || c.check(ctx, OpCaseDo, district, "") != nil || c.registry.ContinuedBy(ctx, district) != "" {
-		return c.findOwnCase(ctx, ref, OpCaseDo)
+	if err != nil || district == "" || c.Check(ctx, OpCaseDo, district, "") != nil || c.registry.ContinuedBy(ctx, district) != "" {
+		return c.FindOwnCase(ctx, ref, OpCaseDo)
 	}
 	k.District, err = c.registry.HomeOf(ctx, district, k.Case)
 	return k, err
@@ -192,7 +192,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	district, err := q.districtFor(ctx, OpCaseOpen)
+	district, err := q.DistrictFor(ctx, OpCaseOpen)
 	if err != nil {
 		return Result{}, err
 	}
@@ -233,7 +233,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 func (c *call) follow(ctx context.Context, r *request) error {
 	inWard := *c
 	inWard.client = c.client.Within(r.key.District)
-	k, err := inWard.findOwnCase(ctx, r.opening.Follows, OpCaseShow)
+	k, err := inWard.FindOwnCase(ctx, r.opening.Follows, OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -280,7 +280,7 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
-		err = q.check(ctx, OpCaseShow, r.after.District, "")
+		err = q.Check(ctx, OpCaseShow, r.after.District, "")
 	}
 	if err != nil {
 		return doc, err
@@ -307,10 +307,10 @@ func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err err
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
 func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
 	k := node.CaseKey(r.District, r.Case)
-	if err := c.check(ctx, OpCaseShow, k.District, ""); err != nil {
+	if err := c.Check(ctx, OpCaseShow, k.District, ""); err != nil {
 		return node.StoredCase{}, err
 	}
-	if isHidden, err := c.hides(ctx, k); err != nil || isHidden {
+	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {
 		return node.StoredCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
 	}
 	return c.foldAfter(ctx, r)
@@ -440,7 +440,7 @@ func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machin
 	if refusal.Code != casefile.CodeStale || c.client.who.isApplicant() {
 		return refused
 	}
-	if d, err := c.readCase(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
+	if d, err := c.ReadCase(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
 		for i := int(r.cmd.Expect); i < len(d.Entries); i++ {
 			refused.Detail.Since = append(refused.Detail.Since, d.Entry(&d.Entries[i]))
 		}

@@ -40,7 +40,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	k, err := q.findOwnCase(ctx, ref, OpCaseDo)
+	k, err := q.FindOwnCase(ctx, ref, OpCaseDo)
 	if err == nil {
 		q.now, err = q.Now(ctx)
 	}
@@ -75,7 +75,7 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 	if err != nil {
 		return err
 	}
-	d, err := q.readCase(ctx, k)
+	d, err := q.ReadCase(ctx, k)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 	if d == nil || q.now.Sub(d.At) > draftLife {
 		return nil, err
 	}
-	if isHidden, err := q.hides(ctx, k); err != nil || isHidden {
+	if isHidden, err := q.Hides(ctx, k); err != nil || isHidden {
 		return nil, err
 	}
 	return d.Form, nil

@@ -71,7 +71,7 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 		if other.Outcome != "" || other.Procedure != d.Machine.Name {
 			continue
 		}
-		may, err := c.mayRead(ctx, other.Machine, other.Case)
+		may, err := c.MayRead(ctx, other.Machine, other.Case)
 		if err != nil {
 			return nil, err
 		}

@@ -57,7 +57,7 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	}
 	d, erasable := found.dossier, match.Candidates{}
 	if may, err := c.mayReadDossier(ctx, d); err != nil || !may {
-		return Result{}, cmp.Or[error](err, errs.Denied(findRight(OpCasePersonal).Title))
+		return Result{}, cmp.Or(err, c.Denied(OpCasePersonal))
 	}
 	erasable.Add(Applicant, false, i18n.T("Người nộp", "Applicant"))
 	erasable.Add(procedure.Phone, false, i18n.T("Điện thoại", "Telephone"))
@@ -68,7 +68,7 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
 		return Result{}, errs.New(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")
 	}
-	by, err := c.authorIn(ctx, found.District)
+	by, err := c.AuthorIn(ctx, found.District)
 	if err != nil {
 		return Result{}, err
 	}

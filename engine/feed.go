@@ -28,7 +28,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.districtFor(ctx, OpFeed)
+	district, err := q.DistrictFor(ctx, OpFeed)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	district, err := q.districtFor(ctx, OpFeed)
+	district, err := q.DistrictFor(ctx, OpFeed)
 	if err != nil {
 		return view.FeedID{}, err
 	}

@@ -52,7 +52,7 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 			case err != nil:
 				return foundCase{}, err
 			case len(matches) == 1:
-				return matches[0], c.check(ctx, op, matches[0].District, "")
+				return matches[0], c.Check(ctx, op, matches[0].District, "")
 			case len(matches) > 1:
 				return foundCase{}, c.ambiguousCase(ctx, ref, matches)
 			}
@@ -81,9 +81,9 @@ func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() 
 	return c.casesByNumberEnd(ctx, ref, logs)
 }
 
-// findOwnCase is findCase for a case that is to be changed or read with its journal. It
+// FindOwnCase is findCase for a case that is to be changed or read with its journal. It
 // refuses a watched dossier, which only its official system can change.
-func (c *call) findOwnCase(ctx context.Context, ref string, op Operation) (store.Key, error) {
+func (c *call) FindOwnCase(ctx context.Context, ref string, op Operation) (store.Key, error) {
 	found, err := c.findCase(ctx, ref, op)
 	if err != nil || found.dossier == nil {
 		return found.Key, err
@@ -118,13 +118,13 @@ func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward st
 		return nil, err
 	}
 	for _, m := range matches {
-		reach, err := c.reach(ctx, OpCaseShow, m.District)
+		reach, err := c.Reach(ctx, OpCaseShow, m.District)
 		if err != nil {
 			return nil, err
 		}
 		isHidden := reach == ReachNothing
 		if !isHidden && m.dossier == nil {
-			if isHidden, err = c.hides(ctx, m.Key); err != nil {
+			if isHidden, err = c.Hides(ctx, m.Key); err != nil {
 				return nil, err
 			}
 		}

@@ -23,7 +23,7 @@ import (
 func (c *Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (view.ClockConfirmed, error) {
 	ctx, q, err := c.beginUnheld(ctx)
 	if err == nil {
-		err = q.check(ctx, OpClockConfirm, "", "")
+		err = q.Check(ctx, OpClockConfirm, "", "")
 	}
 	if err != nil {
 		return view.ClockConfirmed{}, err
@@ -68,7 +68,7 @@ func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) err
 		return tenant.Wrap(err)
 	}
 	for _, d := range districts {
-		by, err := c.authorIn(ctx, d.Name)
+		by, err := c.AuthorIn(ctx, d.Name)
 		if err == nil {
 			_, err = c.registry.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
 				return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)

@@ -20,11 +20,11 @@ func (c *Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc v
 	if err != nil {
 		return doc, err
 	}
-	ward, err := q.districtFor(ctx, OpReport)
+	ward, err := q.DistrictFor(ctx, OpReport)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.district(ctx, ward)
+	d, err := q.District(ctx, ward)
 	if err != nil {
 		return doc, err
 	}
@@ -46,7 +46,7 @@ func (c *Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc v
 		return doc, err
 	}
 	doc = s.Inspection(&query, rounds.Found, numbers)
-	doc.AsOf, err = q.asOf(ctx, ward)
+	doc.AsOf, err = q.AsOf(ctx, ward)
 	return doc, err
 }
 
@@ -62,7 +62,7 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, q *v
 		return errs.AsInvalid(err)
 	case q.Finding == "" && *one != "" && *other != "":
 		for i := 0; i < 2 && err == nil; i++ {
-			err = c.resolveFilters(ctx, d.Register.District, new(""), new(""), &q.Between[i], new(""))
+			err = c.ResolveFilters(ctx, d.Register.District, new(""), new(""), &q.Between[i], new(""))
 		}
 		if err != nil || *one != *other {
 			return err

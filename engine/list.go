@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -500,3 +502,31 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 
 // pageSize is the most rows that a query reads at a time.
 const pageSize = 500
+
+// Each visits the cases of a ward that match a query, up to its limit, and until visit returns false.
+// Exactly one of visit's arguments is not nil.
+func (c *call) Each(ctx context.Context, ward string, q Query, visit func(*describe.Case, *describe.Dossier) bool) error {
+	l, visited := lister{call: c, q: &q}, 0
+	return l.list(ctx, ward, func(item listItem) bool {
+		visited++
+		return visit(item.own, item.dossier) && visited != q.Limit
+	})
+}
+
+// CountLogs counts the cases in each group of logs from their summaries, and returns the counts in the order
+// of the groups. recounted replaces the counts of some logs, and may be nil.
+func (c *call) CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
+	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
+		return c.store.Count(ctx, logs, c.now, by)
+	})
+	byLog, all := map[string][]store.Count{}, make([][]store.Count, len(logs))
+	for _, part := range append(parts, recounted) {
+		maps.Copy(byLog, part)
+	}
+	for i := range logs {
+		for _, log := range logs[i] {
+			all[i] = append(all[i], byLog[log]...)
+		}
+	}
+	return all, tenant.Wrap(err)
+}

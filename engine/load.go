@@ -74,7 +74,7 @@ func (c *Client) loadDistrict(ctx context.Context, f File, o tenant.LoadOptions)
 	}
 	l, err := q.registry.Load(ctx, f, o)
 	if err == nil {
-		l.Adjusted, err = q.withoutHiddenMoves(ctx, l.Adjusted)
+		l.Adjusted, err = q.WithoutHiddenMoves(ctx, l.Adjusted)
 	}
 	if err != nil {
 		return view.LoadResult{}, err
@@ -87,7 +87,7 @@ func (c *Client) loadDistrict(ctx context.Context, f File, o tenant.LoadOptions)
 // isAlone reports whether the caller lacks the right to publish, and so does not answer for all wards.
 // That cannot be shown while a ward does not answer.
 func (c *call) isAlone(ctx context.Context) bool {
-	return c.check(ctx, OpProcedurePublish, "", "") != nil
+	return c.Check(ctx, OpProcedurePublish, "", "") != nil
 }
 
 // onlyCalendars returns a lookup that finds the calendars of another, and nothing else.
@@ -107,7 +107,7 @@ func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error)
 		return cmp.Or(by, register.CommandLine), nil
 	}
 	if client.isConfined { // before the file is looked at, which costs more
-		if err := c.check(ctx, OpDistrictLoad, client.district, ""); err != nil {
+		if err := c.Check(ctx, OpDistrictLoad, client.district, ""); err != nil {
 			return "", err
 		}
 	}
@@ -122,23 +122,11 @@ func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error)
 		return "", tenant.ImpersonationError()
 	}
 	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
-		if err := c.check(ctx, OpDistrictLoad, d, ""); err != nil {
+		if err := c.Check(ctx, OpDistrictLoad, d, ""); err != nil {
 			return "", err
 		}
 	}
-	return c.authorIn(ctx, district)
-}
-
-// authorIn returns the caller as the register of a district names them.
-func (c *call) authorIn(ctx context.Context, district string) (string, error) {
-	who := c.client.who
-	if c.client.isOperator {
-		return register.CommandLine, nil
-	}
-	if p, err := c.post(ctx, district); err != nil || p.Organisation != nil {
-		return who.Officer, err
-	}
-	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
+	return c.AuthorIn(ctx, district)
 }
 
 func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
@@ -158,7 +146,8 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 		doc.Cautions = append(doc.Cautions, w.Text().In(lang))
 	}
 	if l.Foreseen != nil {
-		l.Foreseen.Lang, c.described[l.District] = lang, l.Foreseen
+		l.Foreseen.Lang = lang
+		c.Assume(l.Foreseen)
 	}
 	for _, r := range l.Continued {
 		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
@@ -166,7 +155,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 		})
 	}
 	for _, r := range l.Adjusted {
-		d, err := c.district(ctx, l.District)
+		d, err := c.District(ctx, l.District)
 		if err != nil {
 			return doc, err
 		}

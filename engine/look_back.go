@@ -33,7 +33,7 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	wards, err := q.wardsToReport(ctx)
+	wards, err := q.WardsToReport(ctx)
 	if err != nil {
 		return view.LookBack{}, err
 	}
@@ -65,7 +65,7 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 		}
 	}
 	doc := sum.Document()
-	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(wards), q.missingWards()
+	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(wards), q.MissingWards()
 	return doc, nil
 }
 
@@ -89,13 +89,12 @@ func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to 
 		return err
 	}
 	cal := state.LatestCalendar()
-	l := lister{call: c, q: &Query{Own: true, Procedure: procedure, Opened: Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}}
-	listErr := l.list(ctx, ward, func(item listItem) bool {
-		d := item.own
+	q := Query{Own: true, Procedure: procedure, Opened: Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
+	listErr := c.Each(ctx, ward, q, func(d *describe.Case, _ *describe.Dossier) bool {
 		if d.File.Voided {
 			return true
 		}
-		if err = c.addEntries(ctx, d); err == nil {
+		if err = c.AddEntries(ctx, d); err == nil {
 			err = visit(d)
 		}
 		return err == nil

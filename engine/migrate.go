@@ -52,7 +52,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	if err != nil {
 		return view.Migration{}, err
 	}
-	wards, err := q.wardsFor(ctx, OpCaseMigrate)
+	wards, err := q.WardsFor(ctx, OpCaseMigrate)
 	if err != nil {
 		return view.Migration{}, err
 	}
@@ -78,7 +78,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 		}
 	}
 	describe.SortMigration(&x.doc)
-	x.doc.DryRun, x.doc.Missing = !m.Apply, q.missingWards()
+	x.doc.DryRun, x.doc.Missing = !m.Apply, q.MissingWards()
 	return x.doc, nil
 }
 
@@ -123,7 +123,7 @@ func (x *migrator) author(ctx context.Context, ward string) (_ string, err error
 	case !client.isOperator && x.By != "" && x.By != client.who.Officer:
 		return "", tenant.ImpersonationError()
 	case !client.isOperator:
-		return x.authorIn(ctx, ward)
+		return x.AuthorIn(ctx, ward)
 	case x.By == "":
 		return "", nil
 	}
@@ -136,12 +136,12 @@ func (x *migrator) author(ctx context.Context, ward string) (_ string, err error
 	}
 	_, named, err := client.engine.As(who).begin(ctx)
 	if err == nil {
-		err = named.check(ctx, OpCaseMigrate, ward, "")
+		err = named.Check(ctx, OpCaseMigrate, ward, "")
 	}
 	if err != nil {
 		return "", err
 	}
-	return named.authorIn(ctx, ward)
+	return named.AuthorIn(ctx, ward)
 }
 
 // migrateWard takes the open cases in the logs of a ward one by one.
@@ -150,11 +150,11 @@ func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
 	if err != nil {
 		return err
 	}
-	reach, err := x.reach(ctx, OpCaseList, ward)
+	reach, err := x.Reach(ctx, OpCaseList, ward)
 	if err != nil {
 		return err
 	}
-	isCounted, err := x.mayCount(ctx, ward, x.from.Confidential)
+	isCounted, err := x.MayCount(ctx, ward, x.from.Confidential)
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ import (
 // front: those whose summaries are out of date, and those with a finding that the officer
 // must answer, which may have ended or be held by others.
 func (l *lister) collectWork(ctx context.Context, district string) error {
-	d, err := l.district(ctx, district)
+	d, err := l.District(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (l *lister) casesAwaitingAnswer(
 	}
 	for _, id := range changed {
 		delete(asked, id)
-		d, err := l.readCase(ctx, store.Key{District: district, Case: id})
+		d, err := l.ReadCase(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return nil, err
 		}

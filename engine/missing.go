@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -17,9 +18,9 @@ import (
 // for what its documents mention. A query about many leaves out the wards that do not answer, and
 // names them. A change that needs all wards fails.
 
-// scope returns the logs that a query about all districts covers, sorted: those in which the caller
+// Scope returns the logs that a query about all districts covers, sorted: those in which the caller
 // may have a post, as far as their wards answer.
-func (c *call) scope(ctx context.Context) (_ []store.District, err error) {
+func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 	if c.scoped != nil {
 		return c.scoped, nil
 	}
@@ -102,7 +103,7 @@ func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]s
 	if district != "" {
 		return e.registry.Logs(ctx, district)
 	}
-	all, err := c.scope(ctx)
+	all, err := c.Scope(ctx)
 	return e.registry.ExistingDistricts(ctx, tenant.NamesOf(all)), err
 }
 
@@ -121,8 +122,8 @@ func (c *call) noteMissing(districts ...string) {
 	}
 }
 
-// missingWards returns the wards that the answer lacks.
-func (c *call) missingWards() (doc view.Missing) {
+// MissingWards returns the wards that the answer lacks.
+func (c *call) MissingWards() (doc view.Missing) {
 	e := c.client.engine
 	if c.projector != nil {
 		c.noteMissing(c.projector.Missing()...)
@@ -141,11 +142,23 @@ func (c *call) missingWards() (doc view.Missing) {
 // unlessMissing returns an error if the call has left out a district.
 func (c *call) unlessMissing() error {
 	var names []string
-	for _, m := range c.missingWards() {
+	for _, m := range c.MissingWards() {
 		names = append(names, m.District)
 	}
 	if len(names) == 0 {
 		return nil
 	}
 	return tenant.MissingError(names)
+}
+
+// onlyLogsOf returns the logs of an officer's ward, or nil if they may have a post in others too.
+func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
+	home, org, err := e.registry.WardOf(ctx, who.District)
+	switch {
+	case errors.Is(err, ErrNotFound):
+		return []string{who.District}, nil
+	case err != nil || tenant.MayBeDelegate(org, who.Officer):
+		return nil, err
+	}
+	return append([]string{home}, org.Continues()...), nil
 }

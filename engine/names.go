@@ -10,14 +10,14 @@ func (c *Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err != nil {
 		return err
 	}
-	district, err := q.oneDistrict(ctx) // an id identifies a person only within a ward
+	district, err := q.OneDistrict(ctx) // an id identifies a person only within a ward
 	if err == nil {
-		err = q.check(ctx, OpDistrictErase, district, officer)
+		err = q.Check(ctx, OpDistrictErase, district, officer)
 	}
 	if err != nil {
 		return err
 	}
-	by, err := q.authorIn(ctx, district)
+	by, err := q.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}

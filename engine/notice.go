@@ -283,7 +283,7 @@ type round struct {
 func (r *round) hold(ctx context.Context) error {
 	ctx, q, err := r.Operator().begin(ctx)
 	if err == nil {
-		r.district, err = q.district(ctx, r.ward)
+		r.district, err = q.District(ctx, r.ward)
 	}
 	if errors.Is(err, ErrNotFound) || err == nil && r.district.Register.HasLeft() {
 		return nil

@@ -294,7 +294,7 @@ func (e *Engine) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*des
 	if err != nil {
 		return nil, err
 	}
-	return q.readCase(ctx, k)
+	return q.ReadCase(ctx, k)
 }
 
 // staysLateUnder reports whether an overdue case has been late for long enough that an officer must hear of

@@ -27,7 +27,7 @@ func (c *Client) NoticeSettings(ctx context.Context, officer string) (view.Notic
 	if err != nil {
 		return view.NoticeSettings{}, err
 	}
-	district, officer, err := q.officerFor(ctx, OpNoticeChoose, cmp.Or(officer, c.who.Officer))
+	district, officer, err := q.OfficerFor(ctx, OpNoticeChoose, cmp.Or(officer, c.who.Officer))
 	if err != nil {
 		return view.NoticeSettings{}, err
 	}
@@ -42,7 +42,7 @@ func (c *Client) SetNoticeSettings(ctx context.Context, s view.NoticeSettings) (
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.officerFor(ctx, OpNoticeChoose, cmp.Or(s.Officer, c.who.Officer))
+	district, officer, err := q.OfficerFor(ctx, OpNoticeChoose, cmp.Or(s.Officer, c.who.Officer))
 	if err != nil {
 		return doc, err
 	}

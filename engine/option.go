@@ -46,7 +46,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		return doc, err
 	}
 	if d.File.Items > 0 { // their words are the labels of their fields
-		if err := q.addPrivate(ctx, d); err != nil {
+		if err := q.AddPrivate(ctx, d); err != nil {
 			return doc, err
 		}
 	}
@@ -60,13 +60,13 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 			return doc, err
 		}
 	}
-	doc.AsOf, err = q.asOf(ctx, d.File.District)
+	doc.AsOf, err = q.AsOf(ctx, d.File.District)
 	return doc, err
 }
 
 // caseToOpen returns the empty case that an opening would open.
 func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describe.Case, error) {
-	district, err := c.districtFor(ctx, OpCaseOpen)
+	district, err := c.DistrictFor(ctx, OpCaseOpen)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ var noPartInCases = i18n.T("vị trí công tác này không xử lý hồ sơ �
 // shows it. It judges as Do does: first the caller's right, then the procedure.
 func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []view.Option, err error) {
 	r.key = node.CaseKey(d.File.District, d.File.ID)
-	reach, err := c.reach(ctx, OpCaseDo, r.key.District)
+	reach, err := c.Reach(ctx, OpCaseDo, r.key.District)
 	if err != nil {
 		return nil, err
 	}

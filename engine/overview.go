@@ -3,11 +3,9 @@ package engine
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -47,7 +45,7 @@ func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, 
 		call: q, recounted: map[string][]store.Count{},
 		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
 	}
-	if o.wards, err = q.wardsToReport(ctx); err != nil {
+	if o.wards, err = q.WardsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
 	o.doc = view.City{Until: q.now, Period: query.Period, OmitsWatched: len(o.wards) > maxWatchedWards}
@@ -56,7 +54,7 @@ func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, 
 			return view.City{}, err
 		}
 	}
-	o.doc.Missing = q.missingWards()
+	o.doc.Missing = q.MissingWards()
 	return o.doc, nil
 }
 
@@ -134,29 +132,12 @@ func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping
 	if err != nil {
 		return nil, err
 	}
-	counts, err := c.countLogs(ctx, logs, by, recounted)
+	counts, err := c.CountLogs(ctx, logs, by, recounted)
 	byWard := map[string][]store.Count{}
 	for i, ward := range wards {
 		byWard[ward] = counts[i]
 	}
 	return byWard, err
-}
-
-// countLogs is countCases for the logs of each ward, in their order.
-func (c *call) countLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
-	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
-		return c.store.Count(ctx, logs, c.now, by)
-	})
-	byLog, all := map[string][]store.Count{}, make([][]store.Count, len(logs))
-	for _, part := range append(parts, recounted) {
-		maps.Copy(byLog, part)
-	}
-	for i := range logs {
-		for _, log := range logs[i] {
-			all[i] = append(all[i], byLog[log]...)
-		}
-	}
-	return all, tenant.Wrap(err)
 }
 
 // addFigures counts the cases of each ward.
@@ -167,7 +148,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 	}
 	o.doc.Districts = make([]view.DistrictCount, len(o.wards))
 	for i, ward := range o.wards {
-		d, err := o.district(ctx, ward)
+		d, err := o.District(ctx, ward)
 		if err != nil {
 			return err
 		}
@@ -179,52 +160,34 @@ func (o *overview) addFigures(ctx context.Context) error {
 		if o.doc.Cases += n.Cases; o.doc.OmitsWatched {
 			continue
 		}
-		if err := o.each(ctx, ward, Query{Watched: true, Overdue: true}, func(listItem) { n.Overdue++ }); err != nil {
+		err = o.Each(ctx, ward, Query{Watched: true, Overdue: true}, func(*describe.Case, *describe.Dossier) bool {
+			n.Overdue++
+			return true
+		})
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// each visits the cases of a ward that match, up to the query's limit.
-func (c *call) each(ctx context.Context, ward string, q Query, visit func(listItem)) error {
-	l, visited := lister{call: c, q: &q}, 0
-	return l.list(ctx, ward, func(item listItem) bool {
-		visit(item)
-		visited++
-		return visited != q.Limit
-	})
-}
-
-// addOverdue adds the cases that have been overdue longest.
-func (o *overview) addOverdue(ctx context.Context) error {
-	items, err := o.overdueItems(ctx)
-	if err != nil {
-		return err
-	}
-	o.doc.Overdue = make([]view.OverdueCase, len(items))
-	for i, item := range items {
-		if item.dossier != nil {
-			o.doc.Overdue[i] = item.dossier.Overdue(o.now)
-			continue
-		}
-		if err := o.addJournal(ctx, item.own); err != nil {
-			return err
-		}
-		o.doc.Overdue[i] = item.own.Overdue()
-	}
-	slices.SortStableFunc(o.doc.Overdue, func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
-	return nil
-}
-
-// overdueItems returns the overdue cases of a single ward that are due first, and none for several wards.
-func (o *overview) overdueItems(ctx context.Context) (items []listItem, err error) {
+// addOverdue adds the cases that have been overdue longest, if the overview is of a single ward.
+func (o *overview) addOverdue(ctx context.Context) (err error) {
+	o.doc.Overdue = []view.OverdueCase{}
 	if len(o.wards) != 1 {
-		return nil, nil
+		return nil
 	}
 	q := Query{Overdue: true, Open: true, Order: ByDue, Limit: maxOverdue}
-	err = o.each(ctx, o.wards[0], q, func(item listItem) { items = append(items, item) })
-	return items, err
+	listErr := o.Each(ctx, o.wards[0], q, func(own *describe.Case, dossier *describe.Dossier) bool {
+		if dossier != nil {
+			o.doc.Overdue = append(o.doc.Overdue, dossier.Overdue(o.now))
+		} else if err = o.AddJournal(ctx, own); err == nil {
+			o.doc.Overdue = append(o.doc.Overdue, own.Overdue())
+		}
+		return err == nil
+	})
+	slices.SortStableFunc(o.doc.Overdue, func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
+	return cmp.Or(listErr, err)
 }
 
 // addLoop adds the worst loop of the ward with the most circulating cases.
@@ -234,10 +197,11 @@ func (o *overview) addLoop(ctx context.Context) error {
 	}
 	ward := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
 	var loops []view.Loop
-	err := o.each(ctx, ward, Query{Own: true, Circulating: true}, func(item listItem) {
-		if l := item.own.Loop(); l.Cases > 0 {
+	err := o.Each(ctx, ward, Query{Own: true, Circulating: true}, func(own *describe.Case, _ *describe.Dossier) bool {
+		if l := own.Loop(); l.Cases > 0 {
 			loops = describe.AddLoop(loops, l)
 		}
+		return true
 	})
 	o.doc.Loop = o.described[ward].WorstLoop(loops)
 	return err

@@ -109,7 +109,7 @@ type PaperFile struct {
 func (c *Client) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err == nil {
-		err = q.check(ctx, OpCaseDo, c.who.District, "")
+		err = q.Check(ctx, OpCaseDo, c.who.District, "")
 	}
 	if err != nil {
 		return Paper{}, err
@@ -350,7 +350,7 @@ func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.findOwnCase(ctx, ref, OpCasePersonal)
+	k, err := q.FindOwnCase(ctx, ref, OpCasePersonal)
 	if err != nil {
 		return nil, err
 	}
@@ -363,7 +363,7 @@ func (c *Client) Paper(ctx context.Context, ref, name string) (*PaperFile, error
 		err = q.requirePrivate(ctx, d)
 	}
 	if err == nil && c.who.isApplicant() {
-		err = q.addJournal(ctx, d)
+		err = q.AddJournal(ctx, d)
 	}
 	if err != nil {
 		return nil, err

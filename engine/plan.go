@@ -39,7 +39,7 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	district, err := q.districtFor(ctx, OpDistrictLoad)
+	district, err := q.DistrictFor(ctx, OpDistrictLoad)
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (c *Client) CancelPlan(ctx context.Context, id string) error {
 		return errs.New(ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
 	}
 	for _, other := range plans[i].Rights {
-		if err := q.check(ctx, OpDistrictLoad, other, ""); err != nil {
+		if err := q.Check(ctx, OpDistrictLoad, other, ""); err != nil {
 			return err
 		}
 	}

@@ -24,7 +24,7 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.officerFor(ctx, OpWorkProducts, cmp.Or(officer, c.who.Officer))
+	district, officer, err := q.OfficerFor(ctx, OpWorkProducts, cmp.Or(officer, c.who.Officer))
 	if err != nil {
 		return doc, err
 	}
@@ -35,7 +35,7 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 	var all []view.Product
 	name := ""
 	for _, log := range logs {
-		d, err := q.district(ctx, log)
+		d, err := q.District(ctx, log)
 		if err != nil {
 			return doc, err
 		}
@@ -52,11 +52,19 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 		all, name = append(all, products...), cmp.Or(name, d.Names.Officers[officer].Name)
 	}
 	doc = describe.SumProducts(all)
-	if doc.Products, err = withoutHidden(ctx, q, doc.Products, func(p *view.Product) store.Key { return node.CaseKey(p.District, p.Case) }); err != nil {
-		return view.Products{}, err
+	shown := doc.Products[:0] // the totals still count the others
+	for _, p := range doc.Products {
+		isHidden, err := q.Hides(ctx, node.CaseKey(p.District, p.Case))
+		if err != nil {
+			return view.Products{}, err
+		}
+		if !isHidden {
+			shown = append(shown, p)
+		}
 	}
+	doc.Products = shown
 	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
-	doc.AsOf, err = q.asOf(ctx, district)
+	doc.AsOf, err = q.AsOf(ctx, district)
 	return doc, err
 }
 
@@ -82,7 +90,7 @@ func (c *call) products(ctx context.Context, district, officer string, from, to 
 		}
 	}
 	for id := range cases {
-		d, err := c.readCase(ctx, store.Key{District: district, Case: id})
+		d, err := c.ReadCase(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return nil, err
 		}

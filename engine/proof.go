@@ -36,7 +36,7 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 	if err != nil {
 		return doc, err
 	}
-	k, err := q.findOwnCase(ctx, ref, OpAuditExport)
+	k, err := q.FindOwnCase(ctx, ref, OpAuditExport)
 	if err != nil {
 		return doc, err
 	}
@@ -96,8 +96,8 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 	if len(names) == 0 {
 		return values, nil
 	}
-	if ok, err := c.mayRead(ctx, found.Machine, found.Case); !ok {
-		return nil, cmp.Or[error](err, errs.Denied(findRight(OpCasePersonal).Title))
+	if ok, err := c.MayRead(ctx, found.Machine, found.Case); !ok {
+		return nil, cmp.Or(err, c.Denied(OpCasePersonal))
 	}
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	if err != nil {

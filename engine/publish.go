@@ -2,12 +2,8 @@ package engine
 
 import (
 	"context"
-	"io/fs"
-	"iter"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -16,35 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
-// declares it. The files are read once, on first use, because a folder may hold those of a
-// whole province.
-func LookupIn(files iter.Seq[File]) Lookup {
-	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
-	read := sync.OnceFunc(func() {
-		for f := range files {
-			if source.KindOf(f.Text) != source.KindProcedure {
-				continue
-			}
-			d := source.Read(f.Text).Definition
-			version := d.Name + "@" + strconv.Itoa(d.Version)
-			if other, exists := found[version]; exists {
-				duplicates[version] = &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
-			}
-			found[version] = f
-			if _, exists := found[d.Name]; !exists {
-				found[d.Name] = f
-			}
-		}
-	})
-	return func(name string) ([]byte, error) {
-		if read(); found[name].Text == nil {
-			return nil, fs.ErrNotExist
-		}
-		return found[name].Text, duplicates[name]
-	}
-}
 
 // Publish stores files of procedures and of their children, all or none, and returns their
 // versions. Children are looked up among the files, beside them, in the store, and with
@@ -56,7 +23,7 @@ func LookupIn(files iter.Seq[File]) Lookup {
 func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, error) {
 	ctx, q, err := c.beginChange(ctx)
 	if err == nil {
-		err = q.check(ctx, OpProcedurePublish, "", "")
+		err = q.Check(ctx, OpProcedurePublish, "", "")
 	}
 	if err != nil {
 		return view.Catalogue{}, err
@@ -66,7 +33,7 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	doc, err := q.catalogue(ctx)
+	doc, err := q.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
 		return !slices.ContainsFunc(published, func(p node.Published) bool { return p.Identity == v.Identity })
 	})
@@ -82,7 +49,7 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
 	ctx, q, err := c.begin(ctx)
 	if err == nil {
-		err = q.check(ctx, OpProcedureLint, "", "")
+		err = q.Check(ctx, OpProcedureLint, "", "")
 	}
 	if err != nil {
 		return doc, err

@@ -124,7 +124,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	if next != "" {
 		doc.Next = &next
 	}
-	doc.AsOf, err = q.asOf(ctx, district)
+	doc.AsOf, err = q.AsOf(ctx, district)
 	return doc, err
 }
 
@@ -132,16 +132,16 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 // the ward to list, or "" for all that the caller may see. An officer implies their ward.
 func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
 	if district = c.client.district; q.Mine != "" {
-		district, q.Mine, err = c.officerFor(ctx, OpWorkList, q.Mine)
+		district, q.Mine, err = c.OfficerFor(ctx, OpWorkList, q.Mine)
 		c.actAs(q.Mine)
-	} else if _, err = c.wardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
+	} else if _, err = c.WardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
 		err = errs.AsInvalid(err)
 	}
 	if err != nil {
 		return "", err
 	}
-	return district, c.resolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer)
+	return district, c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer)
 }
 
 // page returns the cases of one page, and the cursor of the next or "".
@@ -176,7 +176,7 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 		}
 	}
 	if l.q.Applicants || l.q.Text != "" {
-		if err := l.addPrivate(ctx, item.own); err != nil {
+		if err := l.AddPrivate(ctx, item.own); err != nil {
 			return err
 		}
 		doc.Applicant, doc.Phone = item.own.Applicant(), item.own.Values()[procedure.Phone]
@@ -184,7 +184,7 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	if !l.q.Details {
 		return nil
 	}
-	if err := l.addJournal(ctx, item.own); err != nil {
+	if err := l.AddJournal(ctx, item.own); err != nil {
 		return err
 	}
 	doc.Latest, doc.Lacks = item.own.Latest(), item.own.Progress().Lacks
@@ -237,7 +237,7 @@ func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, erro
 	if c == nil {
 		return false, nil
 	}
-	if err := l.addJournal(ctx, c); err != nil {
+	if err := l.AddJournal(ctx, c); err != nil {
 		return false, err
 	}
 	if q.Settled != "" {

@@ -54,7 +54,7 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 
 // describe prepares a case for its summary.
 func (c *call) describe(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
-	district, err := c.district(ctx, l.District)
+	district, err := c.District(ctx, l.District)
 	return &describe.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Now: c.now}, err
 }
 
@@ -103,9 +103,9 @@ func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
 	return labels
 }
 
-// addEntries adds the entries of a case, and its procedure. The case becomes the fold of these
+// AddEntries adds the entries of a case, and its procedure. The case becomes the fold of these
 // entries, which unlike its row knows whether the last move can be taken back.
-func (c *call) addEntries(ctx context.Context, d *describe.Case) (err error) {
+func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
 	migrations := len(d.File.Former)
 	d.Entries, d.File, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if err == nil && len(d.File.Former) != migrations { // it has migrated since its row was read
@@ -118,9 +118,9 @@ func (c *call) addEntries(ctx context.Context, d *describe.Case) (err error) {
 	return c.addProcedure(ctx, d)
 }
 
-// addJournal is addEntries with the history of the case.
-func (c *call) addJournal(ctx context.Context, d *describe.Case) (err error) {
-	if err := c.addEntries(ctx, d); err != nil {
+// AddJournal is AddEntries with the history of the case.
+func (c *call) AddJournal(ctx context.Context, d *describe.Case) (err error) {
+	if err := c.AddEntries(ctx, d); err != nil {
 		return err
 	}
 	if d.IsReplaced, err = c.node.IsReplaced(ctx, d.Register, d.File); err != nil {
@@ -152,9 +152,9 @@ func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited
 	return d.Inherited(h), nil
 }
 
-// addPrivate adds the personal values and reasons of a case, if the caller may read them. It is
+// AddPrivate adds the personal values and reasons of a case, if the caller may read them. It is
 // the only way by which they reach a document.
-func (c *call) addPrivate(ctx context.Context, d *describe.Case) error {
+func (c *call) AddPrivate(ctx context.Context, d *describe.Case) error {
 	if err := c.addProcedure(ctx, d); err != nil {
 		return err
 	}
@@ -187,12 +187,12 @@ func (c *call) logLook(ctx context.Context, district, id string, access casefile
 	c.config.Log.InfoContext(ctx, "personal values were read", attrs...)
 }
 
-// requirePrivate is addPrivate for a document that is nothing without them.
+// requirePrivate is AddPrivate for a document that is nothing without them.
 func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
-	if err := c.addPrivate(ctx, d); err != nil || d.IsReadable {
+	if err := c.AddPrivate(ctx, d); err != nil || d.IsReadable {
 		return err
 	}
-	if may, err := c.mayRead(ctx, d.Machine, d.File); err != nil || !may {
+	if may, err := c.MayRead(ctx, d.Machine, d.File); err != nil || !may {
 		return cmp.Or[error](err, errs.New(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ và lãnh đạo cấp trên mới xem được dữ liệu cá nhân và giấy tờ",
 			"only units that have worked on the case, and their leaders, can see its personal values and papers"))
 	}
@@ -200,8 +200,8 @@ func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 		"bản sao này để kiểm tra, không kèm dữ liệu cá nhân, giấy tờ", "this is an audit copy, which contains no personal values or documents")
 }
 
-// readCase reads a case with its journal.
-func (c *call) readCase(ctx context.Context, k store.Key) (*describe.Case, error) {
+// ReadCase reads a case with its journal.
+func (c *call) ReadCase(ctx context.Context, k store.Key) (*describe.Case, error) {
 	l, err := c.loadCase(ctx, k)
 	if err != nil {
 		return nil, err
@@ -210,16 +210,16 @@ func (c *call) readCase(ctx context.Context, k store.Key) (*describe.Case, error
 	if err != nil {
 		return nil, err
 	}
-	return d, c.addJournal(ctx, d)
+	return d, c.AddJournal(ctx, d)
 }
 
-// findAndRead is readCase for the case that ref names, if the caller may perform op on it.
+// findAndRead is ReadCase for the case that ref names, if the caller may perform op on it.
 func (c *call) findAndRead(ctx context.Context, ref string, op Operation) (*describe.Case, error) {
-	k, err := c.findOwnCase(ctx, ref, op)
+	k, err := c.FindOwnCase(ctx, ref, op)
 	if err != nil {
 		return nil, err
 	}
-	return c.readCase(ctx, k)
+	return c.ReadCase(ctx, k)
 }
 
 // numbers returns the numbers of the cases that exist, by id.

@@ -61,7 +61,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	if err != nil {
 		return nil, doc, err
 	}
-	district, err := q.districtFor(ctx, OpCaseDo)
+	district, err := q.DistrictFor(ctx, OpCaseDo)
 	if err != nil {
 		return nil, doc, err
 	}

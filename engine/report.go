@@ -29,9 +29,9 @@ func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Repor
 	if err != nil {
 		return view.Report{}, err
 	}
-	wards, err := q.wardsToReport(ctx)
+	wards, err := q.WardsToReport(ctx)
 	if err == nil {
-		err = q.resolveFilters(ctx, c.district, &query.Procedure, new(""), &query.Unit, new(""))
+		err = q.ResolveFilters(ctx, c.district, &query.Procedure, new(""), &query.Unit, new(""))
 	}
 	if err != nil {
 		return view.Report{}, err
@@ -40,7 +40,7 @@ func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Repor
 	doc := view.Report{Districts: []view.DistrictReport{}, Ranking: []view.DistrictRank{}, Query: query}
 	isKnown := query.Unit+query.Owner+query.Procedure == ""
 	for _, ward := range wards {
-		d, err := q.district(ctx, ward)
+		d, err := q.District(ctx, ward)
 		if err != nil {
 			return view.Report{}, err
 		}
@@ -66,23 +66,8 @@ func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Repor
 		return view.Report{}, errs.New(ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").About(NounUnit)
 	}
 	describe.RankDistricts(doc.Ranking, query.MinCases)
-	doc.AsOf, err = q.asOf(ctx, c.district)
+	doc.AsOf, err = q.AsOf(ctx, c.district)
 	return doc, err
-}
-
-// wardsToReport is wardsFor for a report. As of a date before the client's district existed, it
-// returns the districts that it has continued since.
-func (c *call) wardsToReport(ctx context.Context) ([]string, error) {
-	wards, err := c.wardsFor(ctx, OpReport)
-	if err != nil || c.client.district == "" {
-		return wards, err
-	}
-	logs, err := c.registry.Logs(ctx, c.client.district)
-	if err != nil || logs[0] == c.client.district {
-		return wards, err
-	}
-	slices.Sort(logs)
-	return c.registry.WardsAmong(ctx, logs)
 }
 
 // ownerIn finds an id in a ward, as a unit or else as an officer.
@@ -127,7 +112,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 	}
 	for _, u := range s.Sum.Units {
 		if u.District != d.Register.District {
-			if s.Others[u.District], err = c.district(ctx, u.District); err != nil {
+			if s.Others[u.District], err = c.District(ctx, u.District); err != nil {
 				return nil, err
 			}
 		}
@@ -165,9 +150,9 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 		if keys[k] = true; len(found.Answers) == 0 || s.Journals[found.Case] != nil {
 			continue
 		}
-		d, err := c.readCase(ctx, k)
+		d, err := c.ReadCase(ctx, k)
 		if err == nil {
-			err = c.addPrivate(ctx, d)
+			err = c.AddPrivate(ctx, d)
 		}
 		if err != nil {
 			return err
@@ -197,7 +182,7 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 	if s.Query.To != "" {
 		at = s.To
 	}
-	dossiers, err := c.dossiersAt(ctx, doc.District, at)
+	dossiers, err := c.DossiersAt(ctx, doc.District, at)
 	if s.Query.Procedure != "" { // lists do not name our procedures
 		dossiers = nil
 	}
@@ -222,7 +207,7 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 		if entry.Opening != nil {
 			m, err := s.Machine(entry.Opening.Identity)
 			if err == nil && m.Confidential {
-				s.Hidden[rec.Case.String()], err = c.hides(ctx, store.Key{District: district, Case: rec.Case})
+				s.Hidden[rec.Case.String()], err = c.Hides(ctx, store.Key{District: district, Case: rec.Case})
 			}
 			if err != nil {
 				return err

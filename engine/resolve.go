@@ -41,7 +41,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	q.isResolving = true
 	switch typed = strings.TrimSpace(typed); {
 	case noun == NounDistrict:
-		if err := q.check(ctx, OpDistrictList, "", ""); err != nil {
+		if err := q.Check(ctx, OpDistrictList, "", ""); err != nil {
 			return "", err
 		}
 		if typed == "" {
@@ -67,7 +67,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 		district, err = q.impliedDistrict(ctx, in)
 	}
 	if err == nil {
-		err = q.check(ctx, OpDistrictShow, district, "")
+		err = q.Check(ctx, OpDistrictShow, district, "")
 	}
 	if err != nil {
 		return "", err
@@ -84,7 +84,7 @@ func (c *call) impliedDistrict(ctx context.Context, in Scope) (district string, 
 	case in.Officer != "":
 		district, _, err = c.resolveOfficer(ctx, in.Officer)
 	default:
-		district, err = c.oneDistrict(ctx)
+		district, err = c.OneDistrict(ctx)
 	}
 	return district, err
 }
@@ -204,7 +204,7 @@ func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (boo
 // ErrInvalid that lists them.
 func (c *call) resolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
 	if district = cmp.Or(c.client.district, c.client.who.District); district != "" {
-		if err := c.check(ctx, OpDistrictShow, district, ""); err != nil {
+		if err := c.Check(ctx, OpDistrictShow, district, ""); err != nil {
 			return "", "", err
 		}
 		officer, err = c.resolve(ctx, NounOfficer, district, "", typed)
@@ -243,19 +243,19 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 	}
 }
 
-// officerFor is resolveOfficer for an officer on whose work the caller may perform op.
-func (c *call) officerFor(ctx context.Context, op Operation, typed string) (district, officer string, err error) {
-	if err := c.check(ctx, op, cmp.Or(c.client.district, c.client.who.District), ""); err != nil { // before any name is revealed
+// OfficerFor is resolveOfficer for an officer on whose work the caller may perform op.
+func (c *call) OfficerFor(ctx context.Context, op Operation, typed string) (district, officer string, err error) {
+	if err := c.Check(ctx, op, cmp.Or(c.client.district, c.client.who.District), ""); err != nil { // before any name is revealed
 		return "", "", err
 	}
 	if district, officer, err = c.resolveOfficer(ctx, typed); err != nil {
 		return "", "", err
 	}
-	return district, officer, c.check(ctx, op, district, officer)
+	return district, officer, c.Check(ctx, op, district, officer)
 }
 
-// resolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty.
-func (c *call) resolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
+// ResolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty.
+func (c *call) ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
 	ofProcedure := ""
 	for _, f := range []struct {
 		noun  Noun

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -161,11 +162,11 @@ func (c *Client) Can(ctx context.Context, op Operation, officer string) error {
 	if err != nil {
 		return err
 	}
-	return q.check(ctx, op, c.district, officer)
+	return q.Check(ctx, op, c.district, officer)
 }
 
-// check is [Client.Can] for any district.
-func (c *call) check(ctx context.Context, op Operation, district, officer string) error {
+// Check is [Client.Can] for any district.
+func (c *call) Check(ctx context.Context, op Operation, district, officer string) error {
 	if c.client.isOperator {
 		return nil
 	}
@@ -232,8 +233,8 @@ func (c *call) districtsConcerned(ctx context.Context, r *Right, district, offic
 	return []string{district}, nil
 }
 
-// reach returns how far the caller's right to perform op goes in a district.
-func (c *call) reach(ctx context.Context, op Operation, district string) (Reach, error) {
+// Reach returns how far the caller's right to perform op goes in a district.
+func (c *call) Reach(ctx context.Context, op Operation, district string) (Reach, error) {
 	if c.client.isOperator {
 		return ReachEverywhere, nil
 	}
@@ -244,7 +245,7 @@ func (c *call) reach(ctx context.Context, op Operation, district string) (Reach,
 // allowed returns those districts in which the caller may perform op.
 func (c *call) allowed(ctx context.Context, op Operation, districts []string) (allowed []string, err error) {
 	for _, district := range districts {
-		reach, err := c.reach(ctx, op, district)
+		reach, err := c.Reach(ctx, op, district)
 		if err != nil {
 			return nil, err
 		}
@@ -255,11 +256,11 @@ func (c *call) allowed(ctx context.Context, op Operation, districts []string) (a
 	return allowed, nil
 }
 
-// wardsFor returns the wards that a call is about, if the caller may perform op there: the
+// WardsFor returns the wards that a call is about, if the caller may perform op there: the
 // client's district or, if it has none, all in which they may.
-func (c *call) wardsFor(ctx context.Context, op Operation) ([]string, error) {
+func (c *call) WardsFor(ctx context.Context, op Operation) ([]string, error) {
 	if district := c.client.district; district != "" {
-		return []string{district}, c.check(ctx, op, district, "")
+		return []string{district}, c.Check(ctx, op, district, "")
 	}
 	all, err := c.wardsInScope(ctx)
 	if err == nil {
@@ -269,22 +270,22 @@ func (c *call) wardsFor(ctx context.Context, op Operation) ([]string, error) {
 		err = c.unlessMissing()
 	}
 	if err == nil && len(all) == 0 {
-		err = c.check(ctx, op, c.client.who.District, "") // for the reason
+		err = c.Check(ctx, op, c.client.who.District, "") // for the reason
 	}
 	return all, err
 }
 
-// districtFor returns the one district that a call is about, if the caller may perform op there.
-func (c *call) districtFor(ctx context.Context, op Operation) (string, error) {
-	district, err := c.oneDistrict(ctx)
+// DistrictFor returns the one district that a call is about, if the caller may perform op there.
+func (c *call) DistrictFor(ctx context.Context, op Operation) (string, error) {
+	district, err := c.OneDistrict(ctx)
 	if err != nil {
 		return "", err
 	}
-	return district, c.check(ctx, op, district, "")
+	return district, c.Check(ctx, op, district, "")
 }
 
-// mayRead reports whether the caller may read the personal values, reasons and papers of a case.
-func (c *call) mayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
+// MayRead reports whether the caller may read the personal values, reasons and papers of a case.
+func (c *call) MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	access, err := c.access(ctx, m, f)
 	return access > casefile.NoAccess, err
 }
@@ -292,7 +293,7 @@ func (c *call) mayRead(ctx context.Context, m *procedure.Machine, f *casefile.Ca
 // access returns why the caller may read the personal values of a case. Those who may read all of
 // a district count as members, unless it is confidential.
 func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
-	switch reach, err := c.reach(ctx, OpCasePersonal, f.District); {
+	switch reach, err := c.Reach(ctx, OpCasePersonal, f.District); {
 	case err != nil || reach == ReachNothing:
 		return casefile.NoAccess, err
 	case c.client.who.isOutsider():
@@ -333,12 +334,12 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 	return casefile.AccessOf(m, reg.Timeline, f, officer, calendar.Later(now, f.At)), nil
 }
 
-// mayReadDossier is mayRead for a watched dossier. Lists name the units that held it and the
+// mayReadDossier is MayRead for a watched dossier. Lists name the units that held it and the
 // officer who holds it. Its keeper may write anything in a list, so a list grants access only if it
 // contains the very values that would be shown.
 func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, error) {
 	district, officer, last := d.Register.District, c.client.who.Officer, d.Last()
-	if reach, err := c.reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {
+	if reach, err := c.Reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {
 		return reach >= ReachDistrict, err
 	}
 	p, err := c.post(ctx, district)
@@ -416,3 +417,33 @@ func (p *post) leads(officer string) bool {
 		}))
 	})
 }
+
+// WardsToReport is WardsFor for a report. As of a date before the client's district existed, it
+// returns the districts that it has continued since.
+func (c *call) WardsToReport(ctx context.Context) ([]string, error) {
+	wards, err := c.WardsFor(ctx, OpReport)
+	if err != nil || c.client.district == "" {
+		return wards, err
+	}
+	logs, err := c.registry.Logs(ctx, c.client.district)
+	if err != nil || logs[0] == c.client.district {
+		return wards, err
+	}
+	slices.Sort(logs)
+	return c.registry.WardsAmong(ctx, logs)
+}
+
+// AuthorIn returns the caller as the register of a district names them.
+func (c *call) AuthorIn(ctx context.Context, district string) (string, error) {
+	who := c.client.who
+	if c.client.isOperator {
+		return register.CommandLine, nil
+	}
+	if p, err := c.post(ctx, district); err != nil || p.Organisation != nil {
+		return who.Officer, err
+	}
+	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
+}
+
+// Denied returns the error for a caller who may not perform op.
+func (c *call) Denied(op Operation) error { return errs.Denied(findRight(op).Title) }

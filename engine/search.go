@@ -120,7 +120,7 @@ func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) 
 	if item.dossier != nil {
 		return l.mayReadDossier(ctx, item.dossier)
 	}
-	if may, err := l.mayRead(ctx, item.own.Machine, item.own.File); err != nil || !may || !item.needsTextCheck {
+	if may, err := l.MayRead(ctx, item.own.Machine, item.own.File); err != nil || !may || !item.needsTextCheck {
 		return may, err
 	}
 	private, err := l.store.Private(ctx, item.log, uuid.MustParse(item.id))

@@ -70,7 +70,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		}
 		return s, err
 	}
-	d, err := q.readCase(ctx, found.Key)
+	d, err := q.ReadCase(ctx, found.Key)
 	if err == nil && sq.Kind != view.SlipControl {
 		err = q.requirePrivate(ctx, d)
 	}
@@ -102,14 +102,14 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 	if err != nil {
 		return s, err
 	}
-	name, err := q.districtFor(ctx, OpCaseList)
+	name, err := q.DistrictFor(ctx, OpCaseList)
 	if err == nil {
 		err = q.useLanguageOfForms(ctx, name)
 	}
 	if err != nil {
 		return s, err
 	}
-	d, err := q.district(ctx, name)
+	d, err := q.District(ctx, name)
 	if err != nil {
 		return s, err
 	}
@@ -180,9 +180,9 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 		if !hmac.Equal([]byte(want), []byte(code)) {
 			continue
 		}
-		d, err := q.readCase(ctx, f.Key)
+		d, err := q.ReadCase(ctx, f.Key)
 		if err == nil && d.HasWordsForApplicant() {
-			err = q.addPrivate(ctx, d)
+			err = q.AddPrivate(ctx, d)
 		}
 		return d, err
 	}

@@ -68,24 +68,3 @@ func withTitles(units []organisation.Unit, current *organisation.File) []organis
 	}
 	return units
 }
-
-// keepStaff adds to a file without officers what SetStaff may have put into the current one: officers,
-// heads and leave, and the units and bindings that the file does not mention.
-func keepStaff(f, current *organisation.File) {
-	isSucceeded := func(id string) bool {
-		return slices.ContainsFunc(f.Units, func(u organisation.Unit) bool { return slices.Contains(u.Succeeds, id) })
-	}
-	for _, u := range current.Units {
-		if own := f.Unit(u.ID); own != nil {
-			own.Officers, own.Head = u.Officers, u.Head
-		} else if !isSucceeded(u.ID) {
-			f.Units = append(f.Units, u)
-		}
-	}
-	for _, b := range current.Roles {
-		if !slices.ContainsFunc(f.Roles, func(own organisation.Binding) bool { return own.Role == b.Role }) {
-			f.Roles = append(f.Roles, b)
-		}
-	}
-	f.Leave = current.Leave
-}

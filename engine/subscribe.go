@@ -109,7 +109,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		return view.Event{}, tenant.Wrap(err)
 	}
 	entry := &j.Entries[len(j.Entries)-1]
-	district, err := q.district(ctx, delivery.District)
+	district, err := q.District(ctx, delivery.District)
 	if err != nil {
 		return view.Event{}, err
 	}

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -33,12 +32,12 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.districtFor(checkCtx, OpDistrictShow)
+	district, err := q.DistrictFor(checkCtx, OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
 	e := c.engine
-	trial, err := e.sandbox(ctx, in)
+	trial, err := runner{e}.Sandbox(ctx, in)
 	if err != nil {
 		return nil, err
 	}
@@ -62,28 +61,6 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 		return nil, err
 	}
 	return trial, trial.putInForce(ctx, district, p.Machine)
-}
-
-// sandbox opens an engine for invented cases in a scratch store.
-//
-// The configuration lists what such an engine needs in order to decide as e does. It is never a copy
-// of e's configuration, so a field that is added to [Config] stays out until it is listed here. Do not
-// list anything that has an effect outside the scratch store, such as a sender, a callback or the log.
-func (e *Engine) sandbox(ctx context.Context, scratch store.Store) (*Engine, error) {
-	sandbox, err := Open(ctx, Config{
-		Store:           scratch,
-		Procedures:      e.config.Procedures,
-		Calendars:       e.config.Calendars,
-		Indicators:      e.config.Indicators,
-		Language:        e.config.Language,
-		OperatorChannel: e.config.OperatorChannel,
-		Random:          rand.NewChaCha8([32]byte{}), // the same commands give the same ids
-	})
-	if err != nil {
-		return nil, err
-	}
-	sandbox.isTrial = true
-	return sandbox, nil
 }
 
 // copyTrialData copies what a district's cases depend on into a store: the registers, the display

@@ -47,11 +47,11 @@ func (c *Client) CheckLists(ctx context.Context, system string, lists []watch.Li
 }
 
 func (c *call) watch(ctx context.Context, system string, lists []watch.List, stores bool) (doc view.WatchedDistrict, err error) {
-	name, err := c.districtFor(ctx, OpCaseWatch)
+	name, err := c.DistrictFor(ctx, OpCaseWatch)
 	if err != nil {
 		return doc, err
 	}
-	d, err := c.district(ctx, name)
+	d, err := c.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -72,7 +72,7 @@ func (c *call) watch(ctx context.Context, system string, lists []watch.List, sto
 		return doc, err
 	}
 	if stores {
-		by, err := c.authorIn(ctx, name)
+		by, err := c.AuthorIn(ctx, name)
 		if err == nil {
 			err = c.storeLists(ctx, name, by, incoming)
 		}
@@ -94,11 +94,11 @@ func (c *Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 	if err != nil {
 		return doc, err
 	}
-	name, err := q.districtFor(ctx, OpReport)
+	name, err := q.DistrictFor(ctx, OpReport)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.district(ctx, name)
+	d, err := q.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -145,16 +145,16 @@ func currentLists(stored []tenant.List) (lists []watch.List, notes []i18n.Text) 
 
 // dossiers returns the dossiers in one district's lists as of the call's instant, sorted by code.
 func (c *call) dossiers(ctx context.Context, district string) ([]describe.Dossier, error) {
-	return c.dossiersAt(ctx, district, time.Time{})
+	return c.DossiersAt(ctx, district, time.Time{})
 }
 
-// dossiersAt is dossiers as of an earlier instant, unless that is zero.
-func (c *call) dossiersAt(ctx context.Context, district string, at time.Time) ([]describe.Dossier, error) {
+// DossiersAt is dossiers as of an earlier instant, unless that is zero.
+func (c *call) DossiersAt(ctx context.Context, district string, at time.Time) ([]describe.Dossier, error) {
 	stored, err := c.registry.LoadLists(ctx, district)
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
-	d, err := c.district(ctx, district)
+	d, err := c.District(ctx, district)
 	if errors.Is(err, ErrNotFound) { // it did not exist yet
 		return nil, nil
 	}
@@ -210,7 +210,7 @@ func (c *call) addListedApplicant(ctx context.Context, doc *view.Case, d *descri
 
 // listedSlip returns the apology for a watched dossier. Its official system prints all other slips.
 func (c *call) listedSlip(ctx context.Context, d *describe.Dossier) (s view.Slip, ok bool, err error) {
-	if d.District, err = c.district(ctx, d.Register.District); err != nil { // in the language of the forms
+	if d.District, err = c.District(ctx, d.Register.District); err != nil { // in the language of the forms
 		return s, false, err
 	}
 	if s, ok = d.Apology(c.now); !ok {

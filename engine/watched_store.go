@@ -69,7 +69,7 @@ func (c *Client) List(ctx context.Context, digest string) (doc view.StoredList, 
 	if err != nil {
 		return doc, err
 	}
-	ward, err := q.districtFor(ctx, OpAudit)
+	ward, err := q.DistrictFor(ctx, OpAudit)
 	if err != nil {
 		return doc, err
 	}

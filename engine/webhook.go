@@ -47,7 +47,7 @@ func (c *Client) AddWebhook(ctx context.Context, w Webhook) (doc view.Webhook, e
 	if err != nil {
 		return doc, err
 	}
-	district, err := q.districtFor(ctx, OpWebhookChange)
+	district, err := q.DistrictFor(ctx, OpWebhookChange)
 	if err != nil {
 		return doc, err
 	}
@@ -122,7 +122,7 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved 
 	if err != nil {
 		return err
 	}
-	by, err := c.authorIn(ctx, ward)
+	by, err := c.AuthorIn(ctx, ward)
 	if err != nil {
 		return err
 	}
@@ -186,7 +186,7 @@ func (e *Engine) entriesBehind(ctx context.Context, hook storedWebhook) (n int64
 }
 
 func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.Webhook, error) {
-	d, err := c.district(ctx, hook.district)
+	d, err := c.District(ctx, hook.district)
 	if err != nil {
 		return view.Webhook{}, err
 	}
@@ -253,7 +253,7 @@ func (c *Client) beginWebhookChange(ctx context.Context, id string) (_ context.C
 
 // webhooksFor returns the webhooks of the wards that a call is about, if the caller may perform op there.
 func (c *call) webhooksFor(ctx context.Context, op Operation) (all []storedWebhook, err error) {
-	wards, err := c.wardsFor(ctx, op)
+	wards, err := c.WardsFor(ctx, op)
 	if err != nil {
 		return nil, err
 	}

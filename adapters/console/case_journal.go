@@ -28,7 +28,7 @@ type journalRow struct {
 // stored here.
 type paperLink struct{ Title, URL string }
 
-// addJournal adds a row for each entry, the newest first.
+// AddJournal adds a row for each entry, the newest first.
 func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 	cal := doc.Calendar
 	p.Rows = make([]journalRow, len(doc.Journal))

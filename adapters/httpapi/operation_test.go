@@ -18,6 +18,7 @@ import (
 // notServed lists the client's methods that no route calls, with the reasons.
 var notServed = map[string]string{
 	"ConfirmClock": "a person must read the time from another clock",
+	"Core":         "it is how the features reach the core",
 	"District":     "GET /districts/{district} has the same document, and says what it rests on",
 	"Draft":        "a program keeps its own drafts",
 	"SaveDraft":    "likewise",
@@ -31,17 +32,20 @@ var notServed = map[string]string{
 	"Trial":        "whoever drafts a procedure does so on pages, which keep the draft",
 }
 
-// Every method of the client is called by a route, or listed with a reason.
+// Every method of the client, and of the clients of the features, is called by a route or listed with a reason.
 func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
-	called := clientCalls(t)
-	for method := range reflect.TypeFor[*engine.Client]().Methods() {
-		if reason := notServed[method.Name]; called[method.Name] == (reason != "") {
-			t.Errorf("Client.%s: called by a route: %t; reason why not: %q", method.Name, called[method.Name], reason)
+	called, exists := clientCalls(t), map[string]bool{}
+	for _, client := range []any{&engine.Client{}} {
+		for method := range reflect.TypeOf(client).Methods() {
+			exists[method.Name] = true
+			if reason := notServed[method.Name]; called[method.Name] == (reason != "") {
+				t.Errorf("%T.%s: called by a route: %t; reason why not: %q", client, method.Name, called[method.Name], reason)
+			}
 		}
 	}
 	for name := range notServed {
-		if _, ok := reflect.TypeFor[*engine.Client]().MethodByName(name); !ok {
-			t.Errorf("the client has no method %s", name)
+		if !exists[name] {
+			t.Errorf("no client has a method %s", name)
 		}
 	}
 }
@@ -49,7 +53,7 @@ func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 // clientCalls returns the methods that the package's source calls on a client.
 func clientCalls(t *testing.T) map[string]bool {
 	t.Helper()
-	isClient := regexp.MustCompile(`^(client$|c\.client\b|c\.within\(|s\.engine\.As\()`)
+	isClient := regexp.MustCompile(`^(client$|c\.client\b|c\.within\(|s\.engine\.As\(|\w+\.For\()`)
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)

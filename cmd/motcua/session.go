@@ -130,7 +130,7 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 	return s, nil
 }
 
-// openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
+// openAsOf opens --db for a query as of an instant or a date, or as of now if AsOf is "". It changes no byte: work
 // that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	if _, err := view.ParseAsOf(asOf, calendar.Zone{}); err != nil {

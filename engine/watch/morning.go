@@ -160,7 +160,7 @@ func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 }
 
 // Read analyses lists as of an instant, or as of 08:00 on the day of the latest list if
-// asOf is zero. The lists may come in any order, and those of later days are ignored; if
+// AsOf is zero. The lists may come in any order, and those of later days are ignored; if
 // none is left, the error is ErrNoList. cal counts the working days. framework holds the
 // indicators to look for, as a rule engine.Framework("lists"). The result points into the
 // given dossiers.

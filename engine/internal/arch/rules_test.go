@@ -24,6 +24,7 @@ var layers = [][]string{
 	{"engine/internal/hook"},
 	{"engine/internal/tenant"},
 	{"engine"},
+	{"engine/internal/core"},
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},

@@ -106,7 +106,7 @@ func (n *Node) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
 	return row, err
 }
 
-// readCase reads a case from the store.
+// ReadCase reads a case from the store.
 func (n *Node) readCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
 	row, err := n.CaseRow(ctx, k)
 	if err != nil {
@@ -234,7 +234,7 @@ func CaseKey(district, id string) store.Key {
 }
 
 // A case is read in up to four steps, each of which costs more than the last: loadCase reads
-// the row, describe adds the names, addJournal the history, and addPrivate the personal values.
+// the row, describe adds the names, AddJournal the history, and AddPrivate the personal values.
 
 // StoredCase is one of our own cases, as its row has it.
 type StoredCase struct {

@@ -1,0 +1,159 @@
+package engine
+
+import (
+	"crypto/rand"
+	"io"
+	"io/fs"
+	"log/slog"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Defaults of Config.
+const (
+	// DefaultPoll is the longest that Run sleeps before it checks the store for commits of
+	// other processes.
+	DefaultPoll = time.Second
+	// DefaultLease is how long an engine holds a district's background work before it must
+	// renew the lease.
+	DefaultLease = 5 * time.Second
+	// DefaultSkew is how far the clocks of this machine and the store may differ.
+	DefaultSkew = 2 * time.Second
+	// DefaultHandlerTimeout is how long a handler may take for one call.
+	DefaultHandlerTimeout = time.Minute
+)
+
+// Config configures an Engine. Only Store is required.
+type Config struct {
+	// Store holds all data. The engine does not close it.
+	Store store.Store
+	// Files are the program's own procedures, calendars, indicator frameworks and districts: every file
+	// that ends in .yaml or .yml, in any folder. Open publishes the procedures, and refuses one that was
+	// changed without a new version.
+	//
+	// It loads a district's file only if the store lacks the district, or if the file's key revision
+	// (by default 1) is higher than any that the district has had. So an older replica undoes nothing. To
+	// have an edit of the file or its calendar take effect, raise the revision; until then Open warns
+	// through Log, or through slog's default logger. A file that lists no officer leaves the staff to
+	// [Client.SetStaff]: officers, heads and leave stay as they are, and so do the units that it does not name.
+	Files fs.FS
+	// Definitions are procedures as Go values, which are published like those of Files.
+	Definitions []*procedure.Definition
+	// Papers stores uploaded papers. If it is nil, only the commitments to them are kept,
+	// which suits simulations.
+	Papers store.Papers
+	// UploadQuota is how many bytes of one officer's uploads may wait to be handed in; the default is
+	// DefaultUploadQuota. A file counts as at least a 512th of it. Each engine counts what it has received.
+	UploadQuota int64
+	// Procedures returns the file of a procedure that the store does not hold yet. If there
+	// is none, it returns nil bytes or an error that matches fs.ErrNotExist. If Procedures
+	// is nil, only published procedures are known.
+	Procedures func(name string) ([]byte, error)
+	// Calendars returns a base calendar by the name that district files use. If it is nil, a
+	// district file can be loaded only with its calendar beside it.
+	Calendars func(name string) (*calendar.Calendar, error)
+	// Indicators returns an indicator framework by the name that district files use, or by
+	// "" if they name none. The default is [Framework]. If it returns nil, the district keeps
+	// the framework that it has; without one, its cases have no findings.
+	Indicators func(name string) (*finding.Framework, error)
+	// Language is that of a client's documents, unless [Client.In] names another. The default
+	// is Vietnamese.
+	Language i18n.Lang
+	// OperatorChannel is recorded with the commands of [Engine.Operator]. A command line sets
+	// it to CommandLine; a program that embeds the engine leaves it empty.
+	OperatorChannel Channel
+	// Now is the wall clock, read once for each command; the default is time.Now. A virtual
+	// clock of the store replaces it. If the store is on another machine, the store's clock
+	// decides and is only compared with Now.
+	Now func() time.Time
+	// Skew is how far those two clocks may differ before the engine refuses to decide; the
+	// default is DefaultSkew. If it is negative, Now decides and is always believed: the store's
+	// clock is ignored, and the engine never holds.
+	Skew time.Duration
+	// Log receives the failures that no caller sees, such as those of Run, and a record of each
+	// look at personal values: who, through which channel, at which case. The engine gives it no personal
+	// data, but a handler's error is logged as it is.
+	// If it is nil, they are discarded.
+	Log *slog.Logger
+	// OnEpoch, if set, is called for each epoch that this engine begins, perhaps concurrently. It must
+	// not use the engine.
+	OnEpoch func(view.Epoch)
+	// Observe, if set, is called after each command and each call of a handler, on the goroutine that
+	// waited for it. It must be fast and safe for concurrent use.
+	Observe func(Observation)
+	// Webhooks posts to the webhooks of all districts while the engine runs; see [Client.AddWebhook]. If it
+	// is nil, that is left to other engines.
+	Webhooks WebhookSender
+	// Notices tells officers and applicants what they need to know. If it has no sender, that is left to other engines.
+	Notices Notices
+	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
+	// DefaultHandlerTimeout. Its context then ends. If it still does not return, it is left behind.
+	HandlerTimeout time.Duration
+	// Random supplies ids and salts; the default is crypto/rand. Any other source makes
+	// salts guessable, and is only for simulations that must be repeatable.
+	Random io.Reader
+	// Poll is the longest that Run sleeps; the default is DefaultPoll.
+	Poll time.Duration
+	// Lease is how long the lease for a district's background work lasts; the default is
+	// DefaultLease. It should be about a second or more.
+	Lease time.Duration
+}
+
+func (c Config) withDefaults() Config {
+	if c.Procedures == nil {
+		c.Procedures = func(string) ([]byte, error) { return nil, nil }
+	}
+	if c.Indicators == nil {
+		c.Indicators = indicators.Framework
+	}
+	if c.Language == "" {
+		c.Language = i18n.VI
+	}
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	if c.Log == nil {
+		c.Log = slog.New(slog.DiscardHandler)
+	}
+	if c.Random == nil {
+		c.Random = rand.Reader
+	}
+	if c.UploadQuota == 0 {
+		c.UploadQuota = DefaultUploadQuota
+	}
+	if c.Poll == 0 {
+		c.Poll = DefaultPoll
+	}
+	if c.Lease == 0 {
+		c.Lease = DefaultLease
+	}
+	if c.HandlerTimeout == 0 {
+		c.HandlerTimeout = DefaultHandlerTimeout
+	}
+	if c.Skew == 0 {
+		c.Skew = DefaultSkew
+	}
+	return c
+}
+
+func (c Config) validate() error {
+	if c.Store == nil {
+		return errs.New(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").WithHint("đặt Config.Store", "set Config.Store")
+	}
+	if c.Language != i18n.VI && c.Language != i18n.EN {
+		return tenant.LanguageError(c.Language)
+	}
+	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
+		return errs.New(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
+	}
+	return nil
+}

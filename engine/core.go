@@ -1,0 +1,125 @@
+package engine
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// This file is the wall between the core and its features. Package internal/core declares what a feature
+// may ask, and documents it. The exported methods of call and of runner implement that.
+
+// Core is for motcua's own feature packages. Other programs cannot name its argument.
+func (e *Engine) Core(hook.Key) runner { return runner{e} }
+
+// Core is for motcua's own feature packages. Other programs cannot name its arguments.
+func (c *Client) Core(ctx context.Context, _ hook.Key, mode hook.Mode) (context.Context, *call, error) {
+	switch mode {
+	case hook.Change:
+		return c.beginChange(ctx)
+	case hook.UnheldChange:
+		return c.beginUnheld(ctx)
+	case hook.Query:
+		return c.beginQuery(ctx)
+	case hook.CaseQuery:
+		return c.beginCaseQuery(ctx)
+	case hook.RegisterQuery:
+		return c.beginRegisterQuery(ctx)
+	}
+	return c.begin(ctx)
+}
+
+// callFacts has the fields of core.Request.
+type callFacts struct {
+	Who                   Identity
+	IsOperator            bool
+	Lang                  i18n.Lang
+	Within                string
+	IsConfined, IsRewound bool
+	RewoundTo, At         time.Time
+}
+
+// Facts returns what the client asks, the engine as of the call's time, and the engine of today.
+func (c *call) Facts() (facts callFacts, then, today *Engine) {
+	client := c.client
+	return callFacts{client.who, client.isOperator, client.lang, client.district, client.isConfined, client.isRewound(), client.at, c.now}, c.Engine, client.engine
+}
+
+// Assume makes the call describe a district as d, instead of reading it.
+func (c *call) Assume(d *describe.District) { c.described[d.Register.District] = d }
+
+// runner is an engine as features see it. It is not [Engine] itself, which would make these methods public.
+type runner struct{ e *Engine }
+
+// Parts returns the registry and the configuration of the engine.
+func (r runner) Parts() (*tenant.Registry, *Config) { return r.e.registry, &r.e.config }
+
+func (r runner) LoadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
+	return r.e.loadCase(ctx, k)
+}
+
+func (r runner) Numbers(ctx context.Context, keys []store.Key) (map[string]string, error) {
+	return r.e.numbers(ctx, keys)
+}
+
+func (r runner) ProjectDistrict(ctx context.Context, district string) error {
+	return r.e.projectDistrict(ctx, district)
+}
+
+func (r runner) AddHooks(s hook.Set) { r.e.hooks = append(r.e.hooks, s) }
+
+func (r runner) Subscribe(s *node.Subscription) error { return r.e.subscribe(s) }
+
+func (r runner) CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error {
+	return r.e.callHandler(ctx, name, d, h)
+}
+
+func (r runner) EventOf(ctx context.Context, d node.Delivery) (view.Event, error) {
+	return r.e.eventOf(ctx, d, false)
+}
+
+func (r runner) Parked(ctx context.Context, district string) ([]node.Parked, error) {
+	return r.e.parked(ctx, district)
+}
+
+func (r runner) RequestRetries(ctx context.Context, all []node.Parked) error {
+	return r.e.requestRetries(ctx, all)
+}
+
+func (r runner) AnnounceSubscriptions(ctx context.Context) error {
+	return r.e.announceSubscriptions(ctx)
+}
+
+func (r runner) Reader(ctx context.Context, s store.Store, papers store.Papers) (*Engine, error) {
+	return openUnguarded(ctx, Config{Store: s, Papers: papers, Now: r.e.config.Now, Log: r.e.config.Log, Skew: -1})
+}
+
+// Sandbox opens an engine for invented cases in a scratch store.
+//
+// The configuration lists what such an engine needs in order to decide as this one does. It is never a copy
+// of the configuration, so a field that is added to [Config] stays out until it is listed here. Do not
+// list anything that has an effect outside the scratch store, such as a sender, a callback or the log.
+func (r runner) Sandbox(ctx context.Context, scratch store.Store) (*Engine, error) {
+	sandbox, err := Open(ctx, Config{
+		Store:           scratch,
+		Procedures:      r.e.config.Procedures,
+		Calendars:       r.e.config.Calendars,
+		Indicators:      r.e.config.Indicators,
+		Language:        r.e.config.Language,
+		OperatorChannel: r.e.config.OperatorChannel,
+		Random:          rand.NewChaCha8([32]byte{}), // the same commands give the same ids
+	})
+	if err != nil {
+		return nil, err
+	}
+	sandbox.isTrial = true
+	return sandbox, nil
+}

@@ -1,0 +1,164 @@
+package core
+
+import (
+	"context"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Mode says what a call is going to do.
+type Mode = hook.Mode
+
+// The modes of [Begin].
+const (
+	// Present reads what is written now, whatever the client's time.
+	Present = hook.Present
+	// Change writes. It is an ErrInvalid for a client of another time, and an ErrUnavailable while the
+	// system clock is not trusted.
+	Change = hook.Change
+	// UnheldChange is Change for a call that may write while the system clock is not trusted.
+	UnheldChange = hook.UnheldChange
+	// Query reads cases as of the client's time, with everything that has fallen due by then.
+	Query = hook.Query
+	// CaseQuery is Query for a call about one case. It reads the row of each case at most once.
+	CaseQuery = hook.CaseQuery
+	// RegisterQuery is Query for a call that reads no case, and so has nothing to project.
+	RegisterQuery = hook.RegisterQuery
+)
+
+// Call is one call of a feature on behalf of a client. It remembers what it has read, so it must not be
+// used after the feature's method has returned. It is not safe for concurrent use.
+type Call struct {
+	Caller
+	Request
+	// Host sees the store as of the call's time. Today sees it as it is written now.
+	*Host
+	Today *Host
+	// Client is the client that asks.
+	Client *engine.Client
+}
+
+// Request says who asks, in which language, about which district and as of when.
+type Request struct {
+	// Who is the caller. IsOperator is set instead for the client of [engine.Engine.Operator].
+	Who        engine.Identity
+	IsOperator bool
+	Lang       i18n.Lang
+	// Within is the district that the client asks about, or "" for all that the caller may see.
+	Within string
+	// IsConfined reports that [engine.Client.Within] has named that district. IsRewound reports that the
+	// client asks about another time.
+	IsConfined, IsRewound bool
+	// RewoundTo is the argument of [engine.Client.At], or zero. At is the time as of which a query is
+	// answered; it is zero in the other modes, and in a RegisterQuery that is not rewound.
+	RewoundTo, At time.Time
+}
+
+// Begin starts a call. It returns ErrUnauthenticated if the caller is not known, but checks no right.
+//
+// The returned context caches the districts' registers. Use it for checks and reads. Use the original
+// context to change a register, because a change must see every new record.
+func Begin(ctx context.Context, client *engine.Client, mode Mode) (context.Context, *Call, error) {
+	ctx, caller, err := client.Core(ctx, hook.Key{}, mode)
+	if err != nil {
+		return ctx, nil, err
+	}
+	request, then, today := caller.Facts()
+	return ctx, &Call{Caller: caller, Request: Request(request), Host: HostOf(then), Today: HostOf(today), Client: client}, nil
+}
+
+// Caller is what a feature may ask of the core on behalf of a client. Rights are always those of today.
+// The operator has every right.
+type Caller interface {
+	Rights
+	Reader
+}
+
+// Rights has the methods that check what the caller may do and see. A missing right is an ErrDenied.
+type Rights interface {
+	// Check returns nil if the caller may perform op in a district, or in every district for "". officer
+	// is whose work, token or name it concerns, or "" for the caller's own.
+	Check(ctx context.Context, op engine.Operation, district, officer string) error
+	// Reach returns how far the caller's right to perform op goes in a district.
+	Reach(ctx context.Context, op engine.Operation, district string) (engine.Reach, error)
+	// Denied returns the error for a caller who may not perform op.
+	Denied(op engine.Operation) error
+	// OneDistrict returns the district of a call that needs exactly one: the client's, or else the
+	// caller's own, or else the only one in the store. It checks no right.
+	OneDistrict(ctx context.Context) (string, error)
+	// DistrictFor is OneDistrict followed by Check.
+	DistrictFor(ctx context.Context, op engine.Operation) (string, error)
+	// WardsFor returns the client's district if the caller may perform op there or, if the client has
+	// none, all current districts in which they may.
+	WardsFor(ctx context.Context, op engine.Operation) ([]string, error)
+	// WardsToReport is WardsFor with the right to see reports. As of a time before the client's district
+	// existed, it returns the districts that it has continued since.
+	WardsToReport(ctx context.Context) ([]string, error)
+	// OfficerFor finds an officer by id or by name, if the caller may perform op on that officer's data.
+	OfficerFor(ctx context.Context, op engine.Operation, typed string) (district, officer string, err error)
+	// AuthorIn returns the caller as the register of a district records them.
+	AuthorIn(ctx context.Context, district string) (string, error)
+	// MayRead reports whether the caller may read the personal values of a case.
+	MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error)
+	// MayCount reports whether the caller may know how many open cases a procedure has in a district.
+	MayCount(ctx context.Context, district string, isConfidential bool) (bool, error)
+	// Hides reports whether a case is confidential, and must not be shown to the caller.
+	Hides(ctx context.Context, k store.Key) (bool, error)
+	// WithoutHiddenMoves removes the adjustments of the cases that Hides reports.
+	WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error)
+}
+
+// Reader has the methods that read districts and cases as of the call's time, in the client's language.
+// Unless a method says otherwise, the feature must check the right first.
+type Reader interface {
+	// Scope returns the logs in which the caller may have a post, sorted, as far as their districts answer.
+	Scope(ctx context.Context) ([]store.District, error)
+	// TitledWards returns all current districts that answer, sorted by id.
+	TitledWards(ctx context.Context) ([]tenant.TitledWard, error)
+	// MissingWards returns the districts that the call has left out so far, because they did not answer.
+	MissingWards() view.Missing
+	// AsOf says which time and which log positions an answer about a district, or about all for "", rests on.
+	AsOf(ctx context.Context, district string) (view.AsOf, error)
+	// District returns what responses need to know of a district. An unknown one is an ErrNotFound.
+	District(ctx context.Context, name string) (*describe.District, error)
+	// Assume makes District return d for its district, as a preview of a change needs.
+	Assume(d *describe.District)
+	// History describes the changes of a register. runs are the procedures whose titles it may need.
+	History(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
+	// Catalogue returns every published version, with the districts that run it.
+	Catalogue(ctx context.Context) (view.Catalogue, error)
+	// ResolveFilters replaces typed names with ids, and leaves empty ones. An unknown name is an ErrInvalid.
+	ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error
+
+	// FindOwnCase finds the case that a reference names, and checks that the caller may perform op on it.
+	// It does not accept an external case.
+	FindOwnCase(ctx context.Context, ref string, op engine.Operation) (store.Key, error)
+	// ReadCase reads a case with its journal and history, but without personal values.
+	ReadCase(ctx context.Context, k store.Key) (*describe.Case, error)
+	// AddEntries adds the journal to a case of Each. AddJournal also adds the history.
+	AddEntries(ctx context.Context, d *describe.Case) error
+	AddJournal(ctx context.Context, d *describe.Case) error
+	// AddPrivate adds the personal values of a case if the caller may read them, and logs that they did.
+	AddPrivate(ctx context.Context, d *describe.Case) error
+	// Each visits the cases of a district and its predecessors that match a query and are not hidden from
+	// the caller, until the query's limit or until visit returns false. Exactly one argument of visit is
+	// not nil.
+	Each(ctx context.Context, district string, q engine.Query, visit func(*describe.Case, *describe.Dossier) bool) error
+	// CountLogs counts the cases in each group of logs from their summaries, confidential ones included.
+	// recounted replaces the counts of some logs, and may be nil.
+	CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error)
+	// DossiersAt returns the external cases of one district, sorted by code, as of the call's time or of an
+	// earlier one that is not zero.
+	DossiersAt(ctx context.Context, district string, at time.Time) ([]describe.Dossier, error)
+}

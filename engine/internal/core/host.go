@@ -1,0 +1,65 @@
+package core
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Host is an engine as a feature sees it, without a caller. It is safe for concurrent use.
+type Host struct {
+	Runner
+	// Registry has the store, the node and the districts.
+	*tenant.Registry
+	Engine *engine.Engine
+	// Config is the engine's configuration, with its defaults filled in. It must not be changed.
+	Config *engine.Config
+}
+
+// HostOf returns the host of an engine.
+func HostOf(e *engine.Engine) *Host {
+	runner := e.Core(hook.Key{})
+	registry, config := runner.Parts()
+	return &Host{Runner: runner, Registry: registry, Engine: e, Config: config}
+}
+
+// Runner is what a feature may ask of the core without a caller. No method checks a right.
+type Runner interface {
+	// LoadCase reads the row of a case, with everything that has fallen due if the host serves a query.
+	// An unknown case is an ErrNotFound.
+	LoadCase(ctx context.Context, k store.Key) (node.StoredCase, error)
+	// Numbers returns the numbers of those cases that exist, by case id.
+	Numbers(ctx context.Context, keys []store.Key) (map[string]string, error)
+	// ProjectDistrict brings all cases of a district up to the time of a query, in memory. It does nothing
+	// outside a query.
+	ProjectDistrict(ctx context.Context, district string) error
+
+	// AddHooks adds a plugin's hooks. It may be called only from the plugin's Attach method.
+	AddHooks(hook.Set)
+	// Subscribe adds a subscription. A name that is in use is an ErrConflict.
+	Subscribe(*node.Subscription) error
+	// CallHandler calls h for a delivery to the named subscription. It limits the call to
+	// Config.HandlerTimeout, turns a panic into an error, and reports the call to Config.Observe.
+	CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error
+	// EventOf describes a delivered entry, with the ids of officers in place of their names.
+	EventOf(ctx context.Context, d node.Delivery) (view.Event, error)
+	// Parked returns the parked cases of a district, or of all districts for "", sorted by district and
+	// subscription. Its errors are those of [tenant.Registry.Items].
+	Parked(ctx context.Context, district string) ([]node.Parked, error)
+	// RequestRetries makes parked cases due, together with all others of their subscription and district.
+	RequestRetries(ctx context.Context, all []node.Parked) error
+	// AnnounceSubscriptions makes every running engine call its Scan hooks within Config.Poll.
+	AnnounceSubscriptions(ctx context.Context) error
+
+	// Sandbox opens an engine for invented cases in a scratch store. It decides as this engine does, but
+	// has no plugins, callbacks or log, and accepts procedures that are dated in the future.
+	Sandbox(ctx context.Context, scratch store.Store) (*engine.Engine, error)
+	// Reader opens an engine over a store that is only going to be read, such as a backup. It begins no
+	// epoch there. papers may be nil.
+	Reader(ctx context.Context, s store.Store, papers store.Papers) (*engine.Engine, error)
+}

@@ -1,0 +1,134 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/tenant"
+)
+
+// Run does the background work of all districts until ctx ends. It fires timers, opens and
+// joins child cases, records planned district files, applies register changes to open
+// cases, writes summaries, sends [Notices] and calls the handlers of [Engine.On] and [Engine.Work]. It returns nil once all its
+// work has stopped.
+//
+// Engines that share a store divide the districts by leases, and take over from a dead engine
+// once its leases have run out. An error in one district or case is logged and stops no other, and
+// no district waits for one that is slow. While an error lasts, it is logged again every quarter of
+// an hour.
+func (e *Engine) Run(ctx context.Context) error {
+	var background sync.WaitGroup
+	defer background.Wait()
+	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
+	e.node.Run(ctx, e.config.Poll)
+	return nil
+}
+
+// Settle does the work of [Engine.Run] once, until nothing is left. Whether and when it is
+// called affects only when entries are written, never the dues that they state. It
+// continues after an error and returns all errors together.
+func (e *Engine) Settle(ctx context.Context) error {
+	if _, err := e.node.Now(ctx); err != nil {
+		return tenant.Wrap(err)
+	}
+	return e.settle(ctx, 0)
+}
+
+// settle works until nothing is left. Summaries may be left as old as summaryLag. A failure that several
+// steps meet, such as a district that does not answer, is reported once.
+func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
+	var errs []error
+	for _, err := range e.node.Settle(ctx, summaryLag) {
+		err = tenant.Wrap(err)
+		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// Advance moves a virtual clock to an instant, records the district files that are planned
+// up to then, and settles everything that is due by then. Handlers get what was committed before
+// the clock moves.
+//
+// If the engine has handlers or webhooks, it stops on the way at each timer, and whenever a parked case
+// is to be tried again. So they run at the times at which they would on a real clock. After 100 retries,
+// each wait for the next is at least twice as long as the last, so that a handler that always fails does
+// not make a long jump slow.
+//
+// It leaves summaries to Settle or Run; until then, queries compute what the summaries
+// lack. It returns ErrInvalid for a store without a virtual clock.
+func (e *Engine) Advance(ctx context.Context, to time.Time) error {
+	err := e.settleSubscriptions(ctx)
+	if err == nil && e.registry.IsVirtual {
+		err = e.advanceThroughStops(ctx, to)
+	}
+	return errors.Join(err, e.jump(ctx, to))
+}
+
+// exactRetryStops is how often one Advance stops at the very instant of a retry.
+const exactRetryStops = 100
+
+// advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end.
+func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
+	var minLeg time.Duration
+	for retries := 0; ; {
+		now, err := e.Now(ctx)
+		if err != nil {
+			return err
+		}
+		parked, err := e.ownParked(ctx)
+		if err != nil {
+			return err
+		}
+		stop := end
+		for _, p := range parked { // one that is due already is another engine's work
+			if at := calendar.Later(p.NextTry, now.Add(minLeg)); p.NextTry.After(now) && at.Before(stop) {
+				stop = at
+			}
+		}
+		timer, err := e.nextHandledTimer(ctx)
+		switch {
+		case err != nil:
+			return err
+		case timer.After(now) && timer.Before(stop):
+			stop = timer
+		case stop.Equal(end):
+			return nil
+		default:
+			if retries++; retries >= exactRetryStops {
+				minLeg = 2 * stop.Sub(now)
+			}
+		}
+		if err := e.jump(ctx, stop); err != nil {
+			return err
+		}
+	}
+}
+
+// nextHandledTimer settles what is due, and returns when the next timer may be. It returns zero if there is
+// none, or no handler to see it. Notices do not count: they say only what is true when they are sent.
+func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
+	for name := range e.node.Subscriptions() {
+		if name != noticeSubscription {
+			_ = e.settle(ctx, math.MaxInt64) // the last jump meets the error again
+			next, err := e.node.NextTimer(ctx)
+			return next, tenant.Wrap(err)
+		}
+	}
+	return time.Time{}, nil
+}
+
+// jump moves a virtual clock straight to an instant, and settles what is due by then.
+func (e *Engine) jump(ctx context.Context, to time.Time) error {
+	_, planErr := e.registry.ApplyPlans(ctx, to)
+	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
+		return tenant.Wrap(err)
+	}
+	return errors.Join(planErr, e.settle(ctx, math.MaxInt64))
+}
