@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -176,16 +177,16 @@ func (b *borough) work() {
 		_, err := b.op.Do(ctx, "P1", cmd)
 		b.seeError(err)
 	}
-	_, err := b.op.Report(ctx, view.ReportQuery{From: "soon"})
+	_, err := report.For(b.op).Report(ctx, view.ReportQuery{From: "soon"})
 	b.seeError(err)
 	b.see(nil, b.eng.Advance(ctx, b.at("2026-11-02T10:00")))
 	b.see(b.op.Case(ctx, "P1"))
 	b.see(b.op.Dues(ctx, "P1", ""))
 	b.see(b.op.Cases(ctx, engine.Query{}))
-	b.see(b.op.Report(ctx, view.ReportQuery{}))
-	b.see(b.op.Inspect(ctx, view.InspectionQuery{Finding: "ping-pong"}))
-	b.see(b.op.Overview(ctx, engine.OverviewQuery{}))
-	b.see(b.op.Products(ctx, "alice", "2026-06"))
+	b.see(report.For(b.op).Report(ctx, view.ReportQuery{}))
+	b.see(report.For(b.op).Inspect(ctx, view.InspectionQuery{Finding: "ping-pong"}))
+	b.see(report.For(b.op).Overview(ctx, report.OverviewQuery{}))
+	b.see(report.For(b.op).Products(ctx, "alice", "2026-06"))
 	b.see(b.op.District(ctx))
 	b.see(b.op.DistrictHistory(ctx))
 	b.see(b.op.Procedure(ctx, "permit", 1))

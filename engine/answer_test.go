@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -130,7 +131,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 	if item := doc.Item; len(doc.Findings) < 2 || len(item.Findings) != len(doc.Findings) || len(item.Also) == 0 || len(item.Further) > 0 {
 		t.Fatalf("%+v of %+v", item, doc.Findings)
 	}
-	report, err := c.Report(t.Context(), view.ReportQuery{All: true, Top: 9})
+	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{All: true, Top: 9})
 	must(t, err)
 	for _, text := range []string{render.Text(doc, i18n.EN), render.Text(report, i18n.EN)} {
 		if strings.Count(text, "awaiting an answer") != 1 {

@@ -27,6 +27,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -212,8 +213,8 @@ func (p *probed) questions() []question {
 			return found, err
 		}
 	}
-	report := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
-		return func(ctx ctx, c client, _ string) (any, error) { return c.Report(ctx, q) }
+	doc := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Report(ctx, q) }
 	}
 	resolve := func(noun engine.Noun, in engine.Scope, typed string) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) { return c.Resolve(ctx, noun, in, typed) }
@@ -278,10 +279,10 @@ func (p *probed) questions() []question {
 		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Prove(ctx, ref, engine.ProofOptions{}) }},
 		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Audit(ctx, ref) }},
 		{"Inspect", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Inspect(ctx, view.InspectionQuery{Finding: "overdue-step"})
+			return report.For(c).Inspect(ctx, view.InspectionQuery{Finding: "overdue-step"})
 		}},
 		{"Inspect, between two units", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Inspect(ctx, view.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
+			return report.For(c).Inspect(ctx, view.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
 		}},
 		{"Cases, a sample", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Cases(ctx, engine.Query{Sample: &engine.Sample{Size: 5, Seed: "1"}})
@@ -335,7 +336,7 @@ func (p *probed) questions() []question {
 			return c.Options(ctx, "", engine.Opening{Procedure: "permit", Applicant: markedApplicant})
 		}},
 		{"Overview", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Overview(ctx, engine.OverviewQuery{})
+			return report.For(c).Overview(ctx, report.OverviewQuery{})
 		}},
 		{"Paper", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			paper, err := c.Paper(ctx, ref, "form")
@@ -347,11 +348,11 @@ func (p *probed) questions() []question {
 		}},
 		{"Procedure", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedure(ctx, "permit", 0) }},
 		{"Procedures", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedures(ctx) }},
-		{"Products", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Products(ctx, "", "2026-03") }},
-		{"Products, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Products(ctx, "chi", "2026-03") }},
+		{"Products", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Products(ctx, "", "2026-03") }},
+		{"Products, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Products(ctx, "chi", "2026-03") }},
 		{"ReceiptCode", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.ReceiptCode(ctx, ref) }},
-		{"Report", 0, report(view.ReportQuery{Network: true, All: true})},
-		{"Report, of an owner", 0, report(view.ReportQuery{Owner: "an", Unit: "desk"})},
+		{"Report", 0, doc(view.ReportQuery{Network: true, All: true})},
+		{"Report, of an owner", 0, doc(view.ReportQuery{Owner: "an", Unit: "desk"})},
 		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Resolve(ctx, engine.NounCase, engine.Scope{}, ref)
 		}},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -65,7 +66,7 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 					t.Fatalf("%s shows it:\n%s", r.what, text)
 				}
 			}
-			if city, err := full.as("ward", officer).Overview(t.Context(), engine.OverviewQuery{}); err != nil || city.Cases < len(names)/2 {
+			if city, err := report.For(full.as("ward", officer)).Overview(t.Context(), report.OverviewQuery{}); err != nil || city.Cases < len(names)/2 {
 				t.Errorf("the overview counts %d cases: %v", city.Cases, err)
 			}
 		})

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -147,7 +148,7 @@ func (w *erring) correct(id string) {
 }
 
 func (w *erring) report() view.DistrictReport {
-	doc, err := w.Report(w.r.Context(), view.ReportQuery{})
+	doc, err := report.For(w.Client).Report(w.r.Context(), view.ReportQuery{})
 	w.must(err)
 	return doc.Districts[0]
 }

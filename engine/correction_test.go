@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -115,7 +116,7 @@ func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	must(t, err)
 	wantLate := func(want int) {
 		t.Helper()
-		report, err := c.Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		if must(t, err); report.Districts[0].Cases.Due.Late != want {
 			t.Errorf("counted as %+v", report.Districts[0].Cases.Due)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -116,7 +117,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 		"cancellation for all": func(n *city) error {
 			return refused(errOf(administrator(n).Adopt(ctx, engine.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
 		},
-		"totals": func(n *city) error { return errOf(n.Totals(ctx)) },
+		"totals": func(n *city) error { return errOf(report.Totals(ctx, n.Engine)) },
 	}
 	few, many := newNation(t, 20), newNation(t, 40)
 	for name, request := range requests {

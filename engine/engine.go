@@ -111,7 +111,6 @@ func (e *Engine) NewID(ctx context.Context) (string, error) {
 type caches struct {
 	secrets   *cache.Cache[string, []byte] // by district
 	labels    *cache.Cache[*procedure.Machine, *describe.Labels]
-	results   *cache.Cache[string, *wardResults] // by ward
 	districts *cache.Cache[districtKey, *cachedDistrict]
 }
 
@@ -119,7 +118,6 @@ func newCaches(g *cache.Group) *caches {
 	return &caches{
 		secrets:   cache.New[string, []byte](g),
 		labels:    cache.New[*procedure.Machine, *describe.Labels](g),
-		results:   cache.New[string, *wardResults](g),
 		districts: cache.New[districtKey, *cachedDistrict](g),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -156,7 +157,7 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	check := func(want bool) {
 		t.Helper()
 		must(t, c.Engine.Settle(t.Context()))
-		report, err := c.Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		must(t, err)
 		listed, err := c.Cases(t.Context(), engine.Query{Mine: "em", Ended: true})
 		must(t, err)

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -30,7 +31,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	must(t, err)
 	mine, err := c.Cases(t.Context(), engine.Query{Mine: "chi"})
 	must(t, err)
-	city, err := c.Overview(t.Context(), engine.OverviewQuery{})
+	city, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
 	detail := c.caseOf("ward", id)
 	want := "received " + view.FormatTime(late, detail.Zone) + ", already late at Desk (binh)"
@@ -42,7 +43,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	if x := detail.Inherited; detail.IsHolderLate() || x.Unit != "desk" || !x.Received.Equal(late) {
 		t.Errorf("%+v", x)
 	}
-	report, err := c.Report(t.Context(), view.ReportQuery{Top: 3})
+	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{Top: 3})
 	must(t, err)
 	if text := render.Text(report, i18n.EN); !strings.Contains(text, "1 of 1 received already late; the delay arose at Desk") {
 		t.Errorf("the report does not say where:\n%s", text)

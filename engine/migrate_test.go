@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -290,7 +291,7 @@ func (c *city) checkEverythingReads() {
 	c.checkAudit()
 	c.report(view.ReportQuery{Designed: true, Network: true})
 	lookBack(t.(*testing.T), c.Client, files["permit"])
-	_, err := c.Products(ctx, "chi", "2026-03")
+	_, err := report.For(c.Client).Products(ctx, "chi", "2026-03")
 	must(t, err)
 	_, err = c.Feed(ctx, view.FeedID{}, 10_000)
 	must(t, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -110,7 +111,7 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	if waiting > 3 { // two of its own, and one that tries a batch of several districts
 		t.Errorf("%d connections wait for the lock", waiting)
 	}
-	if doc, err := c.Operator().Overview(t.Context(), engine.OverviewQuery{}); err != nil || doc.Missing != nil || len(c.rows("locked")) > 0 {
+	if doc, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{}); err != nil || doc.Missing != nil || len(c.rows("locked")) > 0 {
 		t.Errorf("a locked ward can be read, and not written: %v, %d cases, %v", doc.Missing, len(c.rows("locked")), err)
 	}
 	stop()
@@ -146,7 +147,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 			defer pileUp(t, c, down)()
 			answersWithinASecond(t, c, map[string]time.Duration{"dead": 5 * time.Second, "hung": 20 * time.Second}[how], up[:2]...) // 20 s outlasts any timeout
 
-			doc, err := c.Operator().Overview(t.Context(), engine.OverviewQuery{})
+			doc, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{})
 			if h, healthErr := c.Health(t.Context()); err != nil || len(doc.Missing) != len(down) || doc.Cases == 0 || !slices.Equal(h.Missing, down) {
 				t.Errorf("%v are down; the overview lacks %v, and the loop %v: %v", down, doc.Missing, h.Missing, errors.Join(err, healthErr))
 			}

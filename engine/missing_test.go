@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -72,9 +73,9 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	}
 	_, err = clerk.Within("").Districts(ctx)
 	must(t, err)
-	_, err = clerk.Report(ctx, view.ReportQuery{})
+	_, err = report.For(clerk).Report(ctx, view.ReportQuery{})
 	must(t, err)
-	_, err = clerk.Within("").Overview(ctx, engine.OverviewQuery{})
+	_, err = report.For(clerk.Within("")).Overview(ctx, report.OverviewQuery{})
 	must(t, err)
 	return opened.Case
 }
@@ -160,7 +161,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 
 					s.Inject(storetest.Fault{})
 					time.Sleep(15 * time.Second)
-					if doc, err := c.Operator().Overview(ctx, engine.OverviewQuery{}); err != nil || doc.Missing != nil || len(doc.Districts) != 4 {
+					if doc, err := report.For(c.Operator()).Overview(ctx, report.OverviewQuery{}); err != nil || doc.Missing != nil || len(doc.Districts) != 4 {
 						t.Errorf("when the police are back: %+v, %v", doc.Missing, err)
 					}
 					if n := len(c.rows("police")); n != 2 {
@@ -189,11 +190,11 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 		}
 		start = time.Now()
 	}
-	overview, err := c.Overview(ctx, engine.OverviewQuery{})
+	overview, err := report.For(c).Overview(ctx, report.OverviewQuery{})
 	check(overview, overview.Missing, len(overview.Districts), err)
 	list, err := c.Cases(ctx, engine.Query{})
 	check(list, list.AsOf.Missing, len(list.AsOf.Positions), err)
-	report, err := c.Report(ctx, view.ReportQuery{})
+	report, err := report.For(c).Report(ctx, view.ReportQuery{})
 	check(report, report.AsOf.Missing, len(report.Districts), err)
 	districts, err := c.Districts(ctx)
 	check(districts, districts.AsOf.Missing, len(districts.Districts), err)

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -59,7 +60,7 @@ func (c *city) fillForOverview() overviewCases {
 // overviewOf returns the overview of the year of monday.
 func overviewOf(t *testing.T, client *engine.Client) view.City {
 	t.Helper()
-	doc, err := client.Overview(t.Context(), engine.OverviewQuery{Period: "2026"})
+	doc, err := report.For(client).Overview(t.Context(), report.OverviewQuery{Period: "2026"})
 	must(t, err)
 	return doc
 }
@@ -80,7 +81,7 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 		Overdue: listed(engine.Query{Overdue: true}), Circulating: listed(engine.Query{Circulating: true}),
 		Done: listed(engine.Query{Outcome: "done"}), Withdrawn: listed(engine.Query{Outcome: "withdrawn"}), Other: listed(engine.Query{Outcome: "lapsed"}),
 	}
-	report, err := client.Report(t.Context(), view.ReportQuery{})
+	report, err := report.For(client).Report(t.Context(), view.ReportQuery{})
 	must(t, err)
 	due := report.Districts[0].Cases.Due
 	want.Settled, want.OnTime = due.Early+due.InTime+due.Late, due.Early+due.InTime
@@ -170,14 +171,14 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		}
 	}
 	for _, client := range []*engine.Client{c.as("ward", "gam"), c.as("ward", "gam").Within(""), c.as("province", "khoa").Within("ward")} {
-		if _, err := client.Overview(t.Context(), engine.OverviewQuery{}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := report.For(client).Overview(t.Context(), report.OverviewQuery{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("overview: %v", err)
 		}
 		if _, err := client.Cases(t.Context(), engine.Query{Between: [2]string{"desk", "office"}}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("between: %v", err)
 		}
 	}
-	if _, err := c.As(engine.Identity{}).Overview(t.Context(), engine.OverviewQuery{}); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := report.For(c.As(engine.Identity{})).Overview(t.Context(), report.OverviewQuery{}); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("nobody: %v", err)
 	}
 }
@@ -230,7 +231,7 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 		"2026-Q1": "[{desk Desk {1 0}} {office Office {1 1}}], praised [office], trend until {2026-03 {2 1}}",
 		"2026":    "[{office Office {2 1}} {desk Desk {1 0}}], praised [office], trend until {2026-04 {1 0}}",
 	} {
-		doc, err := an.Overview(t.Context(), engine.OverviewQuery{Period: period})
+		doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Period: period})
 		must(t, err)
 		if got := fmt.Sprintf("%v, praised %v, trend until %v", doc.Units, doc.Praised, doc.Trend[5]); got != want {
 			t.Errorf("%q: %s", period, got)

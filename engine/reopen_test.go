@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -187,7 +188,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	c.wantBlame(id, "overdue held desk", "overdue-step held desk", "reopened held desk")
 	c.do(id, "sign", "chi", march(9, 10))
 	must(t, c.Advance(t.Context(), march(10, 9)))
-	report, err := c.Report(t.Context(), view.ReportQuery{})
+	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 	must(t, err)
 	if got := report.Districts[0].Cases; got.Received != 1 || got.Due.Late != 1 || got.Due.Stopped != 0 {
 		t.Errorf("counted as %+v", got)
@@ -309,7 +310,7 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		c.expect("", id, because(engine.Reopen, "binh", reopenedAt))
 		c.do(id, engine.Confirm, "chi", reopenedAt)
 		c.do(id, "sign", "chi", march(5, 10))
-		report, err := c.Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		must(t, err)
 		for _, f := range report.Districts[0].Findings {
 			if f.Indicator == "overdue-step" && f.Parties[0].Unit != unit {
@@ -342,7 +343,7 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 			head, at = "an", march(31, 9)
 		}
 		c.do(id, engine.Confirm, head, at)
-		report, err := c.Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		if must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
 			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
 		}

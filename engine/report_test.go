@@ -10,13 +10,14 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // report returns the ward's part of a report.
 func (c *city) report(q view.ReportQuery) view.DistrictReport {
 	c.t.Helper()
-	r, err := c.Report(c.t.Context(), q)
+	r, err := report.For(c.Client).Report(c.t.Context(), q)
 	if err != nil || len(r.Districts) != 1 {
 		c.t.Fatalf("%d districts are reported: %v", len(r.Districts), err)
 	}
@@ -74,7 +75,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if known || r.Cases.Due.Within != 2 {
 		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
 	}
-	if _, err := c.Within("nowhere").Report(t.Context(), view.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := report.For(c.Within("nowhere")).Report(t.Context(), view.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }

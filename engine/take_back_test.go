@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // A move that is taken back counts as nobody's work, and makes nobody a holder.
@@ -16,7 +17,7 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	if v := c.caseOf("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
 		t.Errorf("%+v", v)
 	}
-	done, err := c.Products(t.Context(), "an", "2026-03")
+	done, err := report.For(c.Client).Products(t.Context(), "an", "2026-03")
 	if err != nil || len(done.Products) != 1 || done.Products[0].Entry != 1 {
 		t.Errorf("%+v, %v", done, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -14,7 +15,7 @@ func TestTotalsLeaveOutADistrictThatIsDown(t *testing.T) {
 		must(t, c.Settle(t.Context()))
 		want := func(districts int, open int64) {
 			t.Helper()
-			if got, err := c.Totals(t.Context()); err != nil || got.Districts != districts || got.Open != open || got.DecidedUntil.IsZero() {
+			if got, err := report.Totals(t.Context(), c.Engine); err != nil || got.Districts != districts || got.Open != open || got.DecidedUntil.IsZero() {
 				t.Errorf("want %d districts with %d open cases, got %+v, %v", districts, open, got, err)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -24,7 +25,7 @@ func (req *request) showInspection() error {
 		return err
 	}
 	params := req.r.URL.Query()
-	doc, err := req.client.Within(district).Inspect(req.ctx(), view.InspectionQuery{
+	doc, err := report.For(req.client.Within(district)).Inspect(req.ctx(), view.InspectionQuery{
 		Finding: params.Get("finding"), Between: [2]string{params.Get("between"), params.Get("and")}, From: params.Get("from"), To: params.Get("to"),
 	})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -81,7 +82,7 @@ type trendBar struct {
 
 // overview returns the overview of a district, or of all that the user may see for "".
 func (req *request) overview(district, period string) (view.City, error) {
-	doc, err := req.client.Within(district).Overview(req.ctx(), engine.OverviewQuery{Period: view.Period(period)})
+	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), report.OverviewQuery{Period: view.Period(period)})
 	req.missing = doc.Missing
 	return doc, err
 }

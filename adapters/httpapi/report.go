@@ -3,7 +3,7 @@ package httpapi
 import (
 	"strings"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -13,7 +13,7 @@ func (c *call) showProducts(in *struct {
 	As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
 }) (doc view.Products, err error) {
-	return c.within(in.District).Products(c.ctx(), in.As, in.Month)
+	return report.For(c.within(in.District)).Products(c.ctx(), in.As, in.Month)
 }
 
 func (c *call) showOverview(in *struct {
@@ -21,7 +21,7 @@ func (c *call) showOverview(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
 	Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
 }) (doc view.City, err error) {
-	return c.client.Within(in.District).Overview(c.ctx(), engine.OverviewQuery{Period: view.Period(in.Period)})
+	return report.For(c.client.Within(in.District)).Overview(c.ctx(), report.OverviewQuery{Period: view.Period(in.Period)})
 }
 
 func (c *call) showReport(in *struct {
@@ -36,7 +36,7 @@ func (c *call) showReport(in *struct {
 	Designed  bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
 	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank only units with at least this many cases"`
 }) (doc view.Report, err error) {
-	return c.within(in.District).Report(c.ctx(), view.ReportQuery{
+	return report.For(c.within(in.District)).Report(c.ctx(), view.ReportQuery{
 		Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
 		Network: in.Network, Designed: in.Designed, MinCases: in.Least,
 	})
@@ -53,7 +53,7 @@ func (c *call) inspect(in *struct {
 }) (doc view.Inspection, err error) {
 	q := view.InspectionQuery{Finding: in.Finding, From: in.From, To: in.To, Designed: in.Designed}
 	q.Between[0], q.Between[1], _ = strings.Cut(in.Between, ",")
-	return c.within(in.District).Inspect(c.ctx(), q)
+	return report.For(c.within(in.District)).Inspect(c.ctx(), q)
 }
 
 func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -94,7 +95,7 @@ func scorableIndicators(framework *finding.Framework) []string {
 
 // allFindings returns the findings of every district, about cases and about offices.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
-	report, err := eng.Operator().Report(ctx, view.ReportQuery{})
+	report, err := report.For(eng.Operator()).Report(ctx, view.ReportQuery{})
 	for i := range report.Districts {
 		r := &report.Districts[i]
 		for _, f := range r.Findings {

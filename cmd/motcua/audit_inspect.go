@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +28,7 @@ func auditCasesCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.Inspect(ctx, q)
+			doc, err := report.For(s.Client).Inspect(ctx, q)
 			switch {
 			case err != nil:
 				return err

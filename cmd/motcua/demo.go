@@ -12,7 +12,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -84,7 +84,7 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 		return err
 	}
 	operator := town.Engine.Operator().In(d.Lang)
-	summary, err := operator.Overview(ctx, engine.OverviewQuery{})
+	summary, err := report.For(operator).Overview(ctx, report.OverviewQuery{})
 	if err == nil {
 		err = addCensus(ctx, operator, &summary)
 	}

@@ -6,11 +6,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 )
 
 func overviewCmd(a *app) *cobra.Command {
-	var q engine.OverviewQuery
+	var q report.OverviewQuery
 	var district, at string
 	format := "text"
 	c := &cobra.Command{
@@ -28,7 +28,7 @@ To see the cases behind a figure, use case list with --settled, --overdue or --c
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.Overview(ctx, q)
+			doc, err := report.For(s.Client).Overview(ctx, q)
 			switch {
 			case err != nil:
 				return err

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine/report"
 )
 
 func productsCmd(a *app) *cobra.Command {
@@ -22,7 +24,7 @@ Notes, claims and forwards do not count as work products.`),
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.Products(ctx, officer, month)
+			doc, err := report.For(s.Client).Products(ctx, officer, month)
 			if err != nil {
 				return err
 			}

@@ -11,17 +11,18 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // report is `motcua report`.
-type report struct {
+type doc struct {
 	view.ReportQuery
 	district, at, format, indicators, failOn string
 }
 
 func reportCmd(a *app) *cobra.Command {
-	r := &report{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
+	r := &doc{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
 	c := &cobra.Command{
 		Use: "report",
 		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
@@ -74,7 +75,7 @@ Dates in --from and --to are inclusive. --indicators applies another framework t
 	return c
 }
 
-func (r *report) run(ctx context.Context, s *session, _ []string) error {
+func (r *doc) run(ctx context.Context, s *session, _ []string) error {
 	a := s.app
 	if err := s.within(ctx, &r.district); err != nil {
 		return err
@@ -91,7 +92,7 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 			bar.Set(n)
 		}
 	}
-	doc, err := s.Report(ctx, r.ReportQuery)
+	doc, err := report.For(s.Client).Report(ctx, r.ReportQuery)
 	if err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func (r *report) run(ctx context.Context, s *session, _ []string) error {
 }
 
 // resolveOwner resolves --not-mine as a unit, or else as an officer, who confines the session to their district.
-func (r *report) resolveOwner(ctx context.Context, s *session) error {
+func (r *doc) resolveOwner(ctx context.Context, s *session) error {
 	if s.resolve(ctx, engine.NounUnit, engine.Scope{}, &r.Owner) == nil {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // A live city has a loop to show, and goes on after a visitor has stopped a ward's procedures.
@@ -37,7 +38,7 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	if _, err := town.Run(t.Context()); err != nil || stopped < 10 {
 		t.Fatalf("after %d procedures were stopped: %v", stopped, err)
 	}
-	if doc, err := ward.Overview(t.Context(), engine.OverviewQuery{}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
+	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
 		t.Errorf("loop %+v: %v", doc.Loop, err)
 	}
 }

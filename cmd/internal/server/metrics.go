@@ -19,6 +19,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // observe records the duration of a request by route and status.
@@ -95,7 +96,7 @@ func (s *Server) writeSurvey(ctx context.Context, e exposition) {
 			e.gauge("motcua_postgres_worker_faults", "The workers of Citus that do not answer, and the unsafe settings of the others.", alarms(found))
 		}
 	}
-	if totals, err := s.Engine.Totals(ctx); !failed("districts", err) {
+	if totals, err := report.Totals(ctx, s.Engine); !failed("districts", err) {
 		e.gauge("motcua_districts", "The districts that answered.", float64(totals.Districts))
 		e.gauge("motcua_cases_open", "The open cases of those districts.", float64(totals.Open))
 		e.gauge("motcua_cases_overdue", "The open cases in which an office is late.", float64(totals.Overdue))

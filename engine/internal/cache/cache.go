@@ -13,6 +13,7 @@ import "sync"
 type Group struct {
 	mu      sync.Mutex
 	members []*sync.Map
+	shared  sync.Map // the caches of Shared, by a nil pointer of their type
 }
 
 // Clear removes all values from all caches of the group.
@@ -38,6 +39,18 @@ func New[K comparable, V any](g *Group) *Cache[K, V] {
 	defer g.mu.Unlock()
 	g.members = append(g.members, &c.values)
 	return c
+}
+
+// Shared returns the group's one cache with these types, and creates it on first use. It is for a package
+// that has no place of its own in which to keep a cache. V should be a type that the package does not
+// export, so that no other package can get the same cache.
+func Shared[K comparable, V any](g *Group) *Cache[K, V] {
+	var key *Cache[K, V]
+	c, ok := g.shared.Load(key)
+	if !ok {
+		c, _ = g.shared.LoadOrStore(key, New[K, V](g))
+	}
+	return c.(*Cache[K, V])
 }
 
 // Get returns the value of a key, or the zero value and false if the cache has none.

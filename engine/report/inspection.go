@@ -1,10 +1,12 @@
-package engine
+package report
 
 import (
 	"context"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -15,12 +17,12 @@ import (
 // Inspect returns the cases of the client's ward that had one kind of finding in a period, or that went
 // round between two units in it. Like [Client.Report] it reads the journals themselves, and trusts no
 // summary. The error is ErrInvalid unless the query names either a known indicator or two known units.
-func (c *Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc view.Inspection, err error) {
-	ctx, q, err := c.beginQuery(ctx)
+func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc view.Inspection, err error) {
+	ctx, q, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
-	ward, err := q.DistrictFor(ctx, OpReport)
+	ward, err := q.DistrictFor(ctx, engine.OpReport)
 	if err != nil {
 		return doc, err
 	}
@@ -41,7 +43,7 @@ func (c *Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc v
 	for _, r := range rounds.Found {
 		keys = append(keys, node.CaseKey(r.District, r.Case))
 	}
-	numbers, err := q.numbers(ctx, keys)
+	numbers, err := q.Numbers(ctx, keys)
 	if err != nil {
 		return doc, err
 	}
@@ -58,7 +60,7 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, q *v
 		for _, x := range d.CaseIndicators() {
 			known.Add(x.ID, false, x.Title)
 		}
-		q.Finding, err = known.Find(NounFinding, q.Finding)
+		q.Finding, err = known.Find(errs.NounFinding, q.Finding)
 		return errs.AsInvalid(err)
 	case q.Finding == "" && *one != "" && *other != "":
 		for i := 0; i < 2 && err == nil; i++ {
@@ -68,5 +70,5 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, q *v
 			return err
 		}
 	}
-	return errs.New(ErrInvalid, "nêu một dấu hiệu, hoặc hai đơn vị khác nhau", "name either a finding or two different units")
+	return errs.New(errs.ErrInvalid, "nêu một dấu hiệu, hoặc hai đơn vị khác nhau", "name either a finding or two different units")
 }

@@ -1,4 +1,4 @@
-package engine
+package report
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -37,7 +38,7 @@ type wardResults struct {
 
 // addResults adds the results of the period, and the trend that leads up to it.
 func (o *overview) addResults(ctx context.Context) error {
-	today := o.doc.Zone.DateOf(o.now)
+	today := o.doc.Zone.DateOf(o.At)
 	if o.doc.Period == "" {
 		o.doc.Period = view.MonthOf(today)
 	}
@@ -85,7 +86,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 			uncached = append(uncached, ward)
 			continue
 		}
-		if cached[ward], all[ward] = r, append(slices.Clip(r.results), since); since.Settled > 0 || o.now.Sub(r.readAt) > resultsTTL {
+		if cached[ward], all[ward] = r, append(slices.Clip(r.results), since); since.Settled > 0 || o.At.Sub(r.readAt) > resultsTTL {
 			outdated = append(outdated, ward)
 		}
 	}
@@ -100,10 +101,10 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 			mu.Lock()
 			defer mu.Unlock()
 			for i := 0; err == nil && i < len(some); i++ {
-				r := &wardResults{readAt: o.now}
+				r := &wardResults{readAt: o.At}
 				r.results, r.sum = describe.Results(counts[some[i]])
-				if all[some[i]] = r.results; o.present == nil {
-					o.results.Put(some[i], r)
+				if all[some[i]] = r.results; o.Present == nil {
+					o.cache().Put(some[i], r)
 				}
 			}
 			return err
@@ -115,14 +116,19 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 // cachedResults returns the cached results of a ward with those that have come since, or nil if
 // they must be counted.
 func (o *overview) cachedResults(ward string) (_ *wardResults, since describe.Result) {
-	r, ok := o.results.Get(ward)
-	if !ok || o.present != nil || len(o.wards) <= maxRecountedWards {
+	r, ok := o.cache().Get(ward)
+	if !ok || o.Present != nil || len(o.wards) <= maxRecountedWards {
 		return nil, since
 	}
 	sum, cal := o.settled[ward], o.described[ward].Calendar()
-	since.Month, since.Settled, since.OnTime = view.MonthOf(cal.DateOf(o.now)), sum.Settled-r.sum.Settled, sum.OnTime-r.sum.OnTime
+	since.Month, since.Settled, since.OnTime = view.MonthOf(cal.DateOf(o.At)), sum.Settled-r.sum.Settled, sum.OnTime-r.sum.OnTime
 	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // or a result was undone
 		return nil, since
 	}
 	return r, since
+}
+
+// cache returns the engine's cache of results, by ward.
+func (o *overview) cache() *cache.Cache[string, *wardResults] {
+	return cache.Shared[string, *wardResults](&o.Today.Node.Caches)
 }

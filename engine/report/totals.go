@@ -1,4 +1,4 @@
-package engine
+package report
 
 import (
 	"context"
@@ -6,14 +6,16 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Totals sums up all districts, for monitoring.
-type Totals struct {
+// StoreTotals sums up all districts, for monitoring.
+type StoreTotals struct {
 	// Districts counts those that answered, and have not moved to another database.
 	Districts int
 	// Open counts their open cases, and Overdue those in which an office is late, as far as the
@@ -30,16 +32,17 @@ type Totals struct {
 const totalsAtOnce = 200
 
 // Totals sums up the districts that answer. It reads no case, and keeps no register in memory.
-func (e *Engine) Totals(ctx context.Context) (t Totals, err error) {
+func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) {
+	e := core.HostOf(eng)
 	now, err := e.Now(ctx)
 	if err != nil {
 		return t, err
 	}
-	logs, err := e.node.Logs(ctx)
+	logs, err := e.Node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
 		return t, tenant.Wrap(err)
 	}
-	outlines, err := e.node.Outlines(ctx, logs) // Districts shows if some are missing
+	outlines, err := e.Node.Outlines(ctx, logs) // Districts shows if some are missing
 	if errors.Is(err, store.ErrCorrupt) {
 		return t, tenant.Wrap(err)
 	}
@@ -54,8 +57,8 @@ func (e *Engine) Totals(ctx context.Context) (t Totals, err error) {
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := node.Gather(ctx, e.node.Directory, some, func(ctx context.Context, names []string) (Totals, error) {
-			return e.count(ctx, names, now)
+		parts, _ := node.Gather(ctx, e.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
+			return count(ctx, e.Store, names, now)
 		}) // Districts shows if some are missing
 		for _, part := range parts {
 			t.Districts, t.Open, t.Overdue = t.Districts+part.Districts, t.Open+part.Open, t.Overdue+part.Overdue
@@ -65,9 +68,9 @@ func (e *Engine) Totals(ctx context.Context) (t Totals, err error) {
 }
 
 // count counts the open and the overdue cases of districts.
-func (e *Engine) count(ctx context.Context, names []string, now time.Time) (Totals, error) {
-	t := Totals{Districts: len(names)}
-	byDistrict, err := e.store.Count(ctx, names, now, store.Grouping{Found: true})
+func count(ctx context.Context, s store.Store, names []string, now time.Time) (StoreTotals, error) {
+	t := StoreTotals{Districts: len(names)}
+	byDistrict, err := s.Count(ctx, names, now, store.Grouping{Found: true})
 	for _, counts := range byDistrict {
 		for _, c := range counts {
 			if c.Outcome == "" {

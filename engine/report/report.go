@@ -1,4 +1,4 @@
-package engine
+package report
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -24,14 +25,14 @@ import (
 // Report returns the findings and counts of a period, for each of the client's wards that has the
 // unit and the owner which q names. It reads their logs once from the start, and keeps only open
 // cases and findings in memory. It quotes the answers to findings where the caller may read them.
-func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Report, error) {
-	ctx, q, err := c.beginQuery(ctx)
+func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report, error) {
+	ctx, q, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return view.Report{}, err
 	}
 	wards, err := q.WardsToReport(ctx)
 	if err == nil {
-		err = q.ResolveFilters(ctx, c.district, &query.Procedure, new(""), &query.Unit, new(""))
+		err = q.ResolveFilters(ctx, q.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	}
 	if err != nil {
 		return view.Report{}, err
@@ -63,10 +64,10 @@ func (c *Client) Report(ctx context.Context, query view.ReportQuery) (view.Repor
 	}
 	if !isKnown {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
-		return view.Report{}, errs.New(ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").About(NounUnit)
+		return view.Report{}, errs.New(errs.ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").About(errs.NounUnit)
 	}
 	describe.RankDistricts(doc.Ranking, query.MinCases)
-	doc.AsOf, err = q.AsOf(ctx, c.district)
+	doc.AsOf, err = q.AsOf(ctx, q.Within)
 	return doc, err
 }
 
@@ -88,9 +89,9 @@ func ownerIn(d *describe.District, id string) finding.Owner {
 // survey reads the logs of a ward, and what its report needs besides. It completes of with the query.
 func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
 	s := &describe.Survey{District: d, Query: *q, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: of}
-	of.Machine = func(identity string) (*procedure.Machine, error) { return c.node.Machines.Get(ctx, identity) }
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
 	of.Procedure, of.Unit, of.Designed = q.Procedure, q.Unit, q.Designed
-	if s.From, s.To, err = period(q, d.Calendar().Zone(), c.now); err != nil {
+	if s.From, s.To, err = period(q, d.Calendar().Zone(), c.At); err != nil {
 		return nil, err
 	}
 	if q.Network {
@@ -102,7 +103,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 		defer progress(0)
 	}
 	for _, state := range append([]*register.State{d.Register}, d.Continued...) {
-		if err := c.projectDistrict(ctx, state.District); err != nil {
+		if err := c.ProjectDistrict(ctx, state.District); err != nil {
 			return nil, err
 		}
 		s.Survey.Register = reportRegister{State: state, indicators: q.Indicators}
@@ -117,7 +118,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, q *view.ReportQ
 			}
 		}
 	}
-	if s.Runs, err = c.registry.Procedures(ctx, d.Organisation()); err != nil {
+	if s.Runs, err = c.Procedures(ctx, d.Organisation()); err != nil {
 		return nil, err
 	}
 	return s, c.addSurveyedCases(ctx, s)
@@ -132,7 +133,7 @@ func period(q *view.ReportQuery, local calendar.Zone, now time.Time) (from, to t
 	case err != nil:
 		return from, to, errs.Invalid(err)
 	case !to.IsZero() && to.Before(from):
-		return from, to, errs.New(ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
+		return from, to, errs.New(errs.ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
 	case to.IsZero() || to.After(now):
 		to = now
 	}
@@ -162,7 +163,7 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 	for i := range s.Accounts {
 		keys[node.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
 	}
-	s.Numbers, err = c.numbers(ctx, slices.Collect(maps.Keys(keys)))
+	s.Numbers, err = c.Numbers(ctx, slices.Collect(maps.Keys(keys)))
 	return err
 }
 
@@ -172,7 +173,7 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
 			continue
 		}
-		cycles, err := c.registry.FindCycles(ctx, s.Organisation(), m)
+		cycles, err := c.FindCycles(ctx, s.Organisation(), m)
 		if err != nil {
 			return err
 		}
@@ -196,7 +197,7 @@ const progressInterval = 1000
 // surveyLog feeds the log of a district to a survey, and notes its hidden cases.
 func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district string, progress func(int)) error {
 	n := 0
-	for rec, err := range c.store.Log(ctx, district, 0) {
+	for rec, err := range c.Store.Log(ctx, district, 0) {
 		if err != nil {
 			return err
 		}

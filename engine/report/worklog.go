@@ -1,4 +1,4 @@
-package engine
+package report
 
 import (
 	"cmp"
@@ -7,8 +7,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -19,16 +21,16 @@ import (
 
 // Products returns an officer's completed work in a month such as "2026-12", or in the current
 // month for "". officer is an id or a name, or "" for the caller. It reads the logs of the ward.
-func (c *Client) Products(ctx context.Context, officer, month string) (doc view.Products, err error) {
-	ctx, q, err := c.beginQuery(ctx)
+func (c Client) Products(ctx context.Context, officer, month string) (doc view.Products, err error) {
+	ctx, q, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.OfficerFor(ctx, OpWorkProducts, cmp.Or(officer, c.who.Officer))
+	district, officer, err := q.OfficerFor(ctx, engine.OpWorkProducts, cmp.Or(officer, q.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
-	logs, err := q.registry.Logs(ctx, district)
+	logs, err := q.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -39,10 +41,10 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 		if err != nil {
 			return doc, err
 		}
-		month = cmp.Or(month, d.Calendar().Local(q.now).Format("2006-01"))
+		month = cmp.Or(month, d.Calendar().Local(q.At).Format("2006-01"))
 		first, ok := calendar.ParseDate(month + "-01")
 		if !ok {
-			return doc, errs.New(ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
+			return doc, errs.New(errs.ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
 		}
 		year, m, _ := first.Civil()
 		products, err := q.products(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))
@@ -70,11 +72,11 @@ func (c *Client) Products(ctx context.Context, officer, month string) (doc view.
 
 // products returns an officer's products in [from, to) in the log of one district.
 func (c *call) products(ctx context.Context, district, officer string, from, to time.Time) (all []view.Product, err error) {
-	if err := c.projectDistrict(ctx, district); err != nil {
+	if err := c.ProjectDistrict(ctx, district); err != nil {
 		return nil, err
 	}
 	cases := map[uuid.UUID]bool{}
-	for rec, err := range c.store.Log(ctx, district, 0) {
+	for rec, err := range c.Store.Log(ctx, district, 0) {
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}

@@ -1,10 +1,12 @@
-package engine
+package report
 
 import (
 	"cmp"
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
@@ -36,8 +38,8 @@ type OverviewQuery struct {
 // makes a case overdue but does not move it. Short logs are counted exactly. So is the past, for
 // which every journal is read. Among more than four wards, a result that is recorded for an earlier
 // month may count for this one, until its ward has its turn to be counted again.
-func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
-	ctx, q, err := c.beginQuery(ctx)
+func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
+	ctx, q, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return view.City{}, err
 	}
@@ -48,7 +50,7 @@ func (c *Client) Overview(ctx context.Context, query OverviewQuery) (view.City, 
 	if o.wards, err = q.WardsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
-	o.doc = view.City{Until: q.now, Period: query.Period, OmitsWatched: len(o.wards) > maxWatchedWards}
+	o.doc = view.City{Until: q.At, Period: query.Period, OmitsWatched: len(o.wards) > maxWatchedWards}
 	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
@@ -71,18 +73,18 @@ type overview struct {
 // catchUp recounts the logs that are short or past, unless their summaries are current. It notes
 // how far those of the others are behind.
 func (o *overview) catchUp(ctx context.Context) error {
-	logs, err := o.registry.LogsOfEach(ctx, o.wards)
+	logs, err := o.LogsOfEach(ctx, o.wards)
 	if err != nil || len(logs) == 0 {
 		return err
 	}
-	progress, err := o.node.Progress(ctx, slices.Concat(logs...)...)
+	progress, err := o.Node.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	budget := int64(maxRecounted)
 	for _, log := range progress {
 		isRecounted := false
-		if log.End > 0 && (log.End <= budget || o.present != nil) {
+		if log.End > 0 && (log.End <= budget || o.Present != nil) {
 			budget -= log.End
 			if isRecounted, err = o.recount(ctx, log.District); err != nil {
 				return err
@@ -98,23 +100,23 @@ func (o *overview) catchUp(ctx context.Context) error {
 
 // recount counts the cases of a log from their journals, and reports whether that was needed.
 func (o *overview) recount(ctx context.Context, log string) (bool, error) {
-	if err := o.projectDistrict(ctx, log); err != nil {
+	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
-	if o.present == nil {
-		if changed, err := o.node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+	if o.Present == nil {
+		if changed, err := o.Node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
 			return false, tenant.Wrap(err)
 		}
 	}
-	reg, err := o.registry.Register(ctx, log)
+	reg, err := o.Register(ctx, log)
 	if err != nil {
 		return false, err
 	}
-	summaries, err := o.node.FreshSummaries(ctx, reg, o.now)
+	summaries, err := o.Node.FreshSummaries(ctx, reg, o.At)
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
 		s := &summaries[i]
-		if counts[i] = s.Count(); !s.Late.IsZero() && s.Late.Before(o.now) {
+		if counts[i] = s.Count(); !s.Late.IsZero() && s.Late.Before(o.At) {
 			counts[i].Late, counts[i].LateSince = 1, s.Late
 		}
 		o.doc.Entries += int(s.Seq)
@@ -128,7 +130,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 // of some logs, and may be nil.
 // Findings that only the passing of time causes may be a quarter of an hour old; Late is exact.
 func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
-	logs, err := c.registry.LogsOfEach(ctx, wards)
+	logs, err := c.LogsOfEach(ctx, wards)
 	if err != nil {
 		return nil, err
 	}
@@ -160,7 +162,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 		if o.doc.Cases += n.Cases; o.doc.OmitsWatched {
 			continue
 		}
-		err = o.Each(ctx, ward, Query{Watched: true, Overdue: true}, func(*describe.Case, *describe.Dossier) bool {
+		err = o.Each(ctx, ward, engine.Query{Watched: true, Overdue: true}, func(*describe.Case, *describe.Dossier) bool {
 			n.Overdue++
 			return true
 		})
@@ -177,10 +179,10 @@ func (o *overview) addOverdue(ctx context.Context) (err error) {
 	if len(o.wards) != 1 {
 		return nil
 	}
-	q := Query{Overdue: true, Open: true, Order: ByDue, Limit: maxOverdue}
+	q := engine.Query{Overdue: true, Open: true, Order: engine.ByDue, Limit: maxOverdue}
 	listErr := o.Each(ctx, o.wards[0], q, func(own *describe.Case, dossier *describe.Dossier) bool {
 		if dossier != nil {
-			o.doc.Overdue = append(o.doc.Overdue, dossier.Overdue(o.now))
+			o.doc.Overdue = append(o.doc.Overdue, dossier.Overdue(o.At))
 		} else if err = o.AddJournal(ctx, own); err == nil {
 			o.doc.Overdue = append(o.doc.Overdue, own.Overdue())
 		}
@@ -197,7 +199,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 	}
 	ward := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
 	var loops []view.Loop
-	err := o.Each(ctx, ward, Query{Own: true, Circulating: true}, func(own *describe.Case, _ *describe.Dossier) bool {
+	err := o.Each(ctx, ward, engine.Query{Own: true, Circulating: true}, func(own *describe.Case, _ *describe.Dossier) bool {
 		if l := own.Loop(); l.Cases > 0 {
 			loops = describe.AddLoop(loops, l)
 		}

@@ -1,0 +1,2 @@
+// Package report computes figures about many cases.
+package report
