@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
@@ -191,7 +192,7 @@ func (b *borough) work() {
 	b.see(b.op.DistrictHistory(ctx))
 	b.see(b.op.Procedure(ctx, "permit", 1))
 	b.see(b.op.Feed(ctx, view.FeedID{}, 100))
-	b.see(b.op.Audit(ctx, ""))
+	b.see(audit.For(b.op).Audit(ctx, ""))
 	b.see(b.op.Do(ctx, "P1", engine.Command{Actor: "alice", Event: "withdraw"}))
 	for _, kind := range []view.SlipKind{view.SlipReceipt, view.SlipSupplement, view.SlipApology, view.SlipStop, view.SlipControl} {
 		b.see(b.op.Slip(ctx, engine.SlipQuery{Kind: kind, Case: "P1"}))

@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -37,14 +37,14 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	c.open("")
 	sound := func(cases, entries int64) (fingerprint string) {
 		t.Helper()
-		v, err := c.Audit(t.Context(), "")
+		v, err := audit.For(c.Client).Audit(t.Context(), "")
 		if err != nil || !v.OK || v.Cases != cases || v.Entries != entries {
 			t.Fatalf("%+v, %v", v, err)
 		}
 		return v.Fingerprint
 	}
 	before := sound(2, 2)
-	one, err := c.Audit(t.Context(), id)
+	one, err := audit.For(c.Client).Audit(t.Context(), id)
 	if err != nil || !one.OK || one.Entries != 1 {
 		t.Fatalf("%+v, %v", one, err)
 	}
@@ -62,7 +62,7 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Fatal(n, err)
 	}
 	for _, ref := range []string{"", id} {
-		v, err := c.Audit(t.Context(), ref)
+		v, err := audit.For(c.Client).Audit(t.Context(), ref)
 		if bad := deref(v.FirstDiscrepancy); err != nil || bad.Case != id || bad.Seq != 1 {
 			t.Errorf("%s, entry %d is to blame: %v", bad.Case, bad.Seq, err)
 		}
@@ -79,7 +79,7 @@ func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 		if isBusy {
 			b.meanwhile = func() { c.open("") }
 		}
-		v, err := engine.AuditStore(t.Context(), b, nil)
+		v, err := audit.Store(t.Context(), b, nil)
 		must(t, err)
 		return v
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -197,7 +198,7 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	if notes, err := is.store.Notes(t.Context(), "", ""); err != nil || len(slices.DeleteFunc(notes, isSeal)) > 0 {
 		t.Errorf("it has notes %v, %v", notes, err)
 	}
-	v, err := engine.AuditStore(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
+	v, err := audit.Store(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
 	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry records its erasure") {
 		t.Errorf("%+v, %v", v, err)
 	}

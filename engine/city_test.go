@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -321,7 +322,7 @@ func kinds(journal []casefile.Entry) string {
 func (c *city) checkAudit() {
 	c.t.Helper()
 	for try := 0; ; try++ {
-		v, err := engine.AuditStore(context.WithoutCancel(c.t.Context()), c.store, nil)
+		v, err := audit.Store(context.WithoutCancel(c.t.Context()), c.store, nil)
 		if err != nil {
 			c.t.Fatal(err)
 		}

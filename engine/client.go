@@ -257,7 +257,7 @@ func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
 	registry := e.registry.Over(overlay, isPast)
 	derived := &Engine{
 		config: e.config, registry: registry, store: overlay, node: registry.Node, hooks: e.hooks,
-		caches: e.caches, uploads: e.uploads, sealing: e.sealing,
+		caches: e.caches, uploads: e.uploads,
 	}
 	if isPast {
 		derived.present = e

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -275,9 +276,11 @@ func (p *probed) questions() []question {
 		{"Answer, of a result that names another district", ofCase | refused, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Answer(ctx, engine.Result{District: "other", Case: ref, Entry: casefile.Entry{Seq: 1}})
 		}},
-		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Audit(ctx, "") }},
-		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Prove(ctx, ref, engine.ProofOptions{}) }},
-		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Audit(ctx, ref) }},
+		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return audit.For(c).Audit(ctx, "") }},
+		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			return audit.For(c).Prove(ctx, ref, audit.ProofOptions{})
+		}},
+		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return audit.For(c).Audit(ctx, ref) }},
 		{"Inspect", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return report.For(c).Inspect(ctx, view.InspectionQuery{Finding: "overdue-step"})
 		}},

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -323,7 +324,7 @@ func TestCorrectionsHideNothing(t *testing.T) {
 		if _, counted := w.lateness(); counted != w.carriedOut {
 			r.Fatalf("the report counts %d corrections of %d", counted, w.carriedOut)
 		}
-		verdict, err := engine.AuditStore(r.Context(), w.store, nil)
+		verdict, err := audit.Store(r.Context(), w.store, nil)
 		if w.must(err); !verdict.OK {
 			r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)
 		}

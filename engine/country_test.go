@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/report"
@@ -187,7 +188,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
-		if doc, err := c.newNode(nil).Within("ward-2").Audit(ctx, ""); err != nil || !doc.Audit.OK {
+		if doc, err := audit.For(c.newNode(nil).Within("ward-2")).Audit(ctx, ""); err != nil || !doc.Audit.OK {
 			t.Errorf("%s: the audit: %+v, %v", name, doc, err)
 		}
 	}
@@ -224,7 +225,7 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	}
 	for old, altered := range map[string]string{"ward-0:office": "ward-0:desk", "84S/": "AAAA"} { // an auditor, a login
 		must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: kv.Outline.Kind(), Value: []byte(replaced(string(value), old, altered))}}))
-		if doc, err := c.newNode(nil).Within("ward-1").Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
+		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
 			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
 		}
 	}

@@ -50,7 +50,7 @@
 //     case up with [Engine.Receipt], and sends what it lacks with [Engine.Supply].
 //   - Turn what people type into ids: [Client.Resolve]. Read the times that they type in [Engine.Zone].
 //   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].
-//   - Audit: [Client.Audit], [AuditStore], [Engine.Seal], [AuditSealed], [Client.Prove], [VerifyProof].
+//   - Audit: [Client.Audit], [Store], [Engine.Seal], [Sealed], [Client.Prove], [VerifyProof].
 //
 // To see how a command reaches the disk, read execute in do.go.
 //

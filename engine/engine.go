@@ -27,7 +27,6 @@ type Engine struct {
 	isTrial bool
 	*caches
 	uploads *uploadLedger
-	sealing chan struct{} // semaphore of one slot
 	scans   scanSchedule
 	noticeSchedule
 	// projector is set in the engine that serves one query.
@@ -79,7 +78,7 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		Store: config.Store, Papers: config.Papers, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
-	e := &Engine{config: config, store: config.Store, node: n, caches: newCaches(&n.Caches), uploads: new(uploadLedger), sealing: make(chan struct{}, 1)}
+	e := &Engine{config: config, store: config.Store, node: n, caches: newCaches(&n.Caches), uploads: new(uploadLedger)}
 	e.registry = tenant.New(n, tenant.Config{
 		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators, Random: config.Random,
 		Above: tenant.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}, Hooks: &e.hooks,

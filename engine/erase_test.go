@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -36,7 +36,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	if after := len(c.journal("police", child)); after != before {
 		t.Errorf("the child was told again: %d entries, then %d", before, after)
 	}
-	verdict, err := engine.AuditStore(t.Context(), c.store, nil)
+	verdict, err := audit.Store(t.Context(), c.store, nil)
 	if err != nil || !verdict.OK || verdict.Erased != 2 || a.Entry.Seq == 0 {
 		t.Errorf("%+v, %v", verdict, err)
 	}
@@ -45,14 +45,14 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	first, err := engine.AuditStore(t.Context(), c.store, nil)
+	first, err := audit.Store(t.Context(), c.store, nil)
 	if err != nil || !first.OK {
 		t.Fatal(first, err)
 	}
 	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatal(n, err)
 	}
-	v, err := engine.AuditStore(t.Context(), c.store, nil)
+	v, err := audit.Store(t.Context(), c.store, nil)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != id || v.FirstDiscrepancy.Seq != 1 || !strings.Contains(v.FirstDiscrepancy.English, `"name"`) {
 		t.Errorf("%+v, %v", v, err)
 	}
@@ -60,7 +60,7 @@ func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 		t.Error("the fingerprint depends on what lies beside the journals")
 	}
 	c.do(id, "pass", "an", monday.Add(time.Hour))
-	if v, _ := engine.AuditStore(t.Context(), c.store, nil); v.Fingerprint == first.Fingerprint {
+	if v, _ := audit.Store(t.Context(), c.store, nil); v.Fingerprint == first.Fingerprint {
 		t.Error("another entry, and the same fingerprint")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -83,7 +84,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 	if err != nil || old.List.Dossiers[0].Due.Date != calendar.DateOf(2026, time.February, 27) {
 		t.Errorf("the replaced list is %+v, %v", old, err)
 	}
-	v, err := engine.AuditStore(ctx, c.store, nil)
+	v, err := audit.Store(ctx, c.store, nil)
 	must(t, err)
 	if !v.OK || v.Lists != 2 || !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckLists && f.By == "binh" }) {
 		t.Errorf("the audit says %+v", v)
@@ -91,7 +92,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 
 	_, err = c.as("ward", "binh").Watch(ctx, "A", listDue(time.March, 27))
 	must(t, err)
-	v, err = engine.AuditStore(ctx, c.store, nil)
+	v, err = audit.Store(ctx, c.store, nil)
 	if must(t, err); !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, `the system "A"`) }) {
 		t.Errorf("under another system's name, the audit says %+v", v.Findings)
 	}
@@ -111,7 +112,7 @@ func TestTheAuditCatchesAnAlteredList(t *testing.T) {
 		must(t, err)
 		notes[0].Value = alter(list)
 		must(t, c.store.PutNotes(t.Context(), "ward", notes))
-		if v, err := engine.AuditStore(t.Context(), c.store, nil); err != nil || v.OK || v.FirstDiscrepancy.Check != view.CheckLists {
+		if v, err := audit.Store(t.Context(), c.store, nil); err != nil || v.OK || v.FirstDiscrepancy.Check != view.CheckLists {
 			t.Errorf("%s: %+v, %v", name, v, err)
 		}
 	}

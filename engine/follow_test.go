@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/report"
@@ -79,7 +80,7 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	if err != nil || out[0].Kind != store.Won {
 		t.Fatal(out, err)
 	}
-	v, err := engine.AuditStore(t.Context(), c.store, nil)
+	v, err := audit.Store(t.Context(), c.store, nil)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
 		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}

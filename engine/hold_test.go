@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -183,7 +184,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "clock confirmed: from 02/03/2026") || last.By == "" {
 			t.Errorf("the register ends with %+v", last)
 		}
-		if audit, err := engine.AuditStore(t.Context(), m.store, nil); err != nil || !audit.OK {
+		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || !audit.OK {
 			t.Errorf("%v, %v", audit.FirstDiscrepancy, err)
 		}
 		if _, err := c.ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
@@ -199,7 +200,7 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 		if _, err := m.start().ConfirmClock(t.Context(), m.now(), nil); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("confirming: %v", err)
 		}
-		if audit, err := engine.AuditStore(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {
+		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {
 			t.Errorf("%+v, %v", audit, err)
 		}
 	})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -370,7 +371,7 @@ func TestTheAuditSurvivesARewording(t *testing.T) {
 		_, err = c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(string(p.File), "| Check", "| Check well"))})
 		must(t, err)
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, nil); err != nil || !v.OK {
+	if v, err := audit.Store(t.Context(), c.store, nil); err != nil || !v.OK {
 		t.Error(render.Text(v, "en"), err)
 	}
 }
@@ -411,7 +412,7 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 	if e := c.caseOf("ward", id).Journal[1]; e.Migration.By != "gam" || e.ReasonText != "the law says nine days" {
 		t.Errorf("%+v", e)
 	}
-	audit, err := c.Audit(t.Context(), "")
+	audit, err := audit.For(c.Client).Audit(t.Context(), "")
 	if must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
 		t.Error(render.Text(audit, "en"))
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -112,7 +113,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 		t.Errorf("it says %q", got)
 	}
 
-	v, err := engine.AuditStore(t.Context(), c.store, papers)
+	v, err := audit.Store(t.Context(), c.store, papers)
 	if err != nil || !v.OK || v.Papers != 2 || v.MissingPapers != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
@@ -126,7 +127,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 			t.Errorf("%s: %s", district, got)
 		}
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.MissingPapers != 0 {
+	if v, err := audit.Store(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.MissingPapers != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
@@ -168,14 +169,14 @@ func TestAnAuditReadsPapers(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	v, err := engine.AuditStore(t.Context(), c.store, papers)
+	v, err := audit.Store(t.Context(), c.store, papers)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not the one that was submitted") {
 		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 	if err := papers.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.MissingPapers != 1 {
+	if v, err := audit.Store(t.Context(), c.store, papers); err != nil || !v.OK || v.MissingPapers != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
@@ -267,7 +268,7 @@ func TestAPaperOfSeveralFiles(t *testing.T) {
 	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || !strings.HasSuffix(back.Type, ".document") || back.Close() != nil {
 		t.Errorf("%+v, %v", back, err)
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 2 {
+	if v, err := audit.Store(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 2 {
 		t.Errorf("%+v, %v", v, err)
 	}
 	for _, name := range stored { // the audit reads each of them
@@ -280,7 +281,7 @@ func TestAPaperOfSeveralFiles(t *testing.T) {
 				_, err := io.Copy(w, content)
 				return name, err
 			}))
-			if v, auditErr := engine.AuditStore(t.Context(), c.store, papers); err != nil || auditErr != nil || v.OK != (i == 1) {
+			if v, auditErr := audit.Store(t.Context(), c.store, papers); err != nil || auditErr != nil || v.OK != (i == 1) {
 				t.Errorf("%+v, %v, %v", v, err, auditErr)
 			}
 		}
@@ -311,7 +312,7 @@ func TestAPaperReceivedOnPaper(t *testing.T) {
 	if got := c.readPaper("ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
 		t.Error(got)
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.MissingPapers != 0 {
+	if v, err := audit.Store(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.MissingPapers != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 	o.ID, o.Actor = "two", engine.Applicant

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -334,7 +335,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			l.checkChargedTime(a)
 		}
 		for i := range l.stores {
-			if v, err := engine.AuditStore(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
+			if v, err := audit.Store(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
 				r.Fatalf("%+v, %v", v.FirstDiscrepancy, err)
 			}
 		}

@@ -40,7 +40,7 @@ func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
 	maps.Copy(upTo, s.UpTo)
 	for _, sealed := range s.Seals {
 		upTo[sealed.District] = sealed.Log.N
-		now, _, err := c.client.engine.trees(ctx, sealed.District)
+		now, _, err := c.client.engine.registry.Trees(ctx, sealed.District)
 		if errors.Is(err, ErrNotFound) || err == nil && sealed.Log.N > now.Log.N {
 			continue // a district of another copy is left out, and the draw refuses a log that is too short
 		}

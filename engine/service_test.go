@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -300,7 +301,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	}
 	must(t, do(trusted, "chi", "sign"))
 
-	audit, err := engine.AuditStore(t.Context(), p.store, nil)
+	audit, err := audit.Store(t.Context(), p.store, nil)
 	must(t, err)
 	if !audit.OK || !slices.ContainsFunc(audit.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckService && f.Count == 3 }) {
 		t.Errorf("the audit: %+v", audit)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -48,7 +49,7 @@ func (req *request) showAudit() error {
 	p := auditPage{Audited: district}
 	if req.r.URL.Query().Has("now") {
 		var doc view.CaseAudit
-		doc, err = req.client.Within(district).Audit(req.ctx(), "")
+		doc, err = audit.For(req.client.Within(district)).Audit(req.ctx(), "")
 		p.Result = req.newAuditResult(&doc.Audit)
 	} else {
 		err = req.client.Within(district).Can(req.ctx(), engine.OpAudit, "") // the page is only a button and links

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -138,7 +139,7 @@ func (req *request) addStates(p *replayPage, c *view.CaseDetail) error {
 
 // addChain adds the audit of a case and the hashes of its entries, if the user may audit.
 func (req *request) addChain(p *replayPage, id string) error {
-	doc, err := req.client.Audit(req.ctx(), id)
+	doc, err := audit.For(req.client).Audit(req.ctx(), id)
 	if errors.Is(err, engine.ErrDenied) {
 		return nil
 	}

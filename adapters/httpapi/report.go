@@ -3,6 +3,7 @@ package httpapi
 import (
 	"strings"
 
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -61,16 +62,16 @@ func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error)
 }
 
 func (c *call) auditDistrict(in *struct{ DistrictParam }) (doc view.Audit, err error) {
-	whole, err := c.within(in.District).Audit(c.ctx(), "")
+	whole, err := audit.For(c.within(in.District)).Audit(c.ctx(), "")
 	return whole.Audit, err
 }
 
 func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error) {
-	return c.client.Audit(c.ctx(), in.Case)
+	return audit.For(c.client).Audit(c.ctx(), in.Case)
 }
 
 func (c *call) listSealedLogs(*struct{}) (view.SealedLogs, error) {
-	return c.engine.SealedLogs(c.ctx())
+	return c.sealer.Logs(c.ctx())
 }
 
 func (c *call) showSeal(in *struct {
@@ -78,5 +79,5 @@ func (c *call) showSeal(in *struct {
 	Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
 	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The same for the register"`
 }) (view.Seal, error) {
-	return c.engine.Seal(c.ctx(), in.District, view.SealSizes{Entries: in.Since, Records: in.RegisterSince})
+	return c.sealer.Seal(c.ctx(), in.District, view.SealSizes{Entries: in.Since, Records: in.RegisterSince})
 }

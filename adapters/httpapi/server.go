@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -74,6 +75,7 @@ type Scenario struct {
 type server struct {
 	Config
 	engine *engine.Engine
+	sealer *audit.Sealer
 	mux    *http.ServeMux
 	api    huma.API
 	openID *openIDClient // nil without OpenID
@@ -90,7 +92,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
 	}
 	c.Log, c.Language = web.Logger(c.Log), cmp.Or(c.Language, e.Language())
-	s := &server{Config: c, engine: e, mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
+	s := &server{Config: c, engine: e, sealer: audit.NewSealer(e), mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
 	s.tails.all = map[tailKey]*tail{}
 	if c.PublicURL != "" {
 		u, ok := ParsePublicURL(c.PublicURL)

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -152,7 +153,7 @@ func (a *archive) count(table string) string {
 
 func (a *archive) audit() view.Audit {
 	a.Helper()
-	v, err := engine.AuditStore(a.Context(), a.store, nil)
+	v, err := audit.Store(a.Context(), a.store, nil)
 	a.must(err)
 	return v
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/indicators"
@@ -272,7 +273,7 @@ func TestSimulateKeepsASoundCity(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer st.Close()
-	v, err := engine.AuditStore(t.Context(), st, nil)
+	v, err := audit.Store(t.Context(), st, nil)
 	if err != nil || !v.OK || v.Cases == 0 {
 		t.Errorf("%+v, %v", v, err)
 	}

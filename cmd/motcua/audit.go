@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -61,7 +61,7 @@ disagrees.`),
 				return err
 			}
 			defer st.Close()
-			v, err := engine.AuditSealed(c.Context(), st, papers, seals, procedures.Calendar)
+			v, err := audit.Sealed(c.Context(), st, papers, seals, procedures.Calendar)
 			if err != nil {
 				return err
 			}
@@ -83,7 +83,7 @@ disagrees.`),
 }
 
 func replayCase(ctx context.Context, s *session, ref string) error {
-	v, err := s.Audit(ctx, ref)
+	v, err := audit.For(s.Client).Audit(ctx, ref)
 	if err == nil {
 		err = s.app.Print(v)
 	}

@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func auditProveCmd(a *app) *cobra.Command {
 	var folder, out string
-	var o engine.ProofOptions
+	var o audit.ProofOptions
 	c := &cobra.Command{
 		Use:   "prove CASE",
 		Short: a.Say("Ghi một hồ sơ cùng niêm phong vào một tệp, để tòa án tự kiểm tra", "Write one case and its seal to a file that a court can check"),
@@ -30,7 +30,7 @@ that covers the whole case.`),
 			if o.Seals, err = openSeals(folder); err != nil {
 				return err
 			}
-			proof, err := s.Prove(ctx, args[0], o)
+			proof, err := audit.For(s.Client).Prove(ctx, args[0], o)
 			if err != nil {
 				return err
 			}
@@ -74,7 +74,7 @@ func auditVerifyCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			doc, err := engine.VerifyProof(file, seals)
+			doc, err := audit.VerifyProof(file, seals)
 			if err != nil {
 				return cli.BadInput("%s: %v", "%s: %v", args[0], err)
 			}

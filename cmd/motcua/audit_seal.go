@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,19 +24,20 @@ Hand it to the witness before work goes on: what is done between the seal and it
 		Example: "  motcua audit seal\n  motcua audit seal --district phuong-hoan-kiem > today.txt",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
+			sealer := audit.NewSealer(s.engine)
 			if district != "" {
-				doc, err := s.engine.Seal(ctx, district, view.SealSizes{})
+				doc, err := sealer.Seal(ctx, district, view.SealSizes{})
 				if errors.Is(err, engine.ErrNotFound) { // not an id; resolving it first would pass over a district that was merged
 					if err = s.within(ctx, &district); err == nil {
-						doc, err = s.engine.Seal(ctx, district, view.SealSizes{})
+						doc, err = sealer.Seal(ctx, district, view.SealSizes{})
 					}
 				}
 				return a.PrintResult(doc, err)
 			}
-			logs, err := s.engine.SealedLogs(ctx)
+			logs, err := sealer.Logs(ctx)
 			all := view.Seals{Seals: []view.Seal{}}
 			for _, district := range logs.Districts {
-				doc, err := s.engine.Seal(ctx, district, view.SealSizes{})
+				doc, err := sealer.Seal(ctx, district, view.SealSizes{})
 				if err == nil {
 					all.Seals = append(all.Seals, doc)
 				} else if !errors.Is(err, engine.ErrNotFound) {

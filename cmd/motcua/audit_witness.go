@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
@@ -112,9 +113,9 @@ func (w *witness) repeat(ctx context.Context, round func(context.Context) error)
 	}
 }
 
-// sealSource is an engine, or a server in front of one.
+// sealSource is an engine's sealer, or a server in front of one.
 type sealSource interface {
-	SealedLogs(ctx context.Context) (view.SealedLogs, error)
+	Logs(ctx context.Context) (view.SealedLogs, error)
 	Seal(ctx context.Context, district string, since view.SealSizes) (view.Seal, error)
 }
 
@@ -125,12 +126,12 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 		return err
 	}
 	defer s.close()
-	return w.take(ctx, s.engine)
+	return w.take(ctx, audit.NewSealer(s.engine))
 }
 
 // take takes the seal of every district that the source lists, or that has a seal already.
 func (w *witness) take(ctx context.Context, from sealSource) error {
-	listed, err := from.SealedLogs(ctx)
+	listed, err := from.Logs(ctx)
 	if err != nil {
 		return err
 	}
@@ -241,7 +242,7 @@ type sealServer struct{ url *url.URL }
 // sealTimeout must stay well below the five minutes by which an audit lets a date precede a seal.
 const sealTimeout = time.Minute
 
-func (s sealServer) SealedLogs(ctx context.Context) (doc view.SealedLogs, err error) {
+func (s sealServer) Logs(ctx context.Context) (doc view.SealedLogs, err error) {
 	if err = s.get(ctx, &doc, nil, "seals"); err != nil {
 		err = cli.Failed(err, "không lấy được niêm phong từ %s", "cannot take seals from %s", s.url.Redacted())
 	}

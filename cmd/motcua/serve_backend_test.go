@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
@@ -54,7 +55,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	if all, err := there.Districts(t.Context()); err != nil || len(all) != 1 {
 		t.Errorf("the copy of one ward has %+v, %v", all, err)
 	}
-	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
+	if v, err := audit.Store(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -82,7 +83,7 @@ func TestCitiesAreSoundAndComplete(t *testing.T) {
 	}
 	for seed := uint64(1); seed <= 12 && len(missing) > 0; seed++ {
 		st, journals, stats := simulate(t, seed, 6, samples(t), procedures.Load)
-		v, err := engine.AuditStore(t.Context(), st, nil)
+		v, err := audit.Store(t.Context(), st, nil)
 		if err != nil || !v.OK {
 			t.Fatalf("audit: %+v, %v", v, err)
 		}
@@ -160,7 +161,7 @@ roles: {desk: [desk], vet: [vets]}
 procedures: {lost-dog: {version: 1}}
 `)}}
 	st, journals, _ := simulate(t, 1, 12, town, load)
-	if v, err := engine.AuditStore(t.Context(), st, nil); err != nil || !v.OK {
+	if v, err := audit.Store(t.Context(), st, nil); err != nil || !v.OK {
 		t.Errorf("audit: %+v, %v", v, err)
 	}
 	if !strings.Contains(journals, " found chi  done") || !strings.Contains(journals, " tell ") {

@@ -25,7 +25,7 @@ var layers = [][]string{
 	{"engine/internal/tenant"},
 	{"engine"},
 	{"engine/internal/core"},
-	{"engine/report"}, // the features
+	{"engine/report", "engine/audit"}, // the features
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},

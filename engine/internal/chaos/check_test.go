@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 )
@@ -67,7 +68,7 @@ func (s *storm) check(ctx context.Context) error {
 
 // audit audits the store: every row must be the fold of its journal.
 func (s *storm) audit(ctx context.Context, st *postgres.Store, when string) {
-	v, err := engine.AuditStore(ctx, st, nil)
+	v, err := audit.Store(ctx, st, nil)
 	if err != nil || !v.OK {
 		s.ledger.fault("audit %s: %+v %v", when, v.FirstDiscrepancy, err)
 	}

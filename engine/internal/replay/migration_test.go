@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -106,7 +107,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := forgeMigration(t, x.alter)
-			v := audit(t, w.store, nil)
+			v := result(t, w.store, nil)
 			if v.OK != x.isSound || !v.OK && v.FirstDiscrepancy.Seq != 3 {
 				t.Errorf("the audit:\n%s", render.Text(v, "en"))
 			}
@@ -114,15 +115,15 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 				_, err := w.engine.Backup(t.Context(), to, engine.BackupOptions{ForAudit: true})
 				return err
 			}, func(auditCopy *sqlite.Store) error {
-				v = audit(t, auditCopy, nil)
+				v = result(t, auditCopy, nil)
 				return nil
 			})
 			if (err == nil && v.OK) != x.isSound {
 				t.Errorf("the audit copy: %v\n%s", err, render.Text(v, "en"))
 			}
-			doc, err := w.engine.Operator().Prove(t.Context(), id("a"), engine.ProofOptions{})
+			doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("a"), audit.ProofOptions{})
 			must(t, err)
-			if check, err := engine.VerifyProof(marshal(t, doc), nil); err != nil || check.OK != x.isProof {
+			if check, err := audit.VerifyProof(marshal(t, doc), nil); err != nil || check.OK != x.isProof {
 				t.Errorf("the proof: %+v, %v", check, err)
 			}
 		})
@@ -132,12 +133,12 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
 	w := beforeMigration(t)
 	w.play(step{"migrate", migrationTime, migrate})
-	doc, err := w.engine.Operator().Prove(t.Context(), id("a"), engine.ProofOptions{})
+	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("a"), audit.ProofOptions{})
 	must(t, err)
 	python, _ := exec.LookPath("python3")
 	check := func(name string, p view.CaseProof, want bool) {
 		file, path := marshal(t, p), filepath.Join(t.TempDir(), "proof.json")
-		if v, err := engine.VerifyProof(file, nil); err != nil || v.OK != want || want && v.Version != 2 {
+		if v, err := audit.VerifyProof(file, nil); err != nil || v.OK != want || want && v.Version != 2 {
 			t.Errorf("%s: %+v, %v", name, v, err)
 		}
 		must(t, os.WriteFile(path, file, 0o600))

@@ -239,20 +239,20 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 	for seed, done := uint64(0), 0; done < total; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		h, honest := newHistory(t, r)
-		if v := audit(t, honest, h.seals); caughtBy(v) != "" || v.Seals == nil {
+		if v := result(t, honest, h.seals); caughtBy(v) != "" || v.Seals == nil {
 			t.Fatalf("history %d is honest:\n%s", seed, render.Text(v, i18n.EN))
 		}
-		if v := audit(t, forge(t, h.steps...).store, h.seals); caughtBy(v) != "" { // otherwise forging alone would be caught
+		if v := result(t, forge(t, h.steps...).store, h.seals); caughtBy(v) != "" { // otherwise forging alone would be caught
 			t.Fatalf("history %d is forged without a change:\n%s", seed, render.Text(v, i18n.EN))
 		}
 		for i, rewrite := range rewrites {
 			forged := rewrite(t, r, &h)
-			check := caughtBy(audit(t, forged, h.seals))
+			check := caughtBy(result(t, forged, h.seals))
 			if check == "" {
 				t.Fatalf("history %d: rewrite %d passes", seed, i)
 			}
 			if caught[check]++; !needed[check] {
-				replay.Without(check, func() { needed[check] = caughtBy(audit(t, forged, h.seals)) == "" })
+				replay.Without(check, func() { needed[check] = caughtBy(result(t, forged, h.seals)) == "" })
 			}
 			done++
 		}

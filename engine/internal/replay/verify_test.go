@@ -20,6 +20,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
@@ -30,7 +31,7 @@ func proved(t testing.TB) (*ward, view.CaseProof) {
 	w := newWard(t, inMemory())
 	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
 	w.play(open(thursday.Add(time.Hour), "unsealed"))
-	doc, err := w.engine.Operator().Prove(t.Context(), id("late"), engine.ProofOptions{Seals: w.seals, Values: []string{"name", engine.Applicant}})
+	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("late"), audit.ProofOptions{Seals: w.seals, Values: []string{"name", engine.Applicant}})
 	must(t, err)
 	return w, doc
 }
@@ -85,7 +86,7 @@ func alteredFiles(t testing.TB, file []byte) map[string][]byte {
 func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	w, doc := proved(t)
 	file := marshal(t, doc)
-	v, err := engine.VerifyProof(file, w.seals)
+	v, err := audit.VerifyProof(file, w.seals)
 	must(t, err)
 	for _, want := range []string{
 		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002 (permit, version 1).",
@@ -98,39 +99,39 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	altered := alteredFiles(t, file)
 	altered["a member twice"] = bytes.Replace(file, []byte(`"number":`), []byte(`"number":"1","number":`), 1)
 	for name, file := range altered {
-		if v, err := engine.VerifyProof(file, nil); err != nil || v.OK || v.Message.IsZero() {
+		if v, err := audit.VerifyProof(file, nil); err != nil || v.OK || v.Message.IsZero() {
 			t.Errorf("%s: %+v, %v", name, v, err)
 		}
 	}
-	if v, err := engine.VerifyProof(file, archive{"ward": w.seals["ward"][:2]}); err != nil || v.OK {
+	if v, err := audit.VerifyProof(file, archive{"ward": w.seals["ward"][:2]}); err != nil || v.OK {
 		t.Errorf("with a seal that the witness does not have: %+v, %v", v, err)
 	}
-	if _, err := engine.VerifyProof([]byte("{}"), nil); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := audit.VerifyProof([]byte("{}"), nil); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("no proof at all: %v", err)
 	}
 }
 
 func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	w, _ := proved(t)
-	prove := func(name string, o engine.ProofOptions) (view.CaseProof, error) {
-		return w.engine.Operator().Prove(t.Context(), id(name), o)
+	prove := func(name string, o audit.ProofOptions) (view.CaseProof, error) {
+		return audit.For(w.engine.Operator()).Prove(t.Context(), id(name), o)
 	}
-	doc, err := prove("good", engine.ProofOptions{Seals: w.seals})
+	doc, err := prove("good", audit.ProofOptions{Seals: w.seals})
 	if file := marshal(t, doc); err != nil || bytes.Contains(file, []byte("Thị")) || doc.Seal != w.seals["ward"][1].Text {
 		t.Errorf("want no name, and the earliest seal that covers the case: %v\n%s", err, file)
 	}
-	if _, err := prove("unsealed", engine.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := prove("unsealed", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("a case that no seal covers: %v", err)
 	}
 	w.play(erase(thursday.Add(2*time.Hour), "idle", "an"))
-	if _, err := prove("idle", engine.ProofOptions{Values: []string{"name"}}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := prove("idle", audit.ProofOptions{Values: []string{"name"}}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an erased value: %v", err)
 	}
-	if _, err := w.as("an", engine.SignedIn).Prove(t.Context(), id("good"), engine.ProofOptions{}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := audit.For(w.as("an", engine.SignedIn)).Prove(t.Context(), id("good"), audit.ProofOptions{}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a head is no auditor: %v", err)
 	}
 	w.seals["ward"][1].Log.Hash[0]++
-	if _, err := prove("good", engine.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrConflict) {
+	if _, err := prove("good", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("a seal that disagrees: %v", err)
 	}
 }
@@ -140,7 +141,7 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)
-	if v, err := engine.VerifyProof(example, nil); err != nil || !v.OK {
+	if v, err := audit.VerifyProof(example, nil); err != nil || !v.OK {
 		t.Errorf("the example: %+v, %v", v, err)
 	}
 	python, err := exec.LookPath("python3")
@@ -187,14 +188,14 @@ func TestAProofAgreesWithAnotherLibrary(t *testing.T) {
 func FuzzVerify(f *testing.F) {
 	_, doc := proved(f)
 	file := marshal(f, doc)
-	truth, err := engine.VerifyProof(file, nil)
+	truth, err := audit.VerifyProof(file, nil)
 	must(f, err)
 	f.Add(file)
 	for _, altered := range alteredFiles(f, file) {
 		f.Add(altered)
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		v, _ := engine.VerifyProof(file, nil)
+		v, _ := audit.VerifyProof(file, nil)
 		_ = render.Text(v, i18n.VI)
 		if !v.OK {
 			return

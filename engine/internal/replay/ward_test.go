@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -199,9 +200,9 @@ func settle(at time.Time) step {
 // witness has the witness take the seal of every district.
 func witness(at time.Time) step {
 	return step{"witness", at, func(w *ward) error {
-		logs, err := w.engine.SealedLogs(w.Context())
+		logs, err := audit.NewSealer(w.engine).Logs(w.Context())
 		for _, district := range logs.Districts {
-			doc, err := w.engine.Seal(w.Context(), district, view.SealSizes{})
+			doc, err := audit.NewSealer(w.engine).Seal(w.Context(), district, view.SealSizes{})
 			if err != nil {
 				return err
 			}
@@ -242,9 +243,9 @@ func (a archive) Districts() ([]string, error) { return slices.Sorted(maps.Keys(
 func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district], nil }
 
 // audit audits a store against seals, which may be nil.
-func audit(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
+func result(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
 	t.Helper()
-	v, err := engine.AuditSealed(t.Context(), s, nil, seals, nil)
+	v, err := audit.Sealed(t.Context(), s, nil, seals, nil)
 	must(t, err)
 	return v
 }

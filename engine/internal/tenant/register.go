@@ -110,3 +110,22 @@ func (r *Registry) registerToChange(ctx context.Context, district string) (*regi
 	}
 	return state, Wrap(err)
 }
+
+// Trees returns the hash trees over a district's log and register as they are now, and whether the store is
+// an audit copy. An unknown district is an ErrNotFound.
+func (r *Registry) Trees(ctx context.Context, district string) (t *node.Trees, isAuditCopy bool, err error) {
+	var found []store.District
+	if store.CheckNotes(district, nil) == nil { // otherwise no store could hold the name
+		if found, err = r.Store.Districts(ctx, district); err != nil {
+			return nil, false, Wrap(err)
+		}
+	}
+	if len(found) == 0 {
+		return nil, false, errs.NoDistrict(district)
+	}
+	info, err := node.CopyInfo(ctx, r.Store)
+	if err == nil {
+		t, err = node.ReadTrees(ctx, r.Store, found[0])
+	}
+	return t, info.ForAudit, Wrap(err)
+}

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/sealfolder"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -19,7 +19,7 @@ import (
 // replay decides every entry of a fixture's store again, and compares the history with the release's
 // seals. It returns an error for a discrepancy, a district without seals, or a missing attachment.
 func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
-	audit, err := engine.AuditSealed(t.Context(), s, f.files(), f.seals, procedures.Calendar)
+	audit, err := audit.Sealed(t.Context(), s, f.files(), f.seals, procedures.Calendar)
 	switch {
 	case err != nil:
 		return audit, err

@@ -13,7 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -92,7 +92,7 @@ func takeSeal(ctx context.Context, p database, last seal.Seal) (seal.Seal, time.
 	}
 	defer s.Close()
 	from := time.Now()
-	doc, err := e.Seal(ctx, auditedWard, view.SealSizes{Entries: last.Log.N, Records: last.Register.N})
+	doc, err := audit.NewSealer(e).Seal(ctx, auditedWard, view.SealSizes{Entries: last.Log.N, Records: last.Register.N})
 	took := time.Since(from)
 	if err != nil {
 		return last, 0, err
@@ -131,7 +131,7 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 		}
 		floor := float64(row.Entries) / time.Since(from).Seconds()
 		from = time.Now()
-		v, err := engine.AuditSealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from}, nil)
+		v, err := audit.Sealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from}, nil)
 		rate := float64(v.Entries) / time.Since(from).Seconds()
 		if err == nil && !v.OK {
 			err = v.FirstDiscrepancy
@@ -143,7 +143,7 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 	}
 	row.PerSecond, row.Floor, row.Ratio = median(rates), median(floors), median(ratios)
 	watched, before := &heapWatcher{Store: s}, liveHeap() // in an audit of its own, because collecting takes time
-	_, err = engine.AuditSealed(ctx, watched, nil, oneSeal{Seal: sealed, Received: time.Now()}, nil)
+	_, err = audit.Sealed(ctx, watched, nil, oneSeal{Seal: sealed, Received: time.Now()}, nil)
 	row.Heap = watched.most - before
 	return row, err
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -80,7 +80,7 @@ func TestACopyIsACase(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	v, err := engine.AuditStore(t.Context(), s, nil)
+	v, err := audit.Store(t.Context(), s, nil)
 	if err != nil || !v.OK || v.Cases != 320 || v.Entries != 320+120 {
 		t.Errorf("audit: %+v, %v", v, err)
 	}

@@ -1,4 +1,4 @@
-package engine
+package audit
 
 import (
 	"cmp"
@@ -6,9 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -31,16 +33,16 @@ type ProofOptions struct {
 // Prove returns a proof of a case as it is written, whatever the client's instant. [VerifyProof]
 // checks its JSON. It is ErrInvalid if no seal covers the case yet or a value is not stored, and
 // ErrConflict if the witness's seal disagrees with the store.
-func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
-	ctx, q, err := c.begin(ctx)
+func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
+	ctx, q, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	k, err := q.FindOwnCase(ctx, ref, OpAuditExport)
+	k, err := q.FindOwnCase(ctx, ref, engine.OpAuditExport)
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.loadCase(ctx, k)
+	found, err := q.LoadCase(ctx, k)
 	if err != nil {
 		return doc, err
 	}
@@ -49,7 +51,7 @@ func (c *Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc vie
 		return view.CaseProof{}, err
 	}
 	calendars := map[string]bool{}
-	for rec, err := range q.store.Journal(ctx, k.District, k.Case, 0) { // after the values, so that it has their entries
+	for rec, err := range q.Store.Journal(ctx, k.District, k.Case, 0) { // after the values, so that it has their entries
 		if err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
 		}
@@ -79,7 +81,7 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	if e.Pins() == "" {
 		return nil
 	}
-	m, err := c.node.Machines.Get(ctx, e.Pins())
+	m, err := c.Node.Machines.Get(ctx, e.Pins())
 	switch {
 	case err != nil:
 	case e.Opening != nil:
@@ -97,22 +99,22 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 		return values, nil
 	}
 	if ok, err := c.MayRead(ctx, found.Machine, found.Case); !ok {
-		return nil, cmp.Or(err, c.Denied(OpCasePersonal))
+		return nil, cmp.Or(err, c.Denied(engine.OpCasePersonal))
 	}
-	private, err := c.store.Private(ctx, k.District, k.Case)
+	private, err := c.Store.Private(ctx, k.District, k.Case)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		before := len(values)
 		for _, p := range private {
-			isNamed := p.Name == name || name == Applicant && p.Name == record.ApplicantName
+			isNamed := p.Name == name || name == engine.Applicant && p.Name == record.ApplicantName
 			if isNamed && len(p.Salt) > 0 && len(p.Value) > 0 { // search values have no salt
 				values = append(values, view.ProvedValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: string(p.Value)})
 			}
 		}
 		if len(values) == before {
-			return nil, errs.New(ErrInvalid, "hồ sơ không lưu dữ liệu cá nhân «"+name+"»", "the case has no personal value «"+name+"» stored").
+			return nil, errs.New(errs.ErrInvalid, "hồ sơ không lưu dữ liệu cá nhân «"+name+"»", "the case has no personal value «"+name+"» stored").
 				WithHint("có thể đã bị xóa, hoặc đây là bản sao để kiểm tra; dữ liệu không phải cá nhân thì đã có sẵn trong các mục",
 					"it may be erased, or this may be an audit copy; values that are not personal are in the entries already")
 		}
@@ -121,8 +123,8 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 }
 
 // sealCovering returns a seal that covers a position of a log, and the trees under it.
-func (e *Engine) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
-	now, isAuditCopy, err := e.trees(ctx, district)
+func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
+	now, isAuditCopy, err := c.Trees(ctx, district)
 	if err != nil {
 		return nil, seal.Seal{}, err
 	}
@@ -138,18 +140,18 @@ func (e *Engine) sealCovering(ctx context.Context, district string, position int
 		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
 			continue
 		}
-		then, err := node.ReadTrees(ctx, e.store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
+		then, err := node.ReadTrees(ctx, c.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
 		if err != nil || then.Checkpoint == k.Checkpoint {
 			return then, k.Seal, tenant.Wrap(err)
 		}
 		if k.Epoch == now.Epoch { // otherwise a restore may have lost what it covers
-			zone, _ := e.Zone(ctx, district) // UTC will do for a message
-			return nil, seal.Seal{}, (&Error{Kind: ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
+			zone, _ := c.Engine.Zone(ctx, district) // UTC will do for a message
+			return nil, seal.Seal{}, (&errs.Error{Kind: errs.ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
 				"the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
 				WithHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
 		}
 	}
-	return nil, seal.Seal{}, errs.New(ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
+	return nil, seal.Seal{}, errs.New(errs.ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
 		"no seal covers the case's last entry without being newer than this database").
 		WithHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
 }

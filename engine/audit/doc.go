@@ -1,0 +1,2 @@
+// Package audit replays journals, seals them, and proves single cases.
+package audit

@@ -1,0 +1,211 @@
+package audit
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"iter"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// storeSource adapts a store for one audit. It holds the context because package replay is
+// pure and takes none.
+type storeSource struct {
+	ctx    context.Context
+	store  store.Store
+	papers store.Papers
+	// calendars may be nil.
+	calendars func(name string) (*calendar.Calendar, error)
+	// live are the districts to audit while others write, as they were at the start. It is
+	// nil for the audit of a store that nobody writes to.
+	live []store.District
+	// machines, if set, supplies the procedures that the engine has compiled already.
+	machines *node.Machines
+	movedOn  bool // the case read last has entries after the audited end
+}
+
+// newSource returns a source for the given logs, up to where they end now.
+func (c *call) newSource(ctx context.Context, logs []string) (*storeSource, error) {
+	all, err := c.Store.Districts(ctx)
+	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
+	return &storeSource{ctx: ctx, store: c.Store, papers: c.Config.Papers, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
+}
+
+// takeUntil ends a sequence before the first item that isPast.
+func takeUntil[T any](all iter.Seq2[T, error], isPast func(T) bool) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for item, err := range all {
+			if err == nil && isPast(item) || !yield(item, err) {
+				return
+			}
+		}
+	}
+}
+
+func (s *storeSource) Districts() ([]store.District, error) {
+	if s.live != nil {
+		return s.live, nil
+	}
+	return s.store.Districts(s.ctx)
+}
+
+// end returns the positions at which the audit of a district stops.
+func (s *storeSource) end(district string) store.District {
+	if i := slices.IndexFunc(s.live, func(d store.District) bool { return d.Name == district }); i >= 0 {
+		return s.live[i]
+	}
+	return store.District{Log: math.MaxInt64, Register: math.MaxInt64}
+}
+
+func (s *storeSource) Register(district string) iter.Seq2[store.RegisterRecord, error] {
+	end := s.end(district).Register
+	return takeUntil(s.store.Register(s.ctx, district, 0), func(r store.RegisterRecord) bool { return r.Position > end })
+}
+
+func (s *storeSource) Log(district string) iter.Seq2[store.Record, error] {
+	end := s.end(district).Log
+	return takeUntil(s.store.Log(s.ctx, district, 0), func(r store.Record) bool { return r.Position > end })
+}
+
+func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
+	end := s.end(row.District).Log
+	s.movedOn = false
+	return takeUntil(s.store.Journal(s.ctx, row.District, row.Case, 0), func(r store.Record) bool {
+		s.movedOn = r.Position > end
+		return s.movedOn
+	})
+}
+
+func (s *storeSource) IsCurrent(*store.Row) bool { return !s.movedOn }
+
+func (s *storeSource) Cases(district string) iter.Seq2[store.Row, error] {
+	return store.All(s.ctx, s.store, store.Query{District: district})
+}
+
+func (s *storeSource) Summaries(district string) iter.Seq2[store.Summary, error] {
+	return store.AllSummaries(s.ctx, s.store, district)
+}
+
+func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }
+
+func (s *storeSource) Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error) {
+	before := key
+	for i := range slices.Backward(before.Case[:]) { // subtracts 1; no case has the zero id
+		if before.Case[i]--; before.Case[i] != 0xff {
+			break
+		}
+	}
+	rows, err := s.store.Summaries(s.ctx, store.SummaryQuery{District: district, After: &before, Limit: 1})
+	if err != nil || len(rows) == 0 || rows[0].PageKey(store.ByOpening).Compare(key) != 0 {
+		return row, false, err
+	}
+	return rows[0], node.IsObsolete(&rows[0]), nil
+}
+
+func (s *storeSource) SummaryCursor(district string) (int64, error) {
+	return node.SummaryCursor(s.ctx, s.store, district)
+}
+
+func (s *storeSource) Count(district string, by store.Grouping) ([]store.Count, error) {
+	counts, err := s.store.Count(s.ctx, []string{district}, tenant.VirtualEpoch, by) // nothing was late by then
+	return counts[district], err
+}
+
+func (s *storeSource) Names(district string) (notes []store.Note, isCurrent bool, err error) {
+	if notes, err = kv.Name.Items(s.ctx, s.store, district); err != nil {
+		return nil, false, err
+	}
+	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
+		return nil, false, err
+	}
+	return slices.DeleteFunc(notes, func(n store.Note) bool { return n.Name == "" }), true, nil // without the district's title
+}
+
+func (s *storeSource) Note(table kv.Table, district, name string) ([]byte, error) {
+	return table.Bytes(s.ctx, s.store, district, name)
+}
+
+func (s *storeSource) IsLive() bool { return s.live != nil }
+
+func (s *storeSource) NumberResolves(row *store.Row) (bool, error) {
+	id, err := s.store.CaseByNumber(s.ctx, row.District, row.Number)
+	if errors.Is(err, store.ErrNotFound) {
+		return false, nil
+	}
+	return id == row.Case, err
+}
+
+func (s *storeSource) Private(row *store.Row) ([]store.PrivateValue, error) {
+	return s.store.Private(s.ctx, row.District, row.Case)
+}
+
+func (s *storeSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
+
+func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
+	if s.calendars != nil {
+		cal, _ = s.calendars(name) // a ward may have brought its own
+	}
+	return cal
+}
+
+// Definitions returns all definitions, or only the latest wording of each if the engine's
+// compiled procedures are used.
+func (s *storeSource) Definitions() ([]store.Definition, error) {
+	all, err := s.store.ListDefinitions(s.ctx, 0)
+	if s.machines == nil || err != nil {
+		return all, err
+	}
+	var latest []store.Definition
+	for i, d := range all {
+		if !slices.ContainsFunc(all[i+1:], func(item store.Definition) bool { return item.Identity == d.Identity }) {
+			latest = append(latest, d)
+		}
+	}
+	return latest, nil
+}
+
+func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
+	if s.machines != nil {
+		return s.machines.Get(s.ctx, all[i].Identity)
+	}
+	return node.Compile(all, i)
+}
+
+func (s *storeSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
+
+func (s *storeSource) PaperDigest(commitment casefile.Commitment) (digest []byte, err error) {
+	if s.papers == nil {
+		return nil, nil
+	}
+	p, err := s.papers.Open(s.ctx, node.PaperName(commitment))
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.New()
+	_, err = io.Copy(sum, p)
+	return sum.Sum(nil), errors.Join(err, p.Close())
+}
+
+func (s *storeSource) Copy() (store.Copy, error) { return node.CopyInfo(s.ctx, s.store) }
+
+// Check runs the store's own check, if it has one and nobody writes to it.
+func (s *storeSource) Check() error {
+	if c, ok := s.store.(store.Checker); ok && s.live == nil {
+		return c.Check(s.ctx)
+	}
+	return nil
+}
