@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -462,7 +463,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	// The parent waits. The child is opened as its date begins, also by an engine that has just started.
 	cal, err := ward.Calendar(t.Context(), "")
 	must(t, err)
-	for _, c := range []*city{p.backup(engine.BackupOptions{}), p.city} {
+	for _, c := range []*city{p.backup(backup.Options{}), p.city} {
 		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 33)))
 		rows := c.rows("a")
 		i := slices.IndexFunc(rows, func(f *casefile.Case) bool { return f.Procedure == "reply" })
@@ -527,14 +528,14 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	must(t, p.Settle(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 3")
 	p.checkAudit()
-	p.backup(engine.BackupOptions{District: "m"})
+	p.backup(backup.Options{District: "m"})
 }
 
 // A ward that moves to another database takes along only the versions that it has run.
 func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(engine.Adoption{Version: 2, On: dayAfter(3)})
-	moved := testProvince{p.backup(engine.BackupOptions{District: "a"})}
+	moved := testProvince{p.backup(backup.Options{District: "a"})}
 	moved.Client = moved.Within("")
 	wantText(t, strings.Join(moved.load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
 	if err := moved.Advance(t.Context(), monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) {

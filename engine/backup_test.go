@@ -20,19 +20,20 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // backup makes a backup that must pass an audit.
-func (c *city) backup(how engine.BackupOptions) *city {
+func (c *city) backup(how backup.Options) *city {
 	c.t.Helper()
 	to := memory.New(memory.Config{Virtual: true})
-	made, err := c.Backup(c.t.Context(), to, how)
+	made, err := backup.Write(c.t.Context(), c.Engine, to, how)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	if err := engine.VerifyBackup(c.t.Context(), to, made); err != nil {
+	if err := backup.Verify(c.t.Context(), to, made); err != nil {
 		c.t.Fatal(err)
 	}
 	is := reopen(c.t, to, nil)
@@ -84,7 +85,7 @@ func TestABackupAmongCommands(t *testing.T) {
 		case copying <- struct{}{}:
 		default:
 		}
-		copies = append(copies, c.backup(engine.BackupOptions{}))
+		copies = append(copies, c.backup(backup.Options{}))
 	}
 	if len(copies) < 3 {
 		t.Errorf("%d copies were made meanwhile", len(copies)-1)
@@ -147,7 +148,7 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 			}
 		}
 	}}, nil)
-	is := from.backup(engine.BackupOptions{})
+	is := from.backup(backup.Options{})
 	for _, id := range cases {
 		if v := is.caseOf("ward", id); !v.IsReadable || v.Values["name"] != "" {
 			t.Errorf("the copy knows %v", v.Values)
@@ -161,7 +162,7 @@ func TestWorkGoesOnFromACopy(t *testing.T) {
 	c := virtualCity(t)
 	c.open("first")
 	parent, child := c.consult(monday.Add(time.Hour))
-	is := c.backup(engine.BackupOptions{})
+	is := c.backup(backup.Options{})
 	for _, x := range []*city{c, is} {
 		if _, err := x.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
 			t.Fatal(err)
@@ -186,7 +187,7 @@ func TestWorkGoesOnFromACopy(t *testing.T) {
 func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	is := c.backup(engine.BackupOptions{ForAudit: true})
+	is := c.backup(backup.Options{ForAudit: true})
 	if v, err := is.store.Private(t.Context(), "ward", uuid.MustParse(id)); err != nil || len(v) > 0 {
 		t.Errorf("it knows %v, %v", v, err)
 	}
@@ -222,13 +223,13 @@ func (unreadableStore) Summaries(context.Context, store.SummaryQuery) ([]store.S
 func TestARestoreThatFailsLeavesNothing(t *testing.T) {
 	c, to := virtualCity(t), fileCity(t)
 	c.consult(monday.Add(time.Hour))
-	if _, _, err := to.Restore(t.Context(), unreadableStore{c.store}, engine.BackupOptions{}); !errors.Is(err, engine.ErrUnavailable) {
+	if _, _, err := backup.Restore(t.Context(), to.Engine, unreadableStore{c.store}, backup.Options{}); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
 	if left, err := to.store.Districts(t.Context()); err != nil || len(left) > 0 {
 		t.Fatalf("left behind: %v, %v", left, err)
 	}
-	if _, epochs, err := to.Restore(t.Context(), c.store, engine.BackupOptions{}); err != nil || len(epochs) != 2 {
+	if _, epochs, err := backup.Restore(t.Context(), to.Engine, c.store, backup.Options{}); err != nil || len(epochs) != 2 {
 		t.Fatalf("%v, %v", epochs, err)
 	}
 	if !reflect.DeepEqual(c.log("ward"), to.log("ward")) || !markedNumber.MatchString(to.open("").Number) {
@@ -251,7 +252,7 @@ func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
 			return nil, fs.ErrNotExist
 		}}, engine.LoadOptions{})
 		must(t, err)
-		if _, _, err = to.Restore(t.Context(), c.store, engine.BackupOptions{District: "ward"}); !errors.Is(err, want) {
+		if _, _, err = backup.Restore(t.Context(), to.Engine, c.store, backup.Options{District: "ward"}); !errors.Is(err, want) {
 			t.Fatalf("%s: %v", change, err)
 		}
 		if all, _ := to.store.ListDefinitions(t.Context(), 0); want == nil && len(all) != 2 || string(all[0].Source) != other {
@@ -265,7 +266,7 @@ func TestLeavingAndWorkAcrossWards(t *testing.T) {
 	c := virtualCity(t)
 	_, child := c.consult(monday.Add(time.Hour))
 	leave := func(district string) error {
-		_, err := c.Backup(t.Context(), memory.New(memory.Config{Virtual: true}), engine.BackupOptions{District: district, Leave: true})
+		_, err := backup.Write(t.Context(), c.Engine, memory.New(memory.Config{Virtual: true}), backup.Options{District: district, Leave: true})
 		return err
 	}
 	for _, district := range []string{"ward", "police"} {
@@ -280,7 +281,7 @@ func TestLeavingAndWorkAcrossWards(t *testing.T) {
 	if _, err := c.tryLoad(strings.Replace(police, "Police", "Guard", 1), engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.rows("police")) != 1 {
 		t.Fatalf("a ward that has left is written to: %v", err)
 	}
-	_, err = c.BeginEpoch(t.Context(), "police")
+	_, err = backup.BeginEpoch(t.Context(), c.Engine, "police")
 	must(t, errors.Join(err, c.Settle(t.Context())))
 	if len(c.rows("police")) != 2 {
 		t.Error("the child is not opened after the return")
@@ -301,7 +302,7 @@ func TestATransactionIsSafeForConcurrentUse(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, s := t.Context(), open(t)
-			_, _, err := reopen(t, s, nil).Restore(ctx, virtualCity(t).store, engine.BackupOptions{})
+			_, _, err := backup.Restore(ctx, reopen(t, s, nil).Engine, virtualCity(t).store, backup.Options{})
 			must(t, err)
 			must(t, s.(store.Atomic).Atomically(ctx, func(view store.Store) error {
 				var callers sync.WaitGroup

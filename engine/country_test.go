@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/report"
@@ -241,7 +242,7 @@ func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
 	must(t, errors.Join(err, earlier.store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, monday.Add(time.Second))))
 	s.Store = earlier.store
 	c.load(changed) // the node has not noticed yet
-	must(t, errOf(earlier.BeginEpoch(ctx, "ward")))
+	must(t, errOf(backup.BeginEpoch(ctx, earlier.Engine, "ward")))
 	must(t, earlier.Settle(ctx))
 	earlier.checkAudit()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/hook"
@@ -72,7 +73,7 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		return nil, tenant.Wrap(err)
 	}
 	if config.Papers != nil {
-		config.Papers = &markedPapers{Papers: config.Papers, notes: config.Store}
+		config.Papers = &attachment.Marked{Papers: config.Papers, Items: config.Store}
 	}
 	n := node.New(node.Config{
 		Store: config.Store, Papers: config.Papers, Log: config.Log,

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -45,7 +46,7 @@ func (c *city) wantEpochs(causes string) []view.Epoch {
 func TestABackupKnowsThatItIsOne(t *testing.T) {
 	c := virtualCity(t)
 	kept := c.open("")
-	first, second := c.backup(engine.BackupOptions{}), c.backup(engine.BackupOptions{})
+	first, second := c.backup(backup.Options{}), c.backup(backup.Options{})
 	numbers := map[string]bool{kept.Number: true}
 	var ends []view.FeedID
 	for _, x := range []*city{c, first, second} {
@@ -87,7 +88,7 @@ func TestARestoreUnderAWrongClock(t *testing.T) {
 	clock := func() time.Time { return now }
 	c := newCity(t, memory.New(memory.Config{Now: clock}), clock)
 	restored := memory.New(memory.Config{Now: clock})
-	_, err := c.Backup(t.Context(), restored, engine.BackupOptions{})
+	_, err := backup.Write(t.Context(), c.Engine, restored, backup.Options{})
 	must(t, err)
 	now = monday.AddDate(-9, 0, 0)
 	reopen(t, restored, clock)
@@ -136,7 +137,7 @@ func TestANodeNoticesAShorterHistory(t *testing.T) {
 func TestADeclaredEpoch(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
-	if begun, err := reopen(t, c.store, nil).BeginEpoch(t.Context(), ""); err != nil || len(begun.Epochs) != 2 {
+	if begun, err := backup.BeginEpoch(t.Context(), reopen(t, c.store, nil).Engine, ""); err != nil || len(begun.Epochs) != 2 {
 		t.Fatalf("%+v, %v", begun, err)
 	}
 	if a := c.open(""); !markedNumber.MatchString(a.Number) {
@@ -368,7 +369,7 @@ func TestARequestEndsWithItsEpoch(t *testing.T) {
 	request := engine.WithRegisterCache(t.Context())
 	_, err := c.Engine.Officers(request, "ward")
 	must(t, err)
-	_, err = reopen(t, c.store, nil).BeginEpoch(t.Context(), "ward")
+	_, err = backup.BeginEpoch(t.Context(), reopen(t, c.store, nil).Engine, "ward")
 	must(t, err)
 	for range 2 { // the first finds the epoch at its commit, and the second knows it
 		if _, err := c.OpenCase(request, opening("")); !errors.Is(err, engine.ErrUnavailable) || len(c.rows("ward")) > 0 {

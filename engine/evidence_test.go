@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -76,7 +77,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 		_, digest, _ = strings.Cut(records[1].Message, "thay cho ")
 	}
 
-	copied := c.backup(engine.BackupOptions{ForAudit: true})
+	copied := c.backup(backup.Options{ForAudit: true})
 	if notes, hasApplicant := copied.storedLists(); len(notes) != 2 || hasApplicant {
 		t.Errorf("the audit copy has %d lists; with the applicant: %t", len(notes), hasApplicant)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -47,7 +48,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 	if got, _ := draw(c.Within("ward"), nil); slices.Equal(got, want[:5]) {
 		t.Error("the later cases change nothing, so this test shows nothing")
 	}
-	for name, from := range map[string]*engine.Client{"the ward": c.Within("ward"), "an audit copy": c.backup(engine.BackupOptions{ForAudit: true}).Within("")} {
+	for name, from := range map[string]*engine.Client{"the ward": c.Within("ward"), "an audit copy": c.backup(backup.Options{ForAudit: true}).Within("")} {
 		if got, how := draw(from, sealed.UpTo); !slices.Equal(got, want[:5]) || how.Among != 30 {
 			t.Errorf("%s draws %v from %d", name, got, how.Among)
 		}

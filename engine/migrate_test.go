@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -300,7 +301,7 @@ func (c *city) checkEverythingReads() {
 		_, err := c.Slip(ctx, engine.SlipQuery{Kind: view.SlipControl, Case: listed.ID})
 		must(t, err)
 	}
-	c.backup(engine.BackupOptions{District: "ward"})
+	c.backup(backup.Options{District: "ward"})
 }
 
 // The first due outlasts a new calendar, an earlier receipt and a way there and back. The receipt

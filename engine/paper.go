@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -156,16 +157,7 @@ func receive(ctx context.Context, r io.Reader, papers store.Papers, random io.Re
 	}
 	out := Paper{ID: base64.RawURLEncoding.EncodeToString(slices.Concat(p.Salt, p.Digest)), Size: size}
 	out.Type, out.Inline = head.contentType()
-	return out, paperStoreError(err)
-}
-
-// paperStoreError converts an error of Config.Papers into an *Error.
-func paperStoreError(err error) error {
-	if _, known := errors.AsType[*Error](err); known || err == nil {
-		return err
-	}
-	return errs.New(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
-		WithHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").About(NounDocument).WithCause(err)
+	return out, attachment.Wrap(err)
 }
 
 // errorReader remembers the error of a reader, to tell it from an error of the paper store.
@@ -329,7 +321,7 @@ func (c *call) checkPapers(ctx context.Context, r *request) error {
 			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return paperStoreError(err)
+			return attachment.Wrap(err)
 		}
 		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
 			return tenant.Wrap(err)
@@ -430,7 +422,7 @@ func (c *call) papers(ctx context.Context, d *describe.Case) ([]view.CasePaper, 
 				shown.Name = &f.Name
 			}
 			if file != nil {
-				shown.Size, err = &file.Size, paperStoreError(file.Close())
+				shown.Size, err = &file.Size, attachment.Wrap(file.Close())
 			}
 			if file != nil && d.IsReadable {
 				shown.Type = &file.Type
@@ -457,7 +449,7 @@ func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitme
 		return nil, nil
 	}
 	if err != nil {
-		return nil, paperStoreError(err)
+		return nil, attachment.Wrap(err)
 	}
 	var h fileHead
 	_, err = io.CopyN(&h, p, int64(len(h.b)))
@@ -465,7 +457,7 @@ func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitme
 		_, err = p.Seek(0, io.SeekStart)
 	}
 	if err != nil {
-		return nil, errors.Join(paperStoreError(err), p.Close())
+		return nil, errors.Join(attachment.Wrap(err), p.Close())
 	}
 	c := &PaperFile{Paper: Paper{Size: p.Size}, ReadSeekCloser: p}
 	c.Type, c.Inline = h.contentType()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -43,10 +44,10 @@ func TestEnginesFindOutThatTheirPapersDiffer(t *testing.T) {
 	want("an upload there", upload(first), engine.ErrUnavailable)
 	want("a check there", first.CheckPapers(ctx), engine.ErrInvalid)
 
-	backup := memory.New(memory.Config{})
-	_, err := first.Backup(ctx, backup, engine.BackupOptions{})
+	copied := memory.New(memory.Config{})
+	_, err := backup.Write(ctx, first, copied, backup.Options{})
 	want("backup", err, nil)
-	want("a backup", open(backup, &memory.Papers{}).MarkPapers(ctx, false), nil)
+	want("a backup", open(copied, &memory.Papers{}).MarkPapers(ctx, false), nil)
 
 	for range 200 {
 		st := memory.New(memory.Config{})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -211,7 +212,7 @@ func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 	id := c.open("").Case
 	stuck = c.open("").Case
 	must(t, c.Settle(ctx))
-	restored := c.backup(engine.BackupOptions{})
+	restored := c.backup(backup.Options{})
 	c.do(id, "pass", "an", monday)
 	must(t, c.Settle(ctx))
 	lost := b.want(t, id, "opened moved")[1]

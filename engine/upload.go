@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -123,7 +124,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 			err = p.Close()
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return paperStoreError(err)
+			return attachment.Wrap(err)
 		}
 	}
 	own.release(func(u *upload) bool { return gone[u.name] })

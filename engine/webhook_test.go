@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -134,7 +135,7 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	c.addWebhook("opinion")
 	hook := c.addWebhook("permit")
 	old := c.open("").Case
-	for _, o := range []engine.BackupOptions{{ForAudit: true}, {}} {
+	for _, o := range []backup.Options{{ForAudit: true}, {}} {
 		notes, err := c.backup(o).store.Notes(ctx, "", "")
 		if must(t, err); strings.Contains(fmt.Sprintf("%s", notes), hook.Secret) == o.ForAudit {
 			t.Errorf("a copy with %+v has the notes %s", o, notes)

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/backup"
 )
 
 // An auditor or a head can audit the journal and gets the result in words.
@@ -32,7 +34,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 // Every page names the lost hours for a week, and the audit page for good.
 func TestPagesNameTheLostHours(t *testing.T) {
 	p := newFixture(t)
-	if _, err := p.BeginEpoch(t.Context(), "xa-a"); err != nil {
+	if _, err := backup.BeginEpoch(t.Context(), p.Engine, "xa-a"); err != nil {
 		t.Fatal(err)
 	}
 	const lost = "đến 16/11/2026 09:00 có thể không còn"

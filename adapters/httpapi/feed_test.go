@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -189,7 +190,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	const opening = `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone)
-	begun, err := w.BeginEpoch(t.Context(), "xa-a")
+	begun, err := backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
 	check(t, err)
 	epoch := begun.Epochs[0].ID
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases", "").expect(http.StatusUnauthorized)
@@ -217,7 +218,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 			t.Errorf("after %s: %+v", last, e)
 		}
 	}
-	_, err = w.BeginEpoch(t.Context(), "xa-a")
+	_, err = backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
 	check(t, err)
 	if _, err := w.people.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("a session outlives its epoch: %v", err)

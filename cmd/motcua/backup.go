@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 )
 
 func backupCmd(a *app) *cobra.Command {
-	var options engine.BackupOptions
+	var options backup.Options
 	open := func(ctx context.Context) (*session, error) {
 		if options.Leave {
 			return a.openForUpdate(ctx, cli.Existing)

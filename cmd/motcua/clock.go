@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 )
 
 func clockCmd(a *app) *cobra.Command {
@@ -42,7 +42,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 					return nil
 				}
 				file := filepath.Join(filepath.Dir(a.DB), stated.Format(server.BeforeConfirmLayout))
-				_, err := a.Backup(ctx, s.engine, file, engine.BackupOptions{})
+				_, err := a.Backup(ctx, s.engine, file, backup.Options{})
 				if err == nil {
 					fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)
 				}

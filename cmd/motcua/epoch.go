@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -33,7 +34,7 @@ and tokens are suspended until token approve.`),
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.engine.BeginEpoch(ctx, district)
+			doc, err := backup.BeginEpoch(ctx, s.engine, district)
 			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
 				defer s.adviseOfReopening()
 			}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -75,7 +75,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 		return cli.BadInput("%q là bản sao để kiểm tra, thiếu dữ liệu cá nhân: không khôi phục được",
 			"%q is an audit copy without personal values, and cannot be restored", file)
 	}
-	options := engine.BackupOptions{District: district}
+	options := backup.Options{District: district}
 	if options.Papers, err = a.Papers(file); err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	defer to.close()
 	bar := a.Progress(-1, a.Say("Khôi phục", "Restoring"))
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
-	result, epochs, err := to.engine.Restore(ctx, from.store, options)
+	result, epochs, err := backup.Restore(ctx, to.engine, from.store, options)
 	bar.Done()
 	if errors.Is(err, postgres.ErrNotOwner) {
 		return cli.BadInput("trên Citus chỉ chủ sở hữu được khôi phục; dùng địa chỉ của chủ sở hữu thay cho %q",

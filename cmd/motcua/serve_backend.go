@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -117,7 +118,7 @@ func warnOfStandbys(ctx context.Context, st store.Store, log *slog.Logger) {
 func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
 		Engine: eng,
-		Backup: func(ctx context.Context, file string, options engine.BackupOptions) error {
+		Backup: func(ctx context.Context, file string, options backup.Options) error {
 			_, err := a.Backup(ctx, eng, file, options)
 			return err
 		},

@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 )
 
-// BackupOptions says what is copied into a backup, or out of one.
+// Options says what is copied into a backup, or out of one.
 type BackupOptions struct {
 	// District, if set, limits the copy to one ward: that district, those that it continues, and
 	// the procedures that they have run.
@@ -22,7 +22,7 @@ type BackupOptions struct {
 	Progress func(done, all int64)
 }
 
-// BackupResult describes a finished copy.
+// Result describes a finished copy.
 type BackupResult struct {
 	Copy
 	Districts, Cases, Entries int64

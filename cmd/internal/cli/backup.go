@@ -7,19 +7,20 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Backup copies the engine's database to a SQLite file, which appears only after it is complete and verified. It sets
 // the papers and the progress of the options.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options engine.BackupOptions) (view.Backup, error) {
+func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (view.Backup, error) {
 	result, err := a.backup(ctx, from, to, options)
 	return DescribeBackup(ctx, from, to, result), err
 }
 
 // DescribeBackup returns the document of a copy that was written to a database.
-func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r engine.BackupResult) view.Backup {
+func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r backup.Result) view.Backup {
 	zone, _ := eng.Zone(ctx, "") // the copy is made, and must not seem to have failed
 	return view.Backup{
 		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
@@ -32,7 +33,7 @@ func KeepsVirtualClock(h engine.Health) bool {
 	return h.IsVirtual && (h.Backup.At.IsZero() || h.Backup.Virtual)
 }
 
-func (a *App) backup(ctx context.Context, from *engine.Engine, to string, options engine.BackupOptions) (result engine.BackupResult, err error) {
+func (a *App) backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
 		return result, BadInput("bản sao lưu là một tệp; để đưa nó vào PostgreSQL, dùng motcua restore TỆP",
@@ -52,10 +53,10 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 	defer bar.Done()
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	fill := func(s *sqlite.Store) (err error) {
-		result, err = from.Backup(ctx, s, options)
+		result, err = backup.Write(ctx, from, s, options)
 		return err
 	}
-	check := func(s *sqlite.Store) error { return engine.VerifyBackup(ctx, s, result) }
+	check := func(s *sqlite.Store) error { return backup.Verify(ctx, s, result) }
 	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: KeepsVirtualClock(health)}, forAudit, fill, check)
 	if errors.Is(err, fs.ErrExist) && forAudit {
 		return result, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -18,7 +19,7 @@ import (
 type Backend struct {
 	Engine *engine.Engine
 	// Backup writes and verifies a copy of the database, atomically.
-	Backup func(ctx context.Context, file string, options engine.BackupOptions) error
+	Backup func(ctx context.Context, file string, options backup.Options) error
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
 	// DemoClock is the pace of a sample city, or nil.
@@ -51,7 +52,7 @@ func (b Backend) exportDatabase(ctx context.Context, to io.Writer, district stri
 	}
 	defer os.RemoveAll(folder)
 	name := filepath.Join(folder, "audit.db")
-	if err := b.Backup(ctx, name, engine.BackupOptions{ForAudit: true, District: district}); err != nil {
+	if err := b.Backup(ctx, name, backup.Options{ForAudit: true, District: district}); err != nil {
 		return err
 	}
 	file, err := os.Open(name)

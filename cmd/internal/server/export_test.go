@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -31,7 +32,7 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 		_, err := eng.Operator().LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, engine.LoadOptions{})
 		check(err)
 	}
-	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o engine.BackupOptions) error {
+	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) error {
 		if !o.ForAudit {
 			t.Error("the copy has personal values")
 		}

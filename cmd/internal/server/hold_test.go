@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/procedures"
 )
@@ -39,7 +40,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{
-		Engine: eng, Backup: func(_ context.Context, file string, _ engine.BackupOptions) error {
+		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) error {
 			return os.WriteFile(file, nil, 0o600)
 		},
 	}, slog.New(slog.DiscardHandler))

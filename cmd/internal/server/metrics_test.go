@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -27,7 +28,7 @@ import (
 // monitored runs a server with a listener for management, and returns the URLs of both listeners.
 func monitored(t *testing.T, b server.Backend) (public, manage string) {
 	b.Version, b.Folders = "v1.2.3", map[string]string{"papers": filepath.Join(t.TempDir(), "not", "yet")}
-	b.Backup = func(_ context.Context, file string, _ engine.BackupOptions) error {
+	b.Backup = func(_ context.Context, file string, _ backup.Options) error {
 		return os.WriteFile(file, nil, 0o600)
 	}
 	s, err := server.New(t.Context(), server.Settings{Backups: t.TempDir()}, b, slog.New(slog.DiscardHandler))
@@ -123,7 +124,7 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	must(t, os.RemoveAll(folder))
 	awaitMetric(t, manage, "motcua_papers_up", 0, 0)
 
-	_, err = eng.BeginEpoch(t.Context(), "xa-a")
+	_, err = backup.BeginEpoch(t.Context(), eng, "xa-a")
 	must(t, err)
 	awaitMetric(t, manage, "motcua_last_loss_timestamp_seconds", 1, lots)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -56,7 +57,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if err != nil {
 		return nil, err
 	}
-	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, engine.BackupOptions{}) }}
+	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) }}
 	var root []byte
 	if settings.https != nil {
 		root = settings.https.root

@@ -23,9 +23,10 @@ var layers = [][]string{
 	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match", "engine/indicators"},
 	{"engine/internal/hook"},
 	{"engine/internal/tenant"},
+	{"engine/internal/attachment"},
 	{"engine"},
 	{"engine/internal/core"},
-	{"engine/report", "engine/audit"}, // the features
+	{"engine/report", "engine/audit", "engine/backup"}, // the features
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -202,7 +203,7 @@ var attacks = []struct {
 		s.passes("1 personal value erased")
 		path := filepath.Join(s.TempDir(), "audit.db")
 		must(s, sqlite.WriteAtomically(s.Context(), sqlite.Config{Path: path}, true, func(to *sqlite.Store) error {
-			_, err := s.engine.Backup(s.Context(), to, engine.BackupOptions{ForAudit: true})
+			_, err := backup.Write(s.Context(), s.engine, to, backup.Options{ForAudit: true})
 			return err
 		}, func(auditCopy *sqlite.Store) error {
 			expect(s, result(s, auditCopy, s.seals), "", "Unchanged since", "left out of this copy")

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -112,7 +113,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 				t.Errorf("the audit:\n%s", render.Text(v, "en"))
 			}
 			err := sqlite.WriteAtomically(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "copy.db")}, true, func(to *sqlite.Store) error {
-				_, err := w.engine.Backup(t.Context(), to, engine.BackupOptions{ForAudit: true})
+				_, err := backup.Write(t.Context(), w.engine, to, backup.Options{ForAudit: true})
 				return err
 			}, func(auditCopy *sqlite.Store) error {
 				v = result(t, auditCopy, nil)

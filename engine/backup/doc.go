@@ -1,0 +1,2 @@
+// Package backup copies and restores a store.
+package backup
