@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -99,9 +100,9 @@ func newBorough(t *testing.T, district string) *borough {
 		t.Fatal(err)
 	}
 	b, permit := &borough{T: t, eng: eng, op: eng.Operator(), log: log}, engine.File{Name: "permit.yaml", Text: []byte(englishPermit)}
-	b.see(b.op.Lint(t.Context(), permit))
-	b.see(b.op.Publish(t.Context(), permit))
-	b.see(b.op.LoadDistrict(t.Context(), engine.File{Name: "borough.yaml", Text: []byte(district)}, engine.LoadOptions{}))
+	b.see(admin.For(b.op).Lint(t.Context(), permit))
+	b.see(admin.For(b.op).Publish(t.Context(), permit))
+	b.see(admin.For(b.op).LoadDistrict(t.Context(), engine.File{Name: "borough.yaml", Text: []byte(district)}, admin.LoadOptions{}))
 	if b.zone, err = eng.Zone(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +190,7 @@ func (b *borough) work() {
 	b.see(report.For(b.op).Overview(ctx, report.OverviewQuery{}))
 	b.see(report.For(b.op).Products(ctx, "alice", "2026-06"))
 	b.see(b.op.District(ctx))
-	b.see(b.op.DistrictHistory(ctx))
+	b.see(admin.For(b.op).DistrictHistory(ctx))
 	b.see(b.op.Procedure(ctx, "permit", 1))
 	b.see(b.op.Feed(ctx, view.FeedID{}, 100))
 	b.see(audit.For(b.op).Audit(ctx, ""))
@@ -242,7 +243,7 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 	}
 
 	renamed := engine.File{Name: "borough.yaml", Text: []byte(strings.Replace(englishBorough, "Anytown", "Newtown", 1))}
-	b.see(b.op.LoadDistrict(ctx, renamed, engine.LoadOptions{On: calendar.DateOf(2026, 7, 1)}))
+	b.see(admin.For(b.op).LoadDistrict(ctx, renamed, admin.LoadOptions{On: calendar.DateOf(2026, 7, 1)}))
 	for _, x := range [][2]string{{"2026-06-30T23:59", "Anytown"}, {"2026-07-01T00:01", "Newtown"}} {
 		b.see(nil, b.eng.Advance(ctx, b.at(x[0])))
 		b.expect(b.see(b.op.Districts(ctx)), x[1])

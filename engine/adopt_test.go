@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -72,23 +73,23 @@ func virtualProvince(t testing.TB) testProvince {
 
 func (p testProvince) publish(files ...engine.File) {
 	p.t.Helper()
-	must(p.t, errOf(p.Publish(p.t.Context(), files...)))
+	must(p.t, errOf(admin.For(p.Client).Publish(p.t.Context(), files...)))
 }
 
 // adopt adopts a version of the letter, or the calendar, which must succeed.
-func (p testProvince) adopt(a engine.Adoption) view.Rollout {
+func (p testProvince) adopt(a admin.Adoption) view.Rollout {
 	p.t.Helper()
 	if a.Calendar == nil {
 		a.Procedure = "letter"
 	}
-	doc, err := p.Adopt(p.t.Context(), a)
+	doc, err := admin.For(p.Client).Adopt(p.t.Context(), a)
 	must(p.t, err)
 	return doc
 }
 
 func (p testProvince) coverage() view.Coverage {
 	p.t.Helper()
-	doc, err := p.Coverage(p.t.Context())
+	doc, err := admin.For(p.Client).Coverage(p.t.Context())
 	must(p.t, err)
 	return doc
 }
@@ -137,7 +138,7 @@ func wantText(t testing.TB, text string, parts ...string) {
 func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")
-	wantText(t, render.Text(p.adopt(engine.Adoption{Version: 2}), i18n.EN), "in force from now: a, b, c", "Open cases that stay under version 1: 1")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN), "in force from now: a, b, c", "Open cases that stay under version 1: 1")
 	p.file("a")
 	p.file("b")
 	for file, warning := range map[string]string{
@@ -168,7 +169,7 @@ func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
 	}
 	p.load(ready("a"))
 	p.load(edited(ready("b"), ", chair, expert]", ", chair]", "[letter]", "{letter: {within: {work: 8 working days}}}"))
-	doc, err := p.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 4})
+	doc, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
 	if !errors.Is(err, engine.ErrInvalid) || len(doc.Districts[2].Unfilled) != 2 {
 		t.Fatalf("%+v, %v", doc, err)
 	}
@@ -176,7 +177,7 @@ func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
 		"«c»: bind to a unit where someone has the role: Signatory («chair»), Expert («expert»)")
 	p.expect("a1 b1 c1")
 
-	_, err = p.tryLoad(edited(commune("d"), "[letter]", "{letter: {version: 4}}", "an: [desk]", "an: [boss]"), engine.LoadOptions{})
+	_, err = p.tryLoad(edited(commune("d"), "[letter]", "{letter: {version: 4}}", "an: [desk]", "an: [boss]"), admin.LoadOptions{})
 	wantText(t, fmt.Sprint(err), "role «expert» of the procedure is not bound", "role «chair» of the procedure is not bound", "has role «desk»")
 }
 
@@ -186,14 +187,14 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 		faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 		p := newProvince(t, faulty)
 		p.publish(engine.File{Name: "note.yaml", Text: []byte(edited(string(letterFile(1, "boss").Text), "letter", "note"))})
-		a := engine.Adoption{Procedure: "note", Version: 1} // new to all wards
+		a := admin.Adoption{Procedure: "note", Version: 1} // new to all wards
 		faulty.Inject(storetest.Fault{Op: "Append", Call: call})
-		_, err := p.Adopt(t.Context(), a)
+		_, err := admin.For(p.Client).Adopt(t.Context(), a)
 		if !errors.Is(err, engine.ErrUnavailable) {
 			t.Fatal(err)
 		}
 		wantText(t, err.Error(), "done in 2 of 3 districts; left: "+"abc"[call-1:call]+";")
-		must(t, errOf(p.Adopt(t.Context(), a)))
+		must(t, errOf(admin.For(p.Client).Adopt(t.Context(), a)))
 		if common := p.coverage().Common; len(common) != 2 {
 			t.Errorf("call %d: in all wards: %v", call, common)
 		}
@@ -203,16 +204,16 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 
 func TestAdoptOnADate(t *testing.T) {
 	p := virtualProvince(t)
-	p.adopt(engine.Adoption{Version: 2, On: dayAfter(9)})
-	p.adopt(engine.Adoption{Version: 2, On: dayAfter(3)}) // in its place
-	p.adopt(engine.Adoption{Version: 3, On: dayAfter(5)})
-	p.adopt(engine.Adoption{Version: 3, Cancel: true})
+	p.adopt(admin.Adoption{Version: 2, On: dayAfter(9)})
+	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)}) // in its place
+	p.adopt(admin.Adoption{Version: 3, On: dayAfter(5)})
+	p.adopt(admin.Adoption{Version: 3, Cancel: true})
 	if s := p.coverage().Scheduled; len(s) != 1 || s[0].On != dayAfter(3) || len(s[0].Districts) != 3 {
 		t.Fatalf("%+v", s)
 	}
 	p.load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
-	must(t, errOf(p.tryLoad(edited(commune("b"), "chi:", "cam:"), engine.LoadOptions{On: dayAfter(4)})))
-	p.adopt(engine.Adoption{Version: 3, Districts: []string{"c"}})
+	must(t, errOf(p.tryLoad(edited(commune("b"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(4)})))
+	p.adopt(admin.Adoption{Version: 3, Districts: []string{"c"}})
 	p.skipTo(2)
 	p.expect("a1 b1 c3")
 	p.skipTo(10)
@@ -236,24 +237,24 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	ready := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
 	p.load(ready)
 	for on, why := range map[calendar.Date]string{dayAfter(6): "applies only from 09/03/2026", dayAfter(-1): "is past"} {
-		_, err := p.Within("a").Adopt(t.Context(), engine.Adoption{Procedure: "letter", On: on})
+		_, err := admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", On: on})
 		wantText(t, fmt.Sprint(err), why)
 	}
-	wantText(t, render.Text(p.adopt(engine.Adoption{Districts: []string{"a"}}), i18n.EN), "in force from 09/03/2026")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Districts: []string{"a"}}), i18n.EN), "in force from 09/03/2026")
 
 	// No file holds the version up, not even after one that drops the procedure. A vacant desk does not, either.
-	refuse := func(file string, o engine.LoadOptions) {
+	refuse := func(file string, o admin.LoadOptions) {
 		t.Helper()
 		_, err := p.tryLoad(file, o)
 		wantText(t, fmt.Sprint(err), "would hold up what is scheduled for 09/03/2026: version 4")
 	}
-	for _, o := range []engine.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
+	for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
 		refuse(commune("a"), o)
 	}
-	refuse(edited(ready, "[letter]", "{letter: {within: {work: 8 working days}}}"), engine.LoadOptions{})
-	refuse(commune("m")+"continues: [a]\n", engine.LoadOptions{})
+	refuse(edited(ready, "[letter]", "{letter: {within: {work: 8 working days}}}"), admin.LoadOptions{})
+	refuse(commune("m")+"continues: [a]\n", admin.LoadOptions{})
 	p.load(edited(commune("a"), "[letter]", "[]"))
-	refuse(commune("a"), engine.LoadOptions{})
+	refuse(commune("a"), admin.LoadOptions{})
 	p.load(ready)
 	p.load(edited(ready, "boss, chair", "boss"))
 	p.skipTo(8)
@@ -262,17 +263,17 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 
 func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p := virtualProvince(t)
-	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}})
-	p.adopt(engine.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
+	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}})
+	p.adopt(admin.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
 	p.file("a")
-	wantText(t, render.Text(p.adopt(engine.Adoption{Version: 3, Withdraw: true}), i18n.EN),
+	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
 		"back to version 1 from now: a", "no longer scheduled: b", "Open cases that stay under version 3: 1")
 	p.load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
 
-	p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b"}})
+	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b"}})
 	wantText(t, strings.Join(p.load(commune("b")).Warnings, ""), "«letter» was withdrawn")
 	p.expect("a1 c1")
 	p.checkAudit()
@@ -283,36 +284,36 @@ func TestAdoptWhoMay(t *testing.T) {
 	quan, van := p.As(engine.Identity{District: "a", Officer: "quan"}), p.As(engine.Identity{District: "province", Officer: "van"}).Within("")
 	for i, step := range []struct {
 		who     *engine.Client
-		what    engine.Adoption
+		what    admin.Adoption
 		allowed bool
 	}{
-		{p.As(engine.Identity{District: "a", Officer: "an"}), engine.Adoption{Version: 2}, false},
-		{quan.Within(""), engine.Adoption{Version: 2}, false},
-		{quan, engine.Adoption{Version: 2, Districts: []string{"b"}}, false},
-		{quan, engine.Adoption{Version: 2}, false}, // it is only published
-		{van, engine.Adoption{Version: 2, Districts: []string{"b"}}, true},
-		{quan, engine.Adoption{Version: 2}, false}, // it is on trial in one ward
-		{van, engine.Adoption{Version: 2, Districts: []string{"c"}}, true},
-		{quan, engine.Adoption{DryRun: true}, true}, // he may catch up
-		{van, engine.Adoption{Version: 2, On: dayAfter(1)}, true},
-		{quan, engine.Adoption{Cancel: true}, false},
-		{quan, engine.Adoption{Version: 2, On: dayAfter(30)}, false},
-		{van, engine.Adoption{Version: 2}, true},
-		{quan, engine.Adoption{Version: 1}, false},
-		{quan, engine.Adoption{Withdraw: true}, false},
-		{quan, engine.Adoption{Version: 3}, false},
-		{van, engine.Adoption{Version: 3, Districts: []string{"a"}}, true},
-		{quan, engine.Adoption{Version: 2}, false},
-		{van, engine.Adoption{Version: 3, Withdraw: true}, true},
-		{quan, engine.Adoption{Version: 3}, false},
+		{p.As(engine.Identity{District: "a", Officer: "an"}), admin.Adoption{Version: 2}, false},
+		{quan.Within(""), admin.Adoption{Version: 2}, false},
+		{quan, admin.Adoption{Version: 2, Districts: []string{"b"}}, false},
+		{quan, admin.Adoption{Version: 2}, false}, // it is only published
+		{van, admin.Adoption{Version: 2, Districts: []string{"b"}}, true},
+		{quan, admin.Adoption{Version: 2}, false}, // it is on trial in one ward
+		{van, admin.Adoption{Version: 2, Districts: []string{"c"}}, true},
+		{quan, admin.Adoption{DryRun: true}, true}, // he may catch up
+		{van, admin.Adoption{Version: 2, On: dayAfter(1)}, true},
+		{quan, admin.Adoption{Cancel: true}, false},
+		{quan, admin.Adoption{Version: 2, On: dayAfter(30)}, false},
+		{van, admin.Adoption{Version: 2}, true},
+		{quan, admin.Adoption{Version: 1}, false},
+		{quan, admin.Adoption{Withdraw: true}, false},
+		{quan, admin.Adoption{Version: 3}, false},
+		{van, admin.Adoption{Version: 3, Districts: []string{"a"}}, true},
+		{quan, admin.Adoption{Version: 2}, false},
+		{van, admin.Adoption{Version: 3, Withdraw: true}, true},
+		{quan, admin.Adoption{Version: 3}, false},
 	} {
 		step.what.Procedure = "letter"
-		if _, err := step.who.Adopt(t.Context(), step.what); step.allowed && err != nil || !step.allowed && !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(step.who).Adopt(t.Context(), step.what); step.allowed && err != nil || !step.allowed && !errors.Is(err, engine.ErrDenied) {
 			t.Fatalf("step %d: %v", i, err)
 		}
 	}
 	p.expect("a2 b2 c2")
-	history, err := p.Within("b").DistrictHistory(t.Context())
+	history, err := admin.For(p.Within("b")).DistrictHistory(t.Context())
 	if last := history.Changes[len(history.Changes)-1]; err != nil || last.By != "province:van" {
 		t.Errorf("%+v, %v", last, err)
 	}
@@ -320,8 +321,8 @@ func TestAdoptWhoMay(t *testing.T) {
 
 func TestAdoptFollowsAMerger(t *testing.T) {
 	p := virtualProvince(t)
-	p.adopt(engine.Adoption{Version: 2, Districts: []string{"a"}})
-	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}, On: dayAfter(2)})
+	p.adopt(admin.Adoption{Version: 2, Districts: []string{"a"}})
+	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}, On: dayAfter(2)})
 	p.load(edited(commune("m"), "[letter]", "{letter: {version: 1}}") + "continues: [a]\n")
 	p.expect("b1 c1 m2")
 	p.skipTo(3)
@@ -336,15 +337,15 @@ func TestAdoptACalendar(t *testing.T) {
 	p.file("a")
 	next := stormCalendar(t)
 	england, _ := procedures.Calendar("england")
-	wantText(t, fmt.Sprint(errOf(p.Within("a").Adopt(t.Context(), engine.Adoption{Calendar: england}))), "another time zone")
-	p.adopt(engine.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
-	wantText(t, render.Text(p.adopt(engine.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Dues of open cases that have moved: 1")
+	wantText(t, fmt.Sprint(errOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
+	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
+	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Dues of open cases that have moved: 1")
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
 	if l := p.load(own); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("the file undoes it: %+v", l)
 	}
 	p.skipTo(1)
-	wantText(t, render.Text(p.adopt(engine.Adoption{Calendar: next}), i18n.EN), "in force already: a, b", "in force from now: c")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next}), i18n.EN), "in force already: a, b", "in force from now: c")
 	for ward, isOpen := range map[string]bool{"a": false, "b": true, "c": true} {
 		if cal, err := p.Within(ward).Calendar(t.Context(), ""); err != nil || cal.Hours(dayAfter(3)) != nil || (cal.Hours(dayAfter(2)) != nil) != isOpen {
 			t.Errorf("%s: %v", ward, err)
@@ -360,7 +361,7 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 		data.Edition = edition
 		cal, err := calendar.New(data)
 		must(t, err)
-		return p.Adopt(t.Context(), engine.Adoption{Calendar: cal})
+		return admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Calendar: cal})
 	}
 	_, err := adopt("1")
 	wantText(t, fmt.Sprint(err), "edition «1» is in force with other contents")
@@ -379,17 +380,17 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 func TestAdoptIsUndoneByNoFile(t *testing.T) {
 	for seed := range uint64(8) {
 		p, r, today := virtualProvince(t), rand.New(rand.NewPCG(seed, 0)), 0
-		want := p.adopt(engine.Adoption{Version: 2}).Version
+		want := p.adopt(admin.Adoption{Version: 2}).Version
 		for range 15 {
 			version := 1 + r.IntN(3)
 			file := edited(commune("a"), "[letter]", []string{"[]", "[letter]", fmt.Sprintf("{letter: {version: %d}}", version)}[r.IntN(3)])
 			switch r.IntN(4) {
 			case 0:
-				want = p.adopt(engine.Adoption{Version: version}).Version
+				want = p.adopt(admin.Adoption{Version: version}).Version
 			case 1:
 				p.load(file)
 			case 2:
-				must(t, errOf(p.tryLoad(file, engine.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
+				must(t, errOf(p.tryLoad(file, admin.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
 			default:
 				today++
 				p.skipTo(today)
@@ -405,7 +406,7 @@ func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 	p.publish(letterFile(4, "chair"))
 	p.load(strings.NewReplacer("an: [desk]", "an: [desk, chair]", "boss: desk", "boss: desk, chair: desk").Replace(commune("b")))
 	for _, roles := range []map[string]string{{"chair": "nobody"}, {"chair": "boss", "administrator": "boss"}} {
-		if _, err := p.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 4, Roles: roles}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Roles: roles}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%v: %v", roles, err)
 		}
 	}
@@ -417,7 +418,7 @@ func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 			t.Errorf("in %s the roles are %s, want %s", ward, got, want)
 		}
 	}
-	a := engine.Adoption{Version: 4, Roles: map[string]string{"chair": "boss"}, DryRun: true}
+	a := admin.Adoption{Version: 4, Roles: map[string]string{"chair": "boss"}, DryRun: true}
 	wantText(t, render.Text(p.adopt(a), i18n.EN), "a, c: «Signatory» goes at once to chi", "b: «Signatory» is filled already, and stays with an")
 	expectChair("a", "[desk] [boss]")
 	a.DryRun = false
@@ -476,7 +477,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 
 // A version that the province withdraws reaches no ward, whether or not any has had it.
 func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
-	for name, before := range map[string]*engine.Adoption{
+	for name, before := range map[string]*admin.Adoption{
 		"in force":  {Version: 3, Districts: []string{"b"}},
 		"scheduled": {Version: 3, On: dayAfter(2)},
 		"unused":    nil,
@@ -485,20 +486,20 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 		if before != nil {
 			p.adopt(*before)
 		}
-		p.adopt(engine.Adoption{Version: 3, Withdraw: true})
+		p.adopt(admin.Adoption{Version: 3, Withdraw: true})
 		wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3")
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"})
-		if _, err := quan.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(quan).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%s: %v", name, err)
 		}
-		p.adopt(engine.Adoption{Districts: []string{"a"}})
+		p.adopt(admin.Adoption{Districts: []string{"a"}})
 		for _, ward := range []string{"c", "d"} {
 			l := p.load(edited(commune(ward), "[letter]", "{letter: {version: 3}}"))
 			wantText(t, strings.Join(l.Warnings, ""), "version 3 of «letter» was withdrawn")
 		}
 		p.expect("a2 b1 c1 d1")
 
-		p.adopt(engine.Adoption{Version: 3}) // it was sound after all
+		p.adopt(admin.Adoption{Version: 3}) // it was sound after all
 		p.load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
 		p.expect("a3 b3 c3 d3 e3")
 	}
@@ -514,8 +515,8 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	for _, ward := range []string{"a", "b", "c"} {
 		p.load(named(ward))
 	}
-	p.adopt(engine.Adoption{Version: 3, Districts: []string{"a"}})
-	p.adopt(engine.Adoption{Version: 1, Districts: []string{"b"}})
+	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}})
+	p.adopt(admin.Adoption{Version: 1, Districts: []string{"b"}})
 	p.file("b")
 	p.file("c")
 	p.load(named("m") + "continues: [a, b, c]\n")
@@ -534,7 +535,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 // A ward that moves to another database takes along only the versions that it has run.
 func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
 	p := virtualProvince(t)
-	p.adopt(engine.Adoption{Version: 2, On: dayAfter(3)})
+	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)})
 	moved := testProvince{p.backup(backup.Options{District: "a"})}
 	moved.Client = moved.Within("")
 	wantText(t, strings.Join(moved.load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
@@ -576,18 +577,18 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			}
 			told += text
 		}
-		load := func(text string, o engine.LoadOptions) {
-			doc, err := van.LoadDistrict(t.Context(), districtFile(text), o)
+		load := func(text string, o admin.LoadOptions) {
+			doc, err := admin.For(van).LoadDistrict(t.Context(), districtFile(text), o)
 			note(doc, err)
 			told += fmt.Sprint(doc.Districts[0].Warnings)
 		}
 		open()
-		load(on(1), engine.LoadOptions{})
+		load(on(1), admin.LoadOptions{})
 		open()
-		note(van.Adopt(t.Context(), engine.Adoption{Procedure: "secret", Version: 3}))
-		note(van.Coverage(t.Context()))
-		load(edited(on(3), "boss, chair", "chair", "boss: desk, ", ""), engine.LoadOptions{DryRun: true})
-		note(van.Adopt(t.Context(), engine.Adoption{Calendar: stormCalendar(t)}))
+		note(admin.For(van).Adopt(t.Context(), admin.Adoption{Procedure: "secret", Version: 3}))
+		note(admin.For(van).Coverage(t.Context()))
+		load(edited(on(3), "boss, chair", "chair", "boss: desk, ", ""), admin.LoadOptions{DryRun: true})
+		note(admin.For(van).Adopt(t.Context(), admin.Adoption{Calendar: stormCalendar(t)}))
 		p.skipTo(1)
 		note(van.Migrate(t.Context(), engine.Migration{Procedure: "secret", From: 2, To: 3, Reason: "wrong", Apply: true}))
 		return told, p
@@ -615,14 +616,14 @@ func stormCalendar(t testing.TB) *calendar.Calendar {
 func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
 	p := virtualProvince(t)
 	p.load(commune("a") + "revision: 2\n")
-	for _, o := range []engine.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
+	for _, o := range []admin.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
 		if _, err := p.tryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, engine.ErrConflict) {
 			t.Errorf("%+v: %v", o, err)
 		}
 	}
-	must(t, errOf(p.tryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", engine.LoadOptions{On: dayAfter(1)})))
+	must(t, errOf(p.tryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", admin.LoadOptions{On: dayAfter(1)})))
 	p.skipTo(2)
-	if _, err := p.tryLoad(commune("a")+"revision: 2\n", engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+	if _, err := p.tryLoad(commune("a")+"revision: 2\n", admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("the older file undoes the planned one: %v", err)
 	}
 }
@@ -636,7 +637,7 @@ func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 		f.Beside = func(name string) ([]byte, error) {
 			return map[string][]byte{"weekdays": append(slices.Clip(base), closures...)}[name], nil
 		}
-		must(t, errOf(p.LoadDistrict(t.Context(), f, engine.LoadOptions{On: on})))
+		must(t, errOf(admin.For(p.Client).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})))
 	}
 	load(commune("a"), "", 0)
 	load(edited(commune("a"), "chi:", "cam:"), "", dayAfter(1))
@@ -653,7 +654,7 @@ func TestAWardDoesNotChooseItsVersion(t *testing.T) {
 	p := virtualProvince(t)
 	load := func(procedures string, on calendar.Date) string {
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"}).In(i18n.EN)
-		doc, err := quan.LoadDistrict(t.Context(), districtFile(edited(commune("a"), "[letter]", procedures)), engine.LoadOptions{On: on})
+		doc, err := admin.For(quan).LoadDistrict(t.Context(), districtFile(edited(commune("a"), "[letter]", procedures)), admin.LoadOptions{On: on})
 		must(t, err)
 		return render.Text(doc, i18n.EN)
 	}
@@ -662,12 +663,12 @@ func TestAWardDoesNotChooseItsVersion(t *testing.T) {
 	p.skipTo(2)
 	p.expect("a1 b1 c1")
 
-	p.adopt(engine.Adoption{Version: 2, Districts: []string{"b", "c"}})
+	p.adopt(admin.Adoption{Version: 2, Districts: []string{"b", "c"}})
 	load("{letter: {version: 2}}", 0)
 	load("{letter: {version: 1}}", 0)
 	p.expect("a2 b2 c2")
 
-	p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
+	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
 	load("[]", 0)
 	load("{letter: {version: 3}}", 0)
 	p.expect("a2")
@@ -676,8 +677,8 @@ func TestAWardDoesNotChooseItsVersion(t *testing.T) {
 func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
-	for _, o := range []engine.LoadOptions{{}, {On: dayAfter(1)}} {
-		_, err := p.As(engine.Identity{District: "a", Officer: "quan"}).LoadDistrict(t.Context(), districtFile(alone), o)
+	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
+		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistrict(t.Context(), districtFile(alone), o)
 		if !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%+v: %v", o, err)
 		}
@@ -689,9 +690,9 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 func TestAdoptReachesWardsThatAreScheduledToStart(t *testing.T) {
 	for on, want := range map[int][2]string{0: {"a2", "a2 b2"}, 5: {"a1", "a1 b1"}} {
 		p := virtualProvince(t)
-		p.adopt(engine.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
-		p.adopt(engine.Adoption{Version: 1, Districts: []string{"b"}, On: dayAfter(3)})
-		p.adopt(engine.Adoption{Version: 2, On: dayAfter(on)})
+		p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b", "c"}})
+		p.adopt(admin.Adoption{Version: 1, Districts: []string{"b"}, On: dayAfter(3)})
+		p.adopt(admin.Adoption{Version: 2, On: dayAfter(on)})
 		p.expect(want[0])
 		p.skipTo(3)
 		p.expect(want[1])
@@ -702,7 +703,7 @@ func TestAdoptReachesWardsThatAreScheduledToStart(t *testing.T) {
 
 func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 	p := virtualProvince(t)
-	_, err := p.Adopt(t.Context(), engine.Adoption{Procedure: "letter", Version: 4, Draft: letterFile(4, "chair"), DryRun: true})
+	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Draft: letterFile(4, "chair"), DryRun: true})
 	wantText(t, fmt.Sprint(err), "«chair»")
 	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, engine.ErrNotFound) {
 		t.Error(err)

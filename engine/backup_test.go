@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/seal"
@@ -245,12 +246,12 @@ func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
 	for change, want := range map[string]error{"within: 2 working days": engine.ErrInvalid, "title: Ý kiến | Opinion": nil} {
 		to := fileCity(t)
 		other := strings.Replace(files["opinion"], change, strings.NewReplacer("2", "1", "Opinion", "View").Replace(change), 1)
-		_, err := to.Within("").LoadDistrict(t.Context(), engine.File{Name: "police.yaml", Text: []byte(police), Beside: func(name string) ([]byte, error) {
+		_, err := admin.For(to.Within("")).LoadDistrict(t.Context(), engine.File{Name: "police.yaml", Text: []byte(police), Beside: func(name string) ([]byte, error) {
 			if name == "opinion" {
 				return []byte(other), nil
 			}
 			return nil, fs.ErrNotExist
-		}}, engine.LoadOptions{})
+		}}, admin.LoadOptions{})
 		must(t, err)
 		if _, _, err = backup.Restore(t.Context(), to.Engine, c.store, backup.Options{District: "ward"}); !errors.Is(err, want) {
 			t.Fatalf("%s: %v", change, err)
@@ -278,7 +279,7 @@ func TestLeavingAndWorkAcrossWards(t *testing.T) {
 	must(t, errors.Join(err, c.Settle(t.Context()), leave("police")))
 	c.do(c.open("").Case, "consult", "an", monday.Add(3*time.Hour))
 	must(t, c.Settle(t.Context()))
-	if _, err := c.tryLoad(strings.Replace(police, "Police", "Guard", 1), engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.rows("police")) != 1 {
+	if _, err := c.tryLoad(strings.Replace(police, "Police", "Guard", 1), admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.rows("police")) != 1 {
 		t.Fatalf("a ward that has left is written to: %v", err)
 	}
 	_, err = backup.BeginEpoch(t.Context(), c.Engine, "police")

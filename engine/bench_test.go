@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -60,7 +61,7 @@ func BenchmarkReadRegisters(b *testing.B) {
 	config := engine.Config{Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar}
 	c := openCity(b, config)
 	for i := range wards {
-		_, err := c.Operator().LoadDistrict(b.Context(), districtFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i))), engine.LoadOptions{})
+		_, err := admin.For(c.Operator()).LoadDistrict(b.Context(), districtFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i))), admin.LoadOptions{})
 		must(b, err)
 	}
 	heap := func() float64 {

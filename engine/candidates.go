@@ -42,7 +42,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 	for _, u := range reg.Timeline.Latest().Units() {
 		add(&u, false)
 	}
-	changes, err := e.registerChanges(ctx, district)
+	changes, err := e.registry.RegisterChanges(ctx, district)
 	for _, ch := range changes {
 		if ch.Kind != string(organisation.UnitFact) || ch.Before == "" {
 			continue

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -46,7 +47,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 	if err != nil {
 		b.Fatal(err)
 	}
-	if _, err := e.Operator().Publish(b.Context(), files...); err != nil {
+	if _, err := admin.For(e.Operator()).Publish(b.Context(), files...); err != nil {
 		b.Fatal(err)
 	}
 	var loading sync.WaitGroup
@@ -56,7 +57,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 			for i := first; i < districts; i += callers {
 				name := fmt.Sprintf("xa-%d", i)
 				f := districtFile(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1))
-				if _, err := e.Operator().LoadDistrict(b.Context(), f, engine.LoadOptions{}); err != nil {
+				if _, err := admin.For(e.Operator()).LoadDistrict(b.Context(), f, admin.LoadOptions{}); err != nil {
 					b.Error(err)
 				}
 			}
@@ -144,7 +145,7 @@ func BenchmarkCatalogue(b *testing.B) {
 	catalogueOf(b, config, 2000, 400, 120)
 	for name, ask := range map[string]func(*engine.Client) (any, error){
 		"list":     func(c *engine.Client) (any, error) { return c.Procedures(b.Context()) },
-		"coverage": func(c *engine.Client) (any, error) { return c.Coverage(b.Context()) },
+		"coverage": func(c *engine.Client) (any, error) { return admin.For(c).Coverage(b.Context()) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
@@ -163,7 +164,7 @@ func TestAPublishedFileCanBeOverwrittenAtOnce(t *testing.T) {
 	for i := range 20 {
 		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)
 		files := []engine.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}
-		if _, err := c.Publish(t.Context(), files...); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).Publish(t.Context(), files...); !errors.Is(err, engine.ErrInvalid) {
 			t.Fatal(err)
 		}
 		copy(text, "overwritten")

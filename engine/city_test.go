@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -224,8 +225,8 @@ func districtFile(text string) engine.File {
 }
 
 // tryLoad loads the file of any district.
-func (c *city) tryLoad(text string, o engine.LoadOptions) (view.LoadedDistrict, error) {
-	loaded, err := c.Within("").LoadDistrict(c.t.Context(), districtFile(text), o)
+func (c *city) tryLoad(text string, o admin.LoadOptions) (view.LoadedDistrict, error) {
+	loaded, err := admin.For(c.Within("")).LoadDistrict(c.t.Context(), districtFile(text), o)
 	if err != nil {
 		return view.LoadedDistrict{}, err
 	}
@@ -235,7 +236,7 @@ func (c *city) tryLoad(text string, o engine.LoadOptions) (view.LoadedDistrict, 
 // load loads a file that must be accepted.
 func (c *city) load(text string) view.LoadedDistrict {
 	c.t.Helper()
-	loaded, err := c.tryLoad(text, engine.LoadOptions{})
+	loaded, err := c.tryLoad(text, admin.LoadOptions{})
 	must(c.t, err)
 	return loaded
 }

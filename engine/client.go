@@ -289,7 +289,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		return view.AsOf{}, err
 	}
 	doc := view.AsOf{At: c.now, Positions: map[string]int64{}, ForAudit: info.ForAudit}
-	if doc.Hold, err = c.client.engine.Hold(ctx); err != nil {
+	if doc.Hold, err = c.client.engine.registry.Hold(ctx); err != nil {
 		return doc, err
 	}
 	var all []store.District

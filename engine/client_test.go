@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -258,8 +259,10 @@ func (p *probed) questions() []question {
 		r, err := c.OpenCase(ctx, o)
 		return answered(ctx, c, r, err)
 	}
-	load := func(text string, o engine.LoadOptions) func(ctx, client, string) (any, error) {
-		return func(ctx ctx, c client, _ string) (any, error) { return c.LoadDistrict(ctx, districtFile(text), o) }
+	load := func(text string, o admin.LoadOptions) func(ctx, client, string) (any, error) {
+		return func(ctx ctx, c client, _ string) (any, error) {
+			return admin.For(c).LoadDistrict(ctx, districtFile(text), o)
+		}
 	}
 	list := func(day time.Time, name string, d watch.Dossier) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) { return c.Watch(ctx, "", listOf(day, name, d)) }
@@ -309,9 +312,9 @@ func (p *probed) questions() []question {
 			return c.Cases(ctx, engine.Query{IDs: []string{ref}, Applicants: true, Details: true})
 		}},
 		{"Cases, after a forged cursor", 0, cases(engine.Query{After: "opened:1:ward:x", Applicants: true})},
-		{"Coverage", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Coverage(ctx) }},
+		{"Coverage", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Coverage(ctx) }},
 		{"District", 0, func(ctx ctx, c client, _ string) (any, error) { return c.District(ctx) }},
-		{"DistrictHistory", 0, func(ctx ctx, c client, _ string) (any, error) { return c.DistrictHistory(ctx) }},
+		{"DistrictHistory", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).DistrictHistory(ctx) }},
 		{"Districts", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Districts(ctx) }},
 		{"Duplicates", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Duplicates(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": markedName}}})
@@ -329,9 +332,9 @@ func (p *probed) questions() []question {
 			}
 			return all, nil
 		}},
-		{"Lint", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Lint(ctx, draft) }},
+		{"Lint", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Lint(ctx, draft) }},
 		{"LookBack", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.LookBack(ctx, draft, engine.LookBackOptions{})
+			return admin.For(c).LookBack(ctx, draft, admin.LookBackOptions{})
 		}},
 		{"Options", ofCase, options(engine.Command{})},
 		{"Options, to erase", ofCase, options(engine.Command{Event: engine.Erase, Field: "name"})},
@@ -371,7 +374,7 @@ func (p *probed) questions() []question {
 		{"Slip, the control sheet", ofCase, slip(view.SlipControl)},
 		{"Slip, the register", 0, slip(view.SlipRegister)},
 		{"Trial", 0, func(ctx ctx, c client, _ string) (any, error) {
-			trial, err := c.Trial(ctx, memory.New(memory.Config{Virtual: true}), draft)
+			trial, err := admin.For(c).Trial(ctx, memory.New(memory.Config{Virtual: true}), draft)
 			if err != nil {
 				return nil, err
 			}
@@ -406,17 +409,17 @@ func (p *probed) questions() []question {
 		{"Morning", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Morning(ctx) }},
 		{"Slip, the apology", ofCase | refused, slip(view.SlipApology)},
 		{"Watch, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"LoadDistrict", changing, load(p.file, engine.LoadOptions{})},
-		{"LoadDistrict, a dry run", changing, load(replaced(p.file, "calendar: vietnam", "calendar: weekdays"), engine.LoadOptions{DryRun: true})},
-		{"DistrictFile", 0, func(ctx ctx, c client, _ string) (any, error) { return c.DistrictFile(ctx) }},
+		{"LoadDistrict", changing, load(p.file, admin.LoadOptions{})},
+		{"LoadDistrict, a dry run", changing, load(replaced(p.file, "calendar: vietnam", "calendar: weekdays"), admin.LoadOptions{DryRun: true})},
+		{"DistrictFile", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).DistrictFile(ctx) }},
 		{"SetStaff", changing, func(ctx ctx, c client, _ string) (any, error) {
 			f := source.District("", []byte(p.file)).File
-			return c.SetStaff(ctx, engine.Staff{Units: f.Units, Roles: f.Roles, Leave: f.Leave})
+			return admin.For(c).SetStaff(ctx, admin.Staff{Units: f.Units, Roles: f.Roles, Leave: f.Leave})
 		}},
-		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.CancelPlan(ctx, "2026-04-01") }},
-		{"LoadDistrict, for a date", changing, load(p.file, engine.LoadOptions{On: april})},
-		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", engine.LoadOptions{})},
-		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.ConfirmClock(ctx, probeTime, nil) }},
+		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).CancelPlan(ctx, "2026-04-01") }},
+		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: april})},
+		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", admin.LoadOptions{})},
+		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).ConfirmClock(ctx, probeTime, nil) }},
 		{"NoticeSettings", 0, func(ctx ctx, c client, _ string) (any, error) { return c.NoticeSettings(ctx, "") }},
 		{"NoticeSettings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return c.NoticeSettings(ctx, "chi") }},
 		{"SetNoticeSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
@@ -429,14 +432,14 @@ func (p *probed) questions() []question {
 		}},
 		{"RemoveWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.RemoveWebhook(ctx, "none") }},
 		{"RetryWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.RetryWebhook(ctx, "none") }},
-		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, c.ForgetOfficer(ctx, "binh") }},
+		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).ForgetOfficer(ctx, "binh") }},
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Adopt(ctx, engine.Adoption{Procedure: "permit"})
+			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit"})
 		}},
 		{"Adopt, in the ward for a date", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Adopt(ctx, engine.Adoption{Procedure: "permit", Districts: []string{"ward"}, On: april})
+			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit", Districts: []string{"ward"}, On: april})
 		}},
-		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Publish(ctx, national) }},
+		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Publish(ctx, national) }},
 	}
 }
 
@@ -764,7 +767,7 @@ func TestOnlyTheOperatorActsUnderAnotherName(t *testing.T) {
 		_, opened := binh.OpenCase(t.Context(), o)
 		_, moved := binh.Do(t.Context(), p.id, engine.Command{Event: "withdraw", Actor: name})
 		_, asked := binh.Options(t.Context(), p.id, engine.Opening{Command: engine.Command{Actor: name}})
-		_, loaded := gam.LoadDistrict(t.Context(), districtFile(staffedWard), engine.LoadOptions{By: name})
+		_, loaded := admin.For(gam).LoadDistrict(t.Context(), districtFile(staffedWard), admin.LoadOptions{By: name})
 		for i, err := range []error{opened, moved, asked, loaded} {
 			if !errors.Is(err, engine.ErrDenied) {
 				t.Errorf("as %s, call %d: %v", name, i, err)
@@ -777,8 +780,8 @@ func TestOnlyTheOperatorActsUnderAnotherName(t *testing.T) {
 	if r, err := binh.Do(t.Context(), p.id, engine.Command{Event: engine.Claim}); err != nil || r.Entry.Actor != "binh" {
 		t.Errorf("as himself: %+v, %v", r.Entry, err)
 	}
-	_, err := gam.LoadDistrict(t.Context(), districtFile(replaced(p.file, "| Archive", "| Records")), engine.LoadOptions{})
-	history, historyErr := gam.DistrictHistory(t.Context())
+	_, err := admin.For(gam).LoadDistrict(t.Context(), districtFile(replaced(p.file, "| Archive", "| Records")), admin.LoadOptions{})
+	history, historyErr := admin.For(gam).DistrictHistory(t.Context())
 	if must(t, errors.Join(err, historyErr)); history.Changes[len(history.Changes)-1].By != "gam" {
 		t.Errorf("as herself: %+v", history.Changes[len(history.Changes)-1])
 	}
@@ -788,7 +791,7 @@ func TestOnlyTheOperatorActsUnderAnotherName(t *testing.T) {
 func TestNoOfficerHasAReservedName(t *testing.T) {
 	c := staffedCity(t)
 	for _, id := range []string{engine.Applicant, casefile.Parent, register.CommandLine} {
-		if _, err := c.tryLoad(replaced(staffedWard, "binh:", strconv.Quote(id)+":"), engine.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.tryLoad(replaced(staffedWard, "binh:", strconv.Quote(id)+":"), admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: %v", id, err)
 		}
 	}
@@ -804,7 +807,7 @@ func TestADistrictFileSmugglesNoProcedure(t *testing.T) {
 		f := districtFile(replaced(staffedWard, "version: 1", "version: "+version))
 		f.Beside = engine.LookupIn(slices.Values([]engine.File{{Name: "permit.yaml", Text: []byte(text)}}))
 		for _, on := range []calendar.Date{0, april} {
-			_, err := c.as("ward", "gam").LoadDistrict(t.Context(), f, engine.LoadOptions{On: on})
+			_, err := admin.For(c.as("ward", "gam")).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})
 			if p, lookErr := c.Procedure(t.Context(), "permit", 0); lookErr != nil || string(p.File) != files["permit"] {
 				t.Fatalf("version %s, on %v: it is published: %v, %v", version, on, err, lookErr)
 			}
@@ -816,7 +819,7 @@ func TestADistrictFileSmugglesNoProcedure(t *testing.T) {
 // date of a planned file.
 func TestAStrangerMovesNoClock(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, true)
-	_, err := p.tryLoad(replaced(p.file, "| Archive", "| Records"), engine.LoadOptions{On: april})
+	_, err := p.tryLoad(replaced(p.file, "| Archive", "| Records"), admin.LoadOptions{On: april})
 	must(t, err)
 	before := p.everything()
 	for _, officer := range []string{"nobody", "em"} {
@@ -964,7 +967,7 @@ func TestAFaultyProcedureBesideADistrictFileIsReported(t *testing.T) {
 	faulty := replaced(replaced(files["permit"], "version: 1", "version: 2"), "to: check}", "to: nowhere}")
 	f := districtFile(replaced(staffedWard, "version: 1", "version: 2"))
 	f.Beside = engine.LookupIn(slices.Values([]engine.File{{Name: "permit.yaml", Text: []byte(faulty)}}))
-	if _, err := c.LoadDistrict(t.Context(), f, engine.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := admin.For(c.Client).LoadDistrict(t.Context(), f, admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -131,7 +132,7 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	p.do(p.id, "pass", "an", probeTime)
 	p.do(p.id, engine.Claim, "chi", probeTime)
 	must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
-	doc, err := p.as("ward", "gam").LoadDistrict(t.Context(), districtFile(replaced(p.file, "chi: [boss], ", "")), engine.LoadOptions{})
+	doc, err := admin.For(p.as("ward", "gam")).LoadDistrict(t.Context(), districtFile(replaced(p.file, "chi: [boss], ", "")), admin.LoadOptions{})
 	must(t, err)
 	if holder := p.row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
 		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -180,7 +181,7 @@ func (w *erring) changeRegister() {
 	case "office":
 		w.office = "bureau"
 	}
-	_, err := w.tryLoad(licenceWard(w.office, w.officers, w.closures), engine.LoadOptions{})
+	_, err := w.tryLoad(licenceWard(w.office, w.officers, w.closures), admin.LoadOptions{})
 	w.must(err)
 	w.pass(time.Minute)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -84,9 +85,9 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 	}
 	requests := map[string]func(n *city) error{
 		"catalogue":                func(n *city) error { return errOf(clerk(n).Procedures(ctx)) },
-		"coverage":                 func(n *city) error { return errOf(clerk(n).Coverage(ctx)) },
-		"coverage of the past":     func(n *city) error { return errOf(clerk(n).At(monday.Add(-time.Hour)).Coverage(ctx)) },
-		"administrator's coverage": func(n *city) error { return errOf(administrator(n).Coverage(ctx)) },
+		"coverage":                 func(n *city) error { return errOf(admin.For(clerk(n)).Coverage(ctx)) },
+		"coverage of the past":     func(n *city) error { return errOf(admin.For(clerk(n).At(monday.Add(-time.Hour))).Coverage(ctx)) },
+		"administrator's coverage": func(n *city) error { return errOf(admin.For(administrator(n)).Coverage(ctx)) },
 		"administrator's wards":    func(n *city) error { return errOf(administrator(n).Districts(ctx)) },
 		"auditor's cases":          func(n *city) error { return errOf(n.as("ward-0", "em").Within("").Cases(ctx, engine.Query{})) },
 		"right to reset": func(n *city) error {
@@ -114,10 +115,10 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return refused(n.loadAs("chi", replaced(nationWard(0), "an-0", "an-7")), engine.ErrInvalid)
 		},
 		"adoption for all": func(n *city) error {
-			return refused(errOf(administrator(n).Adopt(ctx, engine.Adoption{Procedure: "permit"})), engine.ErrDenied)
+			return refused(errOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit"})), engine.ErrDenied)
 		},
 		"cancellation for all": func(n *city) error {
-			return refused(errOf(administrator(n).Adopt(ctx, engine.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
+			return refused(errOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
 		},
 		"totals": func(n *city) error { return errOf(report.Totals(ctx, n.Engine)) },
 	}
@@ -167,7 +168,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	}
 	ask := func() (a answers) {
 		n := c.newNode(nil)
-		a.coverage, err = n.as("ward-0", "em").Coverage(ctx)
+		a.coverage, err = admin.For(n.as("ward-0", "em")).Coverage(ctx)
 		must(t, err)
 		wards, err := n.as("ward-0", "em").Within("").Districts(ctx)
 		must(t, err)
@@ -198,14 +199,14 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T) {
 	c, ctx := newNation(t, 4), t.Context()
 	n := c.newNode(nil)
-	stop := engine.Adoption{Procedure: "permit", Withdraw: true, On: april, Districts: []string{"ward-0"}}
-	must(t, errOf(n.as("ward-0", "chi").Adopt(ctx, stop)))
+	stop := admin.Adoption{Procedure: "permit", Withdraw: true, On: april, Districts: []string{"ward-0"}}
+	must(t, errOf(admin.For(n.as("ward-0", "chi")).Adopt(ctx, stop)))
 	cancel := func() error {
-		return errOf(n.as("ward-0", "chi").Within("").Adopt(ctx, engine.Adoption{Procedure: "permit", Cancel: true, DryRun: true}))
+		return errOf(admin.For(n.as("ward-0", "chi").Within("")).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true, DryRun: true}))
 	}
 	must(t, cancel())
 	stop.Districts = []string{"ward-3"}
-	must(t, errOf(n.as("ward-3", "chi").Adopt(ctx, stop)))
+	must(t, errOf(admin.For(n.as("ward-3", "chi")).Adopt(ctx, stop)))
 	if err := cancel(); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "number 3") {
 		t.Errorf("got %v", err)
 	}
@@ -249,7 +250,7 @@ func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
 
 func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
-	must(t, c.newNode(nil).Within("ward-0").ForgetOfficer(ctx, "an"))
+	must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
 	var o register.Outline
 	if value, _ := c.Note(ctx, kv.Outline.Kind(), "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
 		t.Errorf("the outline is %s", value)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 )
 
@@ -50,7 +51,7 @@ func newDelegation(t *testing.T) *city {
 }
 
 func (c *city) loadAs(by, file string) error {
-	_, err := c.tryLoad(file, engine.LoadOptions{By: by})
+	_, err := c.tryLoad(file, admin.LoadOptions{By: by})
 	return err
 }
 
@@ -81,11 +82,11 @@ func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
 				if err := c.loadAs(by, file); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "guest") {
 					t.Errorf("loaded by %s: %v", by, err)
 				}
-				if _, err := c.tryLoad(file, engine.LoadOptions{On: april, By: by}); !errors.Is(err, engine.ErrDenied) {
+				if _, err := c.tryLoad(file, admin.LoadOptions{On: april, By: by}); !errors.Is(err, engine.ErrDenied) {
 					t.Errorf("planned by %s: %v", by, err)
 				}
 			}
-			if _, err := c.as("host", "ich").LoadDistrict(t.Context(), districtFile(file), engine.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
+			if _, err := admin.For(c.as("host", "ich")).LoadDistrict(t.Context(), districtFile(file), admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
 				t.Errorf("loaded by Ich's own client: %v", err)
 			}
 			if c.auditsGuest("ich") || c.auditsGuest("oanh") || !c.auditsGuest("khue") {
@@ -112,7 +113,7 @@ func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
 	for by, isAllowed := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
 		c.load(replaced(guest, "host:unborn", "host:inspectors"))
-		_, err := c.tryLoad(replaced(host, "units:\n", "units:\n  unborn: {title: Mới | New, officers: {oanh: [auditor]}}\n"), engine.LoadOptions{On: april, By: by})
+		_, err := c.tryLoad(replaced(host, "units:\n", "units:\n  unborn: {title: Mới | New, officers: {oanh: [auditor]}}\n"), admin.LoadOptions{On: april, By: by})
 		must(t, err)
 		c.load(guest)
 		if l := c.load(host); (len(l.Warnings) > 0) == isAllowed {
@@ -143,16 +144,16 @@ func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 // Ich plans a file that keeps him in his post and adds Duc, and is dismissed before its date.
 func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	c := newDelegation(t)
-	_, err := c.as("host", "ich").LoadDistrict(t.Context(), districtFile(replaced(host, "oanh:", "duc: [administrator], oanh:")), engine.LoadOptions{On: april})
+	_, err := admin.For(c.as("host", "ich")).LoadDistrict(t.Context(), districtFile(replaced(host, "oanh:", "duc: [administrator], oanh:")), admin.LoadOptions{On: april})
 	must(t, err)
-	l, err := c.tryLoad(replaced(host, "ich: [administrator], ", ""), engine.LoadOptions{By: "linh"})
+	l, err := c.tryLoad(replaced(host, "ich: [administrator], ", ""), admin.LoadOptions{By: "linh"})
 	must(t, err)
 	if len(l.Planned) > 0 || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "«ich»") {
 		t.Errorf("planned %v, warnings %v", l.Planned, l.Warnings)
 	}
 
 	// Linh loses her right in the guest by a file of the host, so it shows only on the date.
-	_, err = c.as("host", "linh").LoadDistrict(t.Context(), districtFile(replaced(guest, "{ich:", "{duc: [administrator], ich:")), engine.LoadOptions{On: april})
+	_, err = admin.For(c.as("host", "linh")).LoadDistrict(t.Context(), districtFile(replaced(guest, "{ich:", "{duc: [administrator], ich:")), admin.LoadOptions{On: april})
 	must(t, err)
 	c.load(replaced(replaced(host, "ich: [administrator], ", ""), "linh:", "mai:"))
 	if err := c.Advance(t.Context(), monday.AddDate(0, 2, 0)); !errors.Is(err, engine.ErrDenied) {

@@ -181,35 +181,6 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 	return titles, nil
 }
 
-// DistrictHistory returns every change in the register of the client's district, in order, each
-// with its author and the value that it replaced, and those that are planned.
-func (c *Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
-	ctx, q, err := c.beginRegisterQuery(ctx)
-	if err != nil {
-		return doc, err
-	}
-	name, err := q.DistrictFor(ctx, OpDistrictHistory)
-	if err != nil {
-		return doc, err
-	}
-	d, err := q.District(ctx, name)
-	if err != nil {
-		return doc, err
-	}
-	runs, err := q.registry.Procedures(ctx, d.Organisation())
-	if err != nil {
-		return doc, err
-	}
-	changes, err := q.registerChanges(ctx, name)
-	if err != nil {
-		return doc, err
-	}
-	if doc, err = q.History(ctx, d, changes, runs); err == nil && !c.isRewound() {
-		doc.Plans, err = q.describePlans(ctx, d)
-	}
-	return doc, err
-}
-
 // History describes the changes of a register. runs are the procedures whose titles it may need.
 func (c *call) History(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
 	districts, units, err := describe.Elsewhere(changes)
@@ -222,11 +193,6 @@ func (c *call) History(ctx context.Context, d *describe.District, changes []regi
 	}
 	doc, err = d.RegisterHistory(changes, runs, titles)
 	return doc, tenant.Wrap(err)
-}
-
-func (e *Engine) registerChanges(ctx context.Context, district string) ([]register.Change, error) {
-	records, err := e.node.Districts.Records(ctx, district, 0)
-	return register.Changes(records), tenant.Wrap(err)
 }
 
 // Calendar returns the calendar in force in the client's district or, if version is not empty,
@@ -397,10 +363,6 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
 }
-
-// IsEmpty reports whether the store has no district. It uses no cache, and never takes a district
-// that does not answer for absent.
-func (e *Engine) IsEmpty(ctx context.Context) (bool, error) { return e.registry.IsEmpty(ctx) }
 
 // WardsByLogin narrows the search for somebody who signs in without naming their ward. asLogin has every
 // ward that answers in which a serving officer has that login, and asID those in which one has it as their

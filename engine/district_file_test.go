@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
@@ -22,7 +23,7 @@ import (
 // edited returns the ward's current file after an edit, with its position.
 func (c *city) edited(edit func(*organisation.File)) (string, int64) {
 	c.t.Helper()
-	doc, err := c.DistrictFile(c.t.Context())
+	doc, err := admin.For(c.Client).DistrictFile(c.t.Context())
 	must(c.t, err)
 	f := source.District("ward.yaml", []byte(doc.File))
 	must(c.t, f.Faults().Err())
@@ -69,7 +70,7 @@ leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00
 		}
 		return []byte("language: 1\ncalendar: own\nedition: first\noffset: '+07:00'\ntitle: Own\nfrom: '2026-01-01'\nto: '2028-12-31'\nsessions: [{days: mon-fri, hours: ['09:00-15:00']}]"), nil
 	}
-	_, err := c.LoadDistrict(t.Context(), own, engine.LoadOptions{})
+	_, err := admin.For(c.Client).LoadDistrict(t.Context(), own, admin.LoadOptions{})
 	must(t, err)
 	check("with a calendar of its own")
 
@@ -90,11 +91,11 @@ func TestADryRunForeseesWhatALoadDoes(t *testing.T) {
 		c := virtualCity(t)
 		c.do(c.open("").Case, engine.Claim, "binh", monday)
 		text, _ := c.edited(edit)
-		before, err := c.DistrictHistory(t.Context())
+		before, err := admin.For(c.Client).DistrictHistory(t.Context())
 		must(t, err)
-		foreseen, err := c.tryLoad(text, engine.LoadOptions{DryRun: true})
+		foreseen, err := c.tryLoad(text, admin.LoadOptions{DryRun: true})
 		must(t, err)
-		if after, err := c.DistrictHistory(t.Context()); err != nil || !reflect.DeepEqual(before, after) {
+		if after, err := admin.For(c.Client).DistrictHistory(t.Context()); err != nil || !reflect.DeepEqual(before, after) {
 			t.Errorf("%s: the dry run was recorded (%v)", name, err)
 		}
 		done := c.load(text)
@@ -116,7 +117,7 @@ func TestADryRunNamesCasesThatNobodyAttends(t *testing.T) {
 		"nobody in Office": func(f *organisation.File) { f.RemoveOfficer("chi") },
 	} {
 		text, _ := c.edited(edit)
-		l, err := c.Within("").In(i18n.EN).LoadDistrict(t.Context(), districtFile(text), engine.LoadOptions{DryRun: true})
+		l, err := admin.For(c.Within("").In(i18n.EN)).LoadDistrict(t.Context(), districtFile(text), admin.LoadOptions{DryRun: true})
 		must(t, err)
 		if got := l.Districts[0].Unattended; len(got) != 1 || !strings.Contains(got[0].Message, want) {
 			t.Errorf("want %q: %+v", want, got)
@@ -129,9 +130,9 @@ func TestTwoAdministratorsDoNotOverwriteEachOther(t *testing.T) {
 	first, position := c.edited(closing(3))
 	second, _ := c.edited(closing(4))
 	must(t, c.RecordCredential(t.Context(), engine.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: monday}))
-	_, err := c.tryLoad(first, engine.LoadOptions{Position: position}) // a token is no change
+	_, err := c.tryLoad(first, admin.LoadOptions{Position: position}) // a token is no change
 	must(t, err)
-	for _, o := range []engine.LoadOptions{{Position: position}, {Position: position, DryRun: true}, {Position: position, On: april}, {Position: 1000}} {
+	for _, o := range []admin.LoadOptions{{Position: position}, {Position: position, DryRun: true}, {Position: position, On: april}, {Position: 1000}} {
 		if _, err := c.tryLoad(second, o); !errors.Is(err, engine.ErrConflict) {
 			t.Errorf("%+v: %v", o, err)
 		}
@@ -143,18 +144,18 @@ func TestAPlanUndoesNothingThatWasDoneBeforeItsDate(t *testing.T) {
 	c.open("")
 	plan := func(name string, edit func(*organisation.File)) {
 		text, _ := c.edited(edit)
-		_, err := c.LoadDistrict(t.Context(), engine.File{Name: name, Text: []byte(text)}, engine.LoadOptions{On: inMarch(10)})
+		_, err := admin.For(c.Client).LoadDistrict(t.Context(), engine.File{Name: name, Text: []byte(text)}, admin.LoadOptions{On: inMarch(10)})
 		must(t, err)
 	}
 	plan("leaves", func(f *organisation.File) { f.RemoveOfficer("binh") })
 	plan("joins", func(f *organisation.File) { f.SetPost("desk", "replaced", []string{"desk"}) })
 	plan("joins", func(f *organisation.File) { f.SetPost("desk", "cam", []string{"desk"}) })
 	plan("cancelled", func(f *organisation.File) { f.Unit("desk").Phone = "115" })
-	history, err := c.DistrictHistory(t.Context())
+	history, err := admin.For(c.Client).DistrictHistory(t.Context())
 	must(t, err)
 	i := slices.IndexFunc(history.Plans, func(p view.Plan) bool { return strings.Contains(p.Changes[0], "115") })
-	must(t, c.CancelPlan(t.Context(), history.Plans[i].ID))
-	if err := c.CancelPlan(t.Context(), history.Plans[i].ID); !errors.Is(err, engine.ErrNotFound) {
+	must(t, admin.For(c.Client).CancelPlan(t.Context(), history.Plans[i].ID))
+	if err := admin.For(c.Client).CancelPlan(t.Context(), history.Plans[i].ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("cancelled twice:", err)
 	}
 	text, _ := c.edited(func(f *organisation.File) {
@@ -179,7 +180,7 @@ func TestAPlanUndoesNothingThatWasDoneBeforeItsDate(t *testing.T) {
 func TestNobodyGivesUpTheirOwnAdministration(t *testing.T) {
 	c := newDelegation(t)
 	for _, on := range []calendar.Date{0, april} {
-		_, err := c.as("host", "ich").LoadDistrict(t.Context(), districtFile(replaced(host, "ich: [administrator], ", "")), engine.LoadOptions{On: on})
+		_, err := admin.For(c.as("host", "ich")).LoadDistrict(t.Context(), districtFile(replaced(host, "ich: [administrator], ", "")), admin.LoadOptions{On: on})
 		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "their own") {
 			t.Errorf("on %v: %v", on, err)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
@@ -37,7 +38,7 @@ func keptCity(t *testing.T) *city {
 }
 
 func (c *city) recorded(kind string) []view.RegisterChange {
-	history, err := c.Within("ward").DistrictHistory(c.t.Context())
+	history, err := admin.For(c.Within("ward")).DistrictHistory(c.t.Context())
 	must(c.t, err)
 	return slices.DeleteFunc(history.Changes, func(ch view.RegisterChange) bool { return ch.Kind != kind })
 }

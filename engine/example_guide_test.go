@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
@@ -30,7 +31,7 @@ func ExampleClient_Do() {
 
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
-	_, err = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, engine.LoadOptions{})
+	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
 	check(err)
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
 	papers := map[string]string{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -29,7 +30,7 @@ func Example() {
 	check(err)
 	ward, err := procedures.District("phuong-hoan-kiem")
 	check(err)
-	_, err = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, engine.LoadOptions{})
+	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
 	check(err)
 	monday := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC) // 09:00 in Viet Nam
 	check(eng.Advance(ctx, monday))

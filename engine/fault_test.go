@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -77,7 +78,7 @@ func operations() []operation {
 			return c.Advance(ctx, monday.AddDate(0, 0, 2))
 		}},
 		{name: "another calendar", before: opened, ward: "recomputed", do: func(ctx context.Context, c *city, _ string) error {
-			_, err := c.LoadDistrict(ctx, districtFile(strings.Replace(ward, "units:", closed, 1)), engine.LoadOptions{})
+			_, err := admin.For(c.Client).LoadDistrict(ctx, districtFile(strings.Replace(ward, "units:", closed, 1)), admin.LoadOptions{})
 			return err
 		}},
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -79,7 +80,7 @@ func start(t *testing.T, s store.Store, files fstest.MapFS) (*city, string) {
 
 func (c *city) districtFile() (f *organisation.File, position int64) {
 	c.t.Helper()
-	doc, err := c.DistrictFile(c.t.Context())
+	doc, err := admin.For(c.Client).DistrictFile(c.t.Context())
 	must(c.t, err)
 	return source.District("", []byte(doc.File)).File, doc.Position
 }
@@ -137,11 +138,11 @@ func TestAnEditWaitsForItsRevision(t *testing.T) {
 		t.Errorf("with one: %+v", f.Units)
 	}
 	older := engine.File{Name: "old.yaml", Text: []byte(ownBorough + "revision: 1")}
-	if _, err := c.LoadDistrict(t.Context(), older, engine.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+	if _, err := admin.For(c.Client).LoadDistrict(t.Context(), older, admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("an older file, loaded by hand: %v", err)
 	}
 	older.Text = []byte(ownBorough) // as an administrator's change
-	_, err := c.LoadDistrict(t.Context(), older, engine.LoadOptions{})
+	_, err := admin.For(c.Client).LoadDistrict(t.Context(), older, admin.LoadOptions{})
 	must(t, err)
 	c, _ = start(t, s, release(1, edited+"revision: 2"))
 	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Desk" {
@@ -203,12 +204,12 @@ func TestAProcedureMayBeAGoValue(t *testing.T) {
 	}
 }
 
-func desk(ids ...string) engine.Staff {
+func desk(ids ...string) admin.Staff {
 	u := organisation.Unit{ID: "desk"}
 	for _, id := range ids {
 		u.Officers = append(u.Officers, organisation.Officer{ID: id, Roles: []string{"clerk"}, Person: organisation.Person{Name: "A: b, {c}"}})
 	}
-	return engine.Staff{Units: []organisation.Unit{u}}
+	return admin.Staff{Units: []organisation.Unit{u}}
 }
 
 func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
@@ -219,12 +220,12 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 	staff := desk(alice, bob)
 	staff.Units[0].Head, staff.Units = bob, append(staff.Units, organisation.Unit{ID: "archive"})
 	for _, isChange := range []bool{true, false} {
-		if doc, err := c.SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 != isChange {
+		if doc, err := admin.For(c.Client).SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 != isChange {
 			t.Fatalf("%+v, %v", doc, err)
 		}
 	}
 	c, _ = start(t, s, release(2, unstaffed))
-	if doc, err := c.SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 {
+	if doc, err := admin.For(c.Client).SetStaff(t.Context(), staff); err != nil || doc.Districts[0].Records > 0 {
 		t.Fatalf("the revision changed the staff: %+v, %v", doc, err)
 	}
 	as := c.As(engine.Identity{District: "borough", Officer: alice})
@@ -234,7 +235,7 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 	must(t, err)
 
 	staff.Units[0] = desk().Units[0]
-	doc, err := c.SetStaff(t.Context(), staff)
+	doc, err := admin.For(c.Client).SetStaff(t.Context(), staff)
 	if must(t, err); len(doc.Districts[0].Warnings) != 1 || len(doc.Districts[0].Reorganised) != 1 {
 		t.Errorf("everybody has left: %+v", doc)
 	}
@@ -245,7 +246,7 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 		t.Error("she still has her rights")
 	}
 	for _, id := range []string{"", "a b", "a:b", "applicant", "e\u0301"} {
-		if _, err := c.SetStaff(t.Context(), desk(id)); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).SetStaff(t.Context(), desk(id)); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%q: %v", id, err)
 		}
 	}
@@ -256,7 +257,7 @@ func TestSetStaffKeepsACalendarThatItsEngineDoesNotKnow(t *testing.T) {
 	c := virtualCity(t)
 	f, position := c.districtFile()
 	older := openCity(t, engine.Config{Store: c.store, Calendars: func(string) (*calendar.Calendar, error) { return procedures.Calendar("england") }})
-	_, err := older.SetStaff(t.Context(), engine.Staff{Units: f.Units})
+	_, err := admin.For(older.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units})
 	must(t, err)
 	if _, after := c.districtFile(); after != position {
 		t.Errorf("the register grew from %d to %d", position, after)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -44,7 +45,7 @@ var aboutBinh = []string{"Lê Bình", "Lê Thị Bình", "lebinh77", "Bình mộ
 // schedule loads a district file for the Thursday after monday.
 func (c *city) schedule(text string) {
 	c.t.Helper()
-	_, err := c.tryLoad(text, engine.LoadOptions{On: calendar.DateOf(monday.AddDate(0, 0, 3).Date())})
+	_, err := c.tryLoad(text, admin.LoadOptions{On: calendar.DateOf(monday.AddDate(0, 0, 3).Date())})
 	must(c.t, err)
 }
 
@@ -52,7 +53,7 @@ func (c *city) schedule(text string) {
 func (c *city) fileAfterThursday(district string) string {
 	c.t.Helper()
 	must(c.t, c.Advance(c.t.Context(), monday.AddDate(0, 0, 4)))
-	f, err := c.Within(district).DistrictFile(c.t.Context())
+	f, err := admin.For(c.Within(district)).DistrictFile(c.t.Context())
 	must(c.t, err)
 	return f.File
 }
@@ -74,7 +75,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 		t.Fatalf("before the erasure, the search finds %v", got)
 	}
 
-	must(t, c.ForgetOfficer(ctx, "binh"))
+	must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
 	if got := c.kindsHolding("Bình"); len(got) > 0 {
 		t.Errorf("the name is left in %v", got)
 	}
@@ -82,7 +83,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
 		t.Errorf("personal values are left in %v", got)
 	}
-	history, err := c.DistrictHistory(ctx)
+	history, err := admin.For(c.Client).DistrictHistory(ctx)
 	must(t, err)
 	if changes := strings.Join(history.Plans[0].Changes, "\n"); !strings.Contains(changes, "binh") || !strings.Contains(changes, "Phạm Thị Chi") {
 		t.Errorf("the scheduled changes read:\n%s", changes)
@@ -101,11 +102,11 @@ func TestForgetOfficerReachesAScheduledMerger(t *testing.T) {
 	ctx, c := t.Context(), virtualCity(t)
 	c.load(replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
 	c.load(wardWithLogin) // Cam leaves
-	must(t, c.ForgetOfficer(ctx, "cam"))
+	must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
 	must(t, c.Advance(ctx, monday))
 	c.schedule(strings.NewReplacer("district: ward", "district: town\ncontinues: ward", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
-	must(t, c.ForgetOfficer(ctx, "binh"))
-	if err := c.ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
+	must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
+	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("the ward has erased the name of another district's officer:", err)
 	}
 	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
@@ -120,11 +121,11 @@ func TestForgetOfficerWhoIsOnlyInAScheduledFile(t *testing.T) {
 	ctx, c := t.Context(), virtualCity(t)
 	must(t, c.Advance(ctx, monday))
 	c.schedule(replaced(ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))
-	must(t, c.ForgetOfficer(ctx, "cam"))
-	if err := c.ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
+	must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
+	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("the second time:", err)
 	}
-	history, err := c.DistrictHistory(ctx)
+	history, err := admin.For(c.Client).DistrictHistory(ctx)
 	must(t, err)
 	if changes := strings.Join(history.Plans[0].Changes, "\n"); strings.Count(changes, "Đỗ Cam") != 1 || !strings.Contains(changes, "Đỗ Cam Em") {
 		t.Errorf("the scheduled changes read:\n%s", changes)

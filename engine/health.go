@@ -50,7 +50,7 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
-	if h.Hold, err = e.Hold(ctx); err != nil {
+	if h.Hold, err = e.registry.Hold(ctx); err != nil {
 		return h, err
 	}
 	if h.Backup, err = node.CopyInfo(ctx, e.store); err != nil {
@@ -65,34 +65,4 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	}
 	_, err = e.node.Directory.Names(ctx) // the clock may have been read a while ago
 	return h, tenant.Wrap(err)
-}
-
-// Lag says how far a reader has come in a district's log. Readers do the work that follows
-// a commit: they open and join child cases, and write summaries.
-type Lag struct {
-	District, Reader string
-	// Position is the last entry that it has done. Behind is the number of entries after it.
-	Position, Behind int64
-}
-
-// Progress says where the logs of districts end, and how far their readers have come.
-type Progress struct {
-	// Positions are the ends of the logs, by district.
-	Positions map[string]int64
-	Lags      []Lag
-	// Missing are the districts that failed, or did not answer within a second, sorted.
-	Missing []string
-}
-
-// Progress returns the progress of the named districts, or of all if none is named. It reads no
-// case, and fails only if none of them answers.
-func (e *Engine) Progress(ctx context.Context, districts ...string) (p Progress, err error) {
-	logs, err := e.node.Progress(ctx, districts...)
-	p.Positions = make(map[string]int64, len(logs))
-	for _, l := range logs {
-		p.Positions[l.District] = l.End
-		p.Lags = append(p.Lags, Lag{l.District, "deliver", l.Delivered, l.End - l.Delivered}, Lag{l.District, "summary", l.Summarised, l.End - l.Summarised})
-	}
-	p.Missing, err = node.Missing(err)
-	return p, tenant.Wrap(err)
 }

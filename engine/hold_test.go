@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/procedures"
 )
@@ -70,7 +71,7 @@ func (m *machine) run() (c *city, stop func()) {
 
 func (c *city) holds() bool {
 	c.t.Helper()
-	hold, err := c.Hold(c.t.Context())
+	hold, err := admin.Hold(c.t.Context(), c.Engine)
 	must(c.t, err)
 	return hold != nil
 }
@@ -163,23 +164,23 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		defer stop()
 		c, backups := m.start(), 0
 		backUp := func(context.Context) error { backups++; return nil }
-		if _, err := c.as("ward", "gam").ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(c.as("ward", "gam")).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("the administrator of one ward: %v", err)
 		}
-		if _, err := c.ConfirmClock(t.Context(), m.now().Add(-day), backUp); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Add(-day), backUp); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("another day: %v", err)
 		}
 		full := errors.New("the disk is full")
-		if _, err := c.ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !server.holds() {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !server.holds() {
 			t.Errorf("without a backup: %v", err)
 		}
-		_, err := c.ConfirmClock(t.Context(), m.now().Truncate(time.Minute), backUp)
+		_, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Truncate(time.Minute), backUp)
 		must(t, err)
 		time.Sleep(2 * time.Minute)
 		if v := server.caseOf("ward", id); server.holds() || backups != 1 || !v.Overdue || server.row("ward", id).Seq != v.Seq {
 			t.Errorf("%d backups; %+v", backups, v.Case)
 		}
-		history, err := c.DistrictHistory(t.Context())
+		history, err := admin.For(c.Client).DistrictHistory(t.Context())
 		must(t, err)
 		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "clock confirmed: from 02/03/2026") || last.By == "" {
 			t.Errorf("the register ends with %+v", last)
@@ -187,7 +188,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || !audit.OK {
 			t.Errorf("%v, %v", audit.FirstDiscrepancy, err)
 		}
-		if _, err := c.ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("once more: %v", err)
 		}
 	})
@@ -197,7 +198,7 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, _ := newMachine(t, monday.AddDate(0, 6, 0))
 		m.wrong.Store(0)
-		if _, err := m.start().ConfirmClock(t.Context(), m.now(), nil); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
+		if _, err := admin.For(m.start().Client).ConfirmClock(t.Context(), m.now(), nil); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("confirming: %v", err)
 		}
 		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {

@@ -8,11 +8,12 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 func TestLoadingTheSameFileAgainChangesNothing(t *testing.T) {
 	c := virtualCity(t)
-	l, err := c.tryLoad(ward, engine.LoadOptions{})
+	l, err := c.tryLoad(ward, admin.LoadOptions{})
 	if err != nil || l.Records != 0 || l.Position == 0 {
 		t.Fatalf("%+v, %v", l, err)
 	}
@@ -93,12 +94,12 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 	c := virtualCity(t)
 	changed := strings.Replace(files["permit"], "within: 5 working days", "within: 6 working days", 1)
-	_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(changed)})
+	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(changed)})
 	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "C40") {
 		t.Fatalf("another identity: %v", err)
 	}
 	words := strings.Replace(files["permit"], "duty: Kiểm tra | Check", "duty: Kiểm tra kỹ | Check well", 1)
-	p, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(words)})
+	p, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(words)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +108,7 @@ func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 		t.Errorf("better words: %q", deref(v.Duty))
 	}
 	next := strings.Replace(changed, "version: 1", "version: 2", 1)
-	if _, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(next)}); err != nil {
+	if _, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(next)}); err != nil {
 		t.Fatal(err)
 	}
 	if v := c.caseOf("ward", c.open("").Case); v.Version != 1 {
@@ -135,7 +136,7 @@ func TestAFaultyDistrictFileChangesNothing(t *testing.T) {
 		"an unbound role":      strings.Replace(ward, "  boss: [office]\n", "", 1),
 		"no YAML":              "district: [",
 	} {
-		if _, err := c.tryLoad(text, engine.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.tryLoad(text, admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -38,7 +39,7 @@ func cityRunning(t *testing.T, permit string) *city {
 
 func lookBack(t *testing.T, c *engine.Client, draft string) view.LookBack {
 	t.Helper()
-	doc, err := c.LookBack(t.Context(), engine.File{Name: "draft.yaml", Text: []byte(draft)}, engine.LookBackOptions{})
+	doc, err := admin.For(c).LookBack(t.Context(), engine.File{Name: "draft.yaml", Text: []byte(draft)}, admin.LookBackOptions{})
 	must(t, err)
 	return doc
 }
@@ -131,11 +132,11 @@ func TestTheLookBackCountsOnlyWhatTheCallerMaySee(t *testing.T) {
 		}
 	}
 	for _, client := range []*engine.Client{c.as("ward", "gam"), c.as("other", "an").Within("ward")} {
-		if _, err := client.LookBack(t.Context(), engine.File{Text: []byte(secret)}, engine.LookBackOptions{}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(client).LookBack(t.Context(), engine.File{Text: []byte(secret)}, admin.LookBackOptions{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("got %v", err)
 		}
 	}
-	if _, err := c.LookBack(t.Context(), engine.File{Text: []byte("language: 2")}, engine.LookBackOptions{}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := admin.For(c.Client).LookBack(t.Context(), engine.File{Text: []byte("language: 2")}, admin.LookBackOptions{}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("a faulty draft: %v", err)
 	}
 }

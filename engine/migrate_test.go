@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
@@ -71,7 +72,7 @@ func (c *city) amend(version int, names ...string) {
 	for _, name := range names {
 		text = strings.NewReplacer(amendments[name]...).Replace(text)
 	}
-	_, err := c.Publish(c.t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+	_, err := admin.For(c.Client).Publish(c.t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
 	must(c.t, err)
 	c.load(wardOn(version))
 }
@@ -161,7 +162,7 @@ func TestNoCaseMigratesToAChangedCondition(t *testing.T) {
 		c := cityRunning(t, replaced(files["permit"], "to: sign}", x.was))
 		c.open("")
 		second := replaced(replaced(files["permit"], "version: 1", "version: 2"), "to: sign}", x.is)
-		must(t, errOf(c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
+		must(t, errOf(admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
 		c.load(wardOn(2))
 		must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
 		if doc := c.migrate(1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(render.Text(doc, "en"), "changes its condition") {
@@ -347,7 +348,7 @@ func TestWhatFollowsAShortenedLimit(t *testing.T) {
 		}))
 		id := c.open("").Case
 		second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working", "within: 3 working").Replace(first)
-		_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
 		must(t, err)
 		c.load(wardOn(2))
 		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, days)))
@@ -369,7 +370,7 @@ func TestTheAuditSurvivesARewording(t *testing.T) {
 	for version := range 2 {
 		p, err := c.Procedure(t.Context(), "permit", version+1)
 		must(t, err)
-		_, err = c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(string(p.File), "| Check", "| Check well"))})
+		_, err = admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(string(p.File), "| Check", "| Check well"))})
 		must(t, err)
 	}
 	if v, err := audit.Store(t.Context(), c.store, nil); err != nil || !v.OK {
@@ -426,7 +427,7 @@ func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
 	id := c.open("").Case
 	for i, text := range []string{strings.NewReplacer("by: [desk, applicant]", "by: [desk, boss]").Replace(secret), secret} {
 		version := i + 2
-		_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(text, "version: 1", "version: "+strconv.Itoa(version)))})
+		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(text, "version: 1", "version: "+strconv.Itoa(version)))})
 		must(t, err)
 		c.load(replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
 		must(t, c.Advance(t.Context(), monday.Add(time.Duration(version)*time.Minute)))
@@ -546,7 +547,7 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 		p.skipTo(1)
 		must(t, errOf(ward.Do(t.Context(), id, engine.Command{Event: "scan", Actor: "an"})))
 		due := p.row("a", id).Clock("legal").Due
-		must(t, errOf(ward.Adopt(t.Context(), engine.Adoption{Procedure: "short", Version: 2})))
+		must(t, errOf(admin.For(ward).Adopt(t.Context(), admin.Adoption{Procedure: "short", Version: 2})))
 		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps", Apply: true})
 		must(t, err)
 		if wantText(t, render.Text(doc, "en"), want); !p.row("a", id).Clock("legal").Due.Equal(due) {

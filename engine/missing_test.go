@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -118,7 +119,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					if h, err := c.Health(ctx); err != nil || !slices.Equal(h.Missing, []string{"police"}) || h.Failures == 0 {
 						t.Errorf("health: %+v, %v", h, err)
 					}
-					if p, err := c.Progress(ctx); err != nil || !slices.Equal(p.Missing, []string{"police"}) || len(p.Positions) != 3 {
+					if p, err := admin.Progress(ctx, c.Engine); err != nil || !slices.Equal(p.Missing, []string{"police"}) || len(p.Positions) != 3 {
 						t.Errorf("progress: %+v, %v", p, err)
 					}
 					start := time.Now()
@@ -198,7 +199,7 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	check(report, report.AsOf.Missing, len(report.Districts), err)
 	districts, err := c.Districts(ctx)
 	check(districts, districts.AsOf.Missing, len(districts.Districts), err)
-	coverage, err := c.Coverage(ctx)
+	coverage, err := admin.For(c).Coverage(ctx)
 	check(coverage, coverage.Missing, len(coverage.Districts), err)
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -59,7 +60,7 @@ func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
 	change := func(old, next, want string) []view.Notice {
 		t.Helper()
 		file = strings.Replace(file, old, next, 1)
-		_, err := c.as("ward", "binh").LoadDistrict(t.Context(), engine.File{Text: []byte(file)}, engine.LoadOptions{})
+		_, err := admin.For(c.as("ward", "binh")).LoadDistrict(t.Context(), engine.File{Text: []byte(file)}, admin.LoadOptions{})
 		must(t, err)
 		return c.expect(time.Second, want)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -325,7 +326,7 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	if news := gateway.take(); len(news) != 1 || news[0].To.Phone != "+84912345678" || len(news[0].Topics) != 1 {
 		t.Errorf("the gateway got %+v", news)
 	}
-	must(t, c.ForgetOfficer(ctx, "an"))
+	must(t, admin.For(c.Client).ForgetOfficer(ctx, "an"))
 	if s, err := an.NoticeSettings(ctx, ""); err != nil || s.Phone+s.Email != "" {
 		t.Errorf("once forgotten: %+v, %v", s, err)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -42,7 +43,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Fields) == 0 {
 		t.Errorf("to open: %+v, %v", list, err)
 	}
-	if s, err := c.Progress(t.Context()); err != nil || s.Positions["ward"] != 0 {
+	if s, err := admin.Progress(t.Context(), c.Engine); err != nil || s.Positions["ward"] != 0 {
 		t.Errorf("asking wrote: %+v, %v", s, err)
 	}
 }

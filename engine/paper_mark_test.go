@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -31,23 +32,23 @@ func TestEnginesFindOutThatTheirPapersDiffer(t *testing.T) {
 	}
 	st, shared, own := memory.New(memory.Config{}), &memory.Papers{}, &memory.Papers{}
 	first, stranger := open(st, shared), open(st, own)
-	want("the first", first.MarkPapers(ctx, false), nil)
-	want("one that shares", open(st, shared).MarkPapers(ctx, false), nil)
+	want("the first", admin.MarkPapers(ctx, first, false), nil)
+	want("one that shares", admin.MarkPapers(ctx, open(st, shared), false), nil)
 	want("its upload", upload(first), nil)
-	want("one that does not", stranger.MarkPapers(ctx, false), engine.ErrInvalid)
-	want("its check", stranger.CheckPapers(ctx), engine.ErrInvalid)
+	want("one that does not", admin.MarkPapers(ctx, stranger, false), engine.ErrInvalid)
+	want("its check", admin.CheckPapers(ctx, stranger), engine.ErrInvalid)
 	want("its upload", upload(stranger), engine.ErrUnavailable)
 
-	want("replacing", stranger.MarkPapers(ctx, true), nil)
+	want("replacing", admin.MarkPapers(ctx, stranger, true), nil)
 	want("its upload", upload(stranger), nil)
-	want("the old place", open(st, shared).MarkPapers(ctx, false), engine.ErrInvalid)
+	want("the old place", admin.MarkPapers(ctx, open(st, shared), false), engine.ErrInvalid)
 	want("an upload there", upload(first), engine.ErrUnavailable)
-	want("a check there", first.CheckPapers(ctx), engine.ErrInvalid)
+	want("a check there", admin.CheckPapers(ctx, first), engine.ErrInvalid)
 
 	copied := memory.New(memory.Config{})
 	_, err := backup.Write(ctx, first, copied, backup.Options{})
 	want("backup", err, nil)
-	want("a backup", open(copied, &memory.Papers{}).MarkPapers(ctx, false), nil)
+	want("a backup", admin.MarkPapers(ctx, open(copied, &memory.Papers{}), false), nil)
 
 	for range 200 {
 		st := memory.New(memory.Config{})
@@ -55,7 +56,7 @@ func TestEnginesFindOutThatTheirPapersDiffer(t *testing.T) {
 		var errs [2]error
 		for i := range errs {
 			eng := open(st, &memory.Papers{})
-			started.Go(func() { errs[i] = eng.MarkPapers(ctx, false) })
+			started.Go(func() { errs[i] = admin.MarkPapers(ctx, eng, false) })
 		}
 		started.Wait()
 		want("two at once", errors.Join(errs[:]...), engine.ErrInvalid)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 )
 
@@ -24,7 +24,7 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 		time.Sleep(10 * time.Second) // the other has looked
 		thursday := calendar.DateOf(monday.AddDate(0, 0, 3).Date())
 		later := strings.Replace(ward, "binh: [desk]", "cam: [desk]", 1)
-		l, err := c.tryLoad(later, engine.LoadOptions{On: thursday})
+		l, err := c.tryLoad(later, admin.LoadOptions{On: thursday})
 		if err != nil || deref(l.On) != thursday || len(l.Planned) != 1 {
 			t.Fatal(l, err)
 		}
@@ -46,7 +46,7 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 		if got := desk(); got != "an cam" {
 			t.Errorf("a minute after midnight: %s", got)
 		}
-		history, err := c.DistrictHistory(t.Context())
+		history, err := admin.For(c.Client).DistrictHistory(t.Context())
 		if last := history.Changes[len(history.Changes)-1]; err != nil || last.At.Before(midnight) {
 			t.Errorf("recorded at %v, before %v (%v)", last.At, midnight, err)
 		}
@@ -63,7 +63,7 @@ func TestAPlanThatFailsStopsNobody(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
 	tuesday := calendar.DateOf(monday.AddDate(0, 0, 1).Date())
-	if _, err := c.tryLoad(replaced(ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',"), engine.LoadOptions{On: tuesday, By: "an"}); err != nil {
+	if _, err := c.tryLoad(replaced(ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',"), admin.LoadOptions{On: tuesday, By: "an"}); err != nil {
 		t.Fatal(err)
 	}
 	// Meanwhile the unit that the plan changes is dissolved.

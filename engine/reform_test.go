@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -119,7 +120,7 @@ func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int
 		places <- struct{}{}
 		all.Go(func() {
 			defer func() { <-places }()
-			l, failed := e.Operator().LoadDistrict(ctx, districtFile(p.after(j)), engine.LoadOptions{})
+			l, failed := admin.For(e.Operator()).LoadDistrict(ctx, districtFile(p.after(j)), admin.LoadOptions{})
 			mu.Lock()
 			defer mu.Unlock()
 			if failed != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
@@ -113,7 +114,7 @@ func (l *country) load(w *township) error {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
 			l.Fatal(err)
 		}
-		_, err := e.Operator().LoadDistrict(l.Context(), districtFile(w.file()), engine.LoadOptions{})
+		_, err := admin.For(e.Operator()).LoadDistrict(l.Context(), districtFile(w.file()), admin.LoadOptions{})
 		if errors.Is(err, engine.ErrInvalid) {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -224,7 +225,7 @@ func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
 	c := staffedCity(t)
 	direct := replaced(replaced(files["permit"], "version: 1", "version: 2"), "issues: receipt, to: check}", "issues: receipt, to: sign}")
 	direct = replaced(direct, "sends_back: true, ", "")
-	_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(direct)})
+	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(direct)})
 	must(t, err)
 	c.load(replaced(staffedWard, "version: 1", "version: 2"))
 	id := c.open("").Case
@@ -238,7 +239,7 @@ func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
 func TestWhoOpenedACaseCanBeKeptFromAMove(t *testing.T) {
 	c := staffedCity(t)
 	strict := replaced(replaced(files["permit"], "version: 1", "version: 2"), "Pass, to: sign", "Pass, not_by: [open], to: sign")
-	_, err := c.Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strict)})
+	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strict)})
 	must(t, err)
 	c.load(replaced(staffedWard, "version: 1", "version: 2"))
 	id := c.open("").Case

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -133,11 +134,11 @@ func (c *city) summaries() (o summarised, cases, late int64) {
 	c.t.Helper()
 	h, err := c.Health(c.t.Context())
 	must(c.t, err)
-	p, err := c.Progress(c.t.Context(), "ward")
+	p, err := admin.Progress(c.t.Context(), c.Engine, "ward")
 	must(c.t, err)
 	counts, err := c.store.Count(c.t.Context(), []string{"ward"}, h.Now, store.Grouping{Procedure: true, Month: true, Unit: true, Found: true})
 	must(c.t, err)
-	i := slices.IndexFunc(p.Lags, func(l engine.Lag) bool { return l.District == "ward" && l.Reader == "summary" })
+	i := slices.IndexFunc(p.Lags, func(l admin.Lag) bool { return l.District == "ward" && l.Reader == "summary" })
 	o = summarised{counts["ward"], p.Lags[i].Behind}
 	for _, g := range o.Groups {
 		cases, late = cases+g.Cases, late+g.Late

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
@@ -19,7 +20,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
 	end := func() int64 {
-		p, err := c.Progress(t.Context(), "ward")
+		p, err := admin.Progress(t.Context(), c.Engine, "ward")
 		must(t, err)
 		return p.Positions["ward"]
 	}
@@ -30,7 +31,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	}
 	draft := engine.File{Name: "draft.yaml", Text: procedures.Skeleton("permit", i18n.VI)} // with the version that runs, and other content
 	walk := func() string {
-		trial, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
+		trial, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,7 +65,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}
 	draft.Text = []byte(strings.Replace(string(draft.Text), "owner: signer", "owner: nowhere", 1))
-	if _, err := c.Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
+	if _, err := admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
 		t.Error("a faulty draft:", err)
 	}
 }
@@ -83,7 +84,7 @@ func TestTrialReachesNobodyOutside(t *testing.T) {
 	log.Reset()
 	observed = 0
 
-	trial, err := c.Trial(ctx, memory.New(memory.Config{Virtual: true}), engine.File{Name: "permit.yaml", Text: []byte(files["permit"])})
+	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), engine.File{Name: "permit.yaml", Text: []byte(files["permit"])})
 	must(t, err)
 	must(t, trial.Advance(ctx, monday))
 	an, o := trial.As(engine.Identity{District: "ward", Officer: "an"}), opening("")

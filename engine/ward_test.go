@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -36,20 +37,20 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	broken := reopen(t, &tornStore{Store: c.store, left: 1}, nil)
-	if _, err := broken.tryLoad(merged, engine.LoadOptions{}); !errors.Is(err, engine.ErrUnavailable) {
+	if _, err := broken.tryLoad(merged, admin.LoadOptions{}); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatalf("the second register took it: %v", err)
 	}
 	if d, err := c.District(t.Context()); err != nil || d.ContinuedBy != "" {
 		t.Fatalf("%+v, %v", d, err)
 	}
 	for _, want := range []int{2, 0} { // calendar and ward, then nothing is left to do
-		l, err := c.tryLoad(merged, engine.LoadOptions{})
+		l, err := c.tryLoad(merged, admin.LoadOptions{})
 		if err != nil || l.Records != 0 || len(l.Continued) != 1 || l.Continued[0].Records != want {
 			t.Fatalf("%+v, %v", l, err)
 		}
 	}
 	// The file may forget whom the ward continues; the register does not.
-	l, err := c.tryLoad(strings.Replace(merged, "continues: ward\n", "", 1), engine.LoadOptions{})
+	l, err := c.tryLoad(strings.Replace(merged, "continues: ward\n", "", 1), admin.LoadOptions{})
 	if err != nil || l.Records != 0 || len(l.Continued) != 1 {
 		t.Fatalf("%+v, %v", l, err)
 	}
@@ -64,7 +65,7 @@ func TestTheAuthorOfAFileServedBeforeIt(t *testing.T) {
 	c := virtualCity(t)
 	load := func(by, file string, want error) {
 		t.Helper()
-		if _, err := c.tryLoad(file, engine.LoadOptions{By: by}); !errors.Is(err, want) {
+		if _, err := c.tryLoad(file, admin.LoadOptions{By: by}); !errors.Is(err, want) {
 			t.Errorf("as %s: %v, want %v", by, err, want)
 		}
 	}
@@ -86,7 +87,7 @@ func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
 	}
 	without := strings.NewReplacer("permit: {version: 1}", "opinion: {version: 1}", "  boss: [office]\n  police: [\"police:hq\"]", "  expert: [desk]",
 		"  desk: [desk]\n", "", "[desk]}", "[expert]}", "an: [desk]", "an: [expert]", "[boss]", "[expert]").Replace(merged)
-	l, err := c.tryLoad(without, engine.LoadOptions{})
+	l, err := c.tryLoad(without, admin.LoadOptions{})
 	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "open cases of «permit» in «ward»: 1;") {
 		t.Fatalf("%v, %v", l.Warnings, err)
 	}
@@ -125,7 +126,7 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	coverage, err := c.Coverage(t.Context())
+	coverage, err := admin.For(c.Client).Coverage(t.Context())
 	must(t, err)
 	counted := map[string]int64{}
 	for _, p := range coverage.Procedures {
@@ -147,7 +148,7 @@ func TestNewCasesGoToWhoContinues(t *testing.T) {
 	c.load(joined)
 	for _, again := range []bool{false, true} {
 		if again {
-			if l, err := c.tryLoad(ward, engine.LoadOptions{}); err != nil || l.Records != 0 {
+			if l, err := c.tryLoad(ward, admin.LoadOptions{}); err != nil || l.Records != 0 {
 				t.Fatalf("the file of the ward says something new: %+v, %v", l, err)
 			}
 		}
@@ -189,7 +190,7 @@ func TestOnePersonOfTwoWards(t *testing.T) {
 			c.load(text)
 		}
 		both := strings.NewReplacer("continues: ward", "continues: [ward, police]", "units:\n", "units:\n  hq: {title: Công an | Police, officers: {an: [expert], dung: [expert]}}\n", "police:hq", "hq").Replace(merged)
-		_, err := c.tryLoad(both, engine.LoadOptions{})
+		_, err := c.tryLoad(both, admin.LoadOptions{})
 		if (err == nil) != second.one || err != nil && !strings.Contains(err.Error(), "the same name and login") {
 			t.Errorf("%s: %v", second.person, err)
 		}
@@ -211,7 +212,7 @@ func TestRolesOfAnOlderVersionCount(t *testing.T) {
 	next := strings.NewReplacer("permit: {version: 1}", "permit: {version: 2}", "chi: [boss]", "chi: [chief]", "  boss: [office]", "  chief: [office]").Replace(ward)
 	load := func() []string {
 		t.Helper()
-		l, err := c.LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(next), Beside: beside}, engine.LoadOptions{})
+		l, err := admin.For(c.Client).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(next), Beside: beside}, admin.LoadOptions{})
 		must(t, err)
 		return l.Districts[0].Warnings
 	}

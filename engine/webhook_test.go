@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -100,7 +101,7 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		box.want(t, stuck, "")
 		stop()
 
-		history, err := cli.DistrictHistory(ctx)
+		history, err := admin.For(cli.Client).DistrictHistory(ctx)
 		must(t, err)
 		if text := render.Text(history, i18n.EN); strings.Count(text, "portal.example") != 2 {
 			t.Errorf("the history:\n%s", text)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
@@ -70,7 +71,7 @@ func about(handler func(*administration) error) func(*request) error {
 // administer is about for a page that needs the district's file, and so the right to load one.
 func administer(handler func(*administration) error) func(*request) error {
 	return about(func(a *administration) (err error) {
-		a.exported, err = a.client.DistrictFile(a.ctx())
+		a.exported, err = admin.For(a.client).DistrictFile(a.ctx())
 		if errors.Is(err, engine.ErrDenied) {
 			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("trang này chỉ dành cho quản trị viên của địa phương", "this page is only for the district's administrators")}
 		}

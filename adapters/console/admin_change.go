@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -47,7 +48,7 @@ type change struct {
 	// newcomers are the officers whose invitations are printed afterwards.
 	newcomers []string
 	// adoptions follow the file, for what no file can change.
-	adoptions []engine.Adoption
+	adoptions []admin.Adoption
 	// warnings and listed add to the preview what no file tells. listed are dossiers of official lists.
 	warnings []string
 	listed   []touchedCase
@@ -117,17 +118,17 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 		text = source.FormatDistrict(c.file)
 	}
 	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on, c.adoptions)))
-	f, o := engine.File{Name: digest[:12], Text: text}, engine.LoadOptions{On: c.on, Position: c.position}
+	f, o := engine.File{Name: digest[:12], Text: text}, admin.LoadOptions{On: c.on, Position: c.position}
 	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil
 	if !o.DryRun && string(text) == c.exported.File {
 		o.On = 0 // there is nothing to plan
 	}
-	result, err := c.client.LoadDistrict(c.ctx(), f, o)
+	result, err := admin.For(c.client).LoadDistrict(c.ctx(), f, o)
 	if errors.Is(err, engine.ErrConflict) {
 		p.Notice = &banner{Text: c.say("Trong lúc đó đã có người khác thay đổi địa phương, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
 			"Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
 		o.DryRun, o.Position = true, 0
-		result, err = c.client.LoadDistrict(c.ctx(), f, o)
+		result, err = admin.For(c.client).LoadDistrict(c.ctx(), f, o)
 	}
 	if err != nil {
 		return false, err
@@ -149,7 +150,7 @@ func (c *change) dropOldWarnings(d *view.LoadedDistrict) error {
 	if len(d.Cautions) == 0 {
 		return nil
 	}
-	unchanged, err := c.client.LoadDistrict(c.ctx(), engine.File{Text: []byte(c.exported.File)}, engine.LoadOptions{DryRun: true})
+	unchanged, err := admin.For(c.client).LoadDistrict(c.ctx(), engine.File{Text: []byte(c.exported.File)}, admin.LoadOptions{DryRun: true})
 	if isRefusal(err) { // the change mends it
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -33,7 +34,7 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 // history returns the plans, and at most n rows of the past before a position, or the latest for 0.
 // It leaves out the daily lists of official systems, which would bury the rest.
 func (a *administration) history(n int, before int64) (h history, err error) {
-	doc, err := a.client.DistrictHistory(a.ctx())
+	doc, err := admin.For(a.client).DistrictHistory(a.ctx())
 	mayCancel := a.can(engine.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(view.FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
@@ -76,7 +77,7 @@ func (a *administration) showHistory() (err error) {
 }
 
 func (a *administration) cancelPlan() error {
-	if err := a.client.CancelPlan(a.ctx(), a.r.URL.Query().Get("plan")); err != nil {
+	if err := admin.For(a.client).CancelPlan(a.ctx(), a.r.URL.Query().Get("plan")); err != nil {
 		return err
 	}
 	return a.redirect(a.url("/admin", "recorded", ""))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -71,7 +72,7 @@ func (a *administration) inviteAll() error {
 
 // printInvitations invites officers. Their slips are the answer to this request, and cannot be had again.
 func (a *administration) printInvitations(officers ...string) error {
-	current, err := a.client.DistrictFile(a.ctx()) // they may have joined just now
+	current, err := admin.For(a.client).DistrictFile(a.ctx()) // they may have joined just now
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -79,7 +80,7 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 func (c *change) switchProcedure(name string, on bool, version int) {
 	switch {
 	case slices.Contains(c.exported.Adopted, name):
-		c.adoptions = append(c.adoptions, engine.Adoption{Procedure: name, Version: version, Withdraw: !on})
+		c.adoptions = append(c.adoptions, admin.Adoption{Procedure: name, Version: version, Withdraw: !on})
 	case on:
 		c.file.Procedures = append(c.file.Procedures, organisation.Procedure{Name: name})
 	default:
@@ -91,7 +92,7 @@ func (c *change) switchProcedure(name string, on bool, version int) {
 func (c *change) adopt(dryRun bool) (lines []string, err error) {
 	for _, a := range c.adoptions {
 		a.On, a.DryRun = c.on, dryRun
-		doc, err := c.client.Adopt(c.ctx(), a)
+		doc, err := admin.For(c.client).Adopt(c.ctx(), a)
 		willBeFilled := dryRun && c.on == 0 && len(doc.Districts) == 1 && doc.Districts[0].Unfilled != nil && doc.Districts[0].Problems == nil
 		if err != nil && !willBeFilled { // by the file, which is loaded first
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -38,7 +39,7 @@ func TestAllMissingRolesAreAskedAtOnce(t *testing.T) {
 // No file can drop what was adopted, or bring back what was withdrawn. A tick can.
 func TestAnAdoptedProcedureIsUntickedAndTicked(t *testing.T) {
 	act, _ := newAdministered(t)
-	_, err := act.As(engine.Identity{District: "xa-a", Officer: "khoa"}).Adopt(t.Context(), engine.Adoption{Procedure: "permit"})
+	_, err := admin.For(act.As(engine.Identity{District: "xa-a", Officer: "khoa"})).Adopt(t.Context(), admin.Adoption{Procedure: "permit"})
 	act.check(err)
 	act.change("/admin/procedures", url.Values{"was.procedures": {"permit"}, "on": {"2026-11-18"}}, "Thôi áp dụng Cấp giấy phép")
 	act.expect(act.get("an", "/history"), http.StatusOK, "18/11/2026", "Cấp giấy phép: thôi áp dụng")

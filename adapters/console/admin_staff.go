@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
@@ -131,7 +132,7 @@ func (c *change) usedIDs() (func(string) bool, error) {
 	for _, p := range c.file.People() {
 		used[p.Login] = true
 	}
-	history, err := c.client.DistrictHistory(c.ctx())
+	history, err := admin.For(c.client).DistrictHistory(c.ctx())
 	for _, ch := range history.Changes {
 		var u organisation.Unit
 		if ch.Kind == string(organisation.UnitFact) && json.Unmarshal(ch.After, &u) == nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 // newAdministered has two administrators, Khoa and Lan, an auditor, another ward, and a case that Binh holds.
@@ -54,7 +55,7 @@ func (act *fixture) change(address string, form url.Values, words ...string) res
 
 func (act *fixture) districtFile() string {
 	act.t.Helper()
-	doc, err := act.in("xa-a").DistrictFile(act.t.Context())
+	doc, err := admin.For(act.in("xa-a")).DistrictFile(act.t.Context())
 	act.check(err)
 	return doc.File
 }
@@ -166,7 +167,7 @@ func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {
 	act.expect(join(), http.StatusOK, "Phiếu mời", "<b>mydt</b>", "/password?invitation=xa-a.")
 	act.expectFile("desk: [mot-cua, lanh-dao]")
 	act.change("/admin/departure?officer=mydt", url.Values{})
-	act.check(act.in("xa-a").ForgetOfficer(t.Context(), "mydt"))
+	act.check(admin.For(act.in("xa-a")).ForgetOfficer(t.Context(), "mydt"))
 	act.expect(join(), http.StatusOK, "<b>mydt2</b>")
 }
 

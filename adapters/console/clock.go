@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -37,7 +38,7 @@ func (req *request) confirmClock() error {
 	}
 	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Zone())
 	if err == nil {
-		_, err = req.client.ConfirmClock(req.ctx(), stated, req.BackUp)
+		_, err = admin.For(req.client).ConfirmClock(req.ctx(), stated, req.BackUp)
 	}
 	switch code, _ := web.Classify(err); {
 	case err == nil:

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -59,7 +60,7 @@ const (
 func (req *request) showCoverage() error { return req.renderCoverage(http.StatusOK, nil) }
 
 func (req *request) renderCoverage(status int, notice *banner) error {
-	doc, err := req.client.Coverage(req.ctx())
+	doc, err := admin.For(req.client).Coverage(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -98,8 +99,8 @@ func (req *request) cancelAdoption() error {
 	}
 	form := req.r.PostForm
 	version, _ := strconv.Atoi(form.Get("version")) // none stands for a procedure that is to be stopped
-	a := engine.Adoption{Procedure: form.Get("procedure"), Version: version, Districts: strings.Fields(form.Get("districts")), Cancel: true}
-	_, err := req.client.Within("").Adopt(req.ctx(), a)
+	a := admin.Adoption{Procedure: form.Get("procedure"), Version: version, Districts: strings.Fields(form.Get("districts")), Cancel: true}
+	_, err := admin.For(req.client.Within("")).Adopt(req.ctx(), a)
 	if err == nil {
 		return req.redirect("/coverage")
 	}

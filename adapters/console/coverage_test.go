@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 )
 
@@ -21,7 +22,7 @@ import (
 func provinceFixture(t *testing.T) *fixture {
 	p := newFixture(t)
 	publish := func(replacements ...string) {
-		_, err := p.Operator().Publish(t.Context(), engine.File{Name: "p.yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(permit))})
+		_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "p.yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(permit))})
 		p.check(err)
 	}
 	for name, title := range map[string]string{"licence": "Đăng ký hộ kinh doanh | Licence", "birth": "Đăng ký khai sinh | Birth", "burial": "Trợ cấp mai táng | Burial"} {
@@ -40,9 +41,9 @@ func provinceFixture(t *testing.T) *fixture {
 	p.fileCase("Hà Văn Tư")
 	publish("version: 1", "version: 2")
 	publish("version: 1", "version: 3", "within: 5 working days", "within: 4 working days")
-	for _, a := range []engine.Adoption{{Version: 2, Districts: wards[5:]}, {Version: 3, On: calendar.DateOf(2027, 1, 1)}} {
+	for _, a := range []admin.Adoption{{Version: 2, Districts: wards[5:]}, {Version: 3, On: calendar.DateOf(2027, 1, 1)}} {
 		a.Procedure = "permit"
-		_, err := p.Operator().Adopt(t.Context(), a)
+		_, err := admin.For(p.Operator()).Adopt(t.Context(), a)
 		p.check(err)
 	}
 	p.check(p.Settle(t.Context()))

@@ -19,6 +19,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -193,7 +194,7 @@ func (req *request) checkFile() error {
 // renderEditor renders the editor with the linter's faults or, if there are any, with
 // found instead.
 func (req *request) renderEditor(f engine.File, notice *banner, found ...source.Fault) error {
-	doc, err := req.client.Lint(req.ctx(), f)
+	doc, err := admin.For(req.client).Lint(req.ctx(), f)
 	if err != nil {
 		return err
 	}
@@ -250,7 +251,7 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	if !req.r.PostForm.Has("look") {
 		return since, nil
 	}
-	doc, err := req.client.Within("").LookBack(req.ctx(), f, engine.LookBackOptions{})
+	doc, err := admin.For(req.client.Within("")).LookBack(req.ctx(), f, admin.LookBackOptions{})
 	switch {
 	case errors.Is(err, engine.ErrDenied):
 		since.Headline = req.say("Con số này cho biết tình hình trễ hạn, nên cần quyền xem báo cáo.", "This count tells how late cases were, so it needs the right to see reports.")
@@ -333,7 +334,7 @@ func (req *request) publishFile() error {
 	if err != nil {
 		return err
 	}
-	doc, err := req.client.Lint(req.ctx(), f)
+	doc, err := admin.For(req.client).Lint(req.ctx(), f)
 	if err != nil {
 		return err
 	}
@@ -348,7 +349,7 @@ func (req *request) publishFile() error {
 		return req.renderEditor(f, &banner{Text: req.say("Công bố “%s”, bản %d, cho mọi địa phương? Bản đã công bố không sửa được nữa. Trang sau sẽ hỏi áp dụng từ ngày nào, ở đâu.",
 			"Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.", m.Title.In(req.lang), m.Version)})
 	}
-	_, err = req.client.Publish(req.ctx(), f)
+	_, err = admin.For(req.client).Publish(req.ctx(), f)
 	var sourceErr *source.Error
 	switch {
 	case errors.As(err, &sourceErr):

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -125,7 +126,7 @@ func (req *request) publishDrafts(p *annexPage) error {
 		return badRequest(nil, "chưa đánh dấu thủ tục nào; hãy quay lại trang trước", "no procedure is ticked; go back to the list")
 	}
 	if len(faults) == 0 {
-		_, err := req.client.Publish(req.ctx(), files...)
+		_, err := admin.For(req.client).Publish(req.ctx(), files...)
 		faulty, ok := errors.AsType[*source.Error](err)
 		if !ok {
 			if err == nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -56,7 +57,7 @@ func (req *request) runTrial() error {
 	}
 	ctx, cancel := context.WithTimeout(req.ctx(), trialTimeout)
 	defer cancel()
-	trial, err := req.client.Trial(ctx, memory.New(memory.Config{Virtual: true}), f)
+	trial, err := admin.For(req.client).Trial(ctx, memory.New(memory.Config{Virtual: true}), f)
 	if errors.Is(err, engine.ErrInvalid) {
 		return req.renderEditor(f, nil) // the editor shows the errors
 	}

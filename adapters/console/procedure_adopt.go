@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -78,7 +79,7 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 		return err
 	}
 	client := req.client.Within("")
-	a := engine.Adoption{Procedure: p.Name, Version: p.Version, Cancel: p.Undo == "cancel", Withdraw: p.Undo == "withdraw", DryRun: true}
+	a := admin.Adoption{Procedure: p.Name, Version: p.Version, Cancel: p.Undo == "cancel", Withdraw: p.Undo == "withdraw", DryRun: true}
 	if !a.Cancel {
 		p.On = form.ask("on", "date", req.say("Từ ngày", "From"), "").hint(req.say("bỏ trống: sớm nhất có thể", "empty: as soon as possible"))
 		a.On = p.On.date()
@@ -92,9 +93,9 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 			a.Districts = append(a.Districts, w.District)
 		}
 	}
-	doc, err := client.Adopt(req.ctx(), a)
+	doc, err := admin.For(client).Adopt(req.ctx(), a)
 	if a.Roles = req.askRoles(p, form, &doc, wards); len(a.Roles) > 0 {
-		doc, err = client.Adopt(req.ctx(), a)
+		doc, err = admin.For(client).Adopt(req.ctx(), a)
 	}
 	if req.addRefusals(p, &doc); p.Refusing > 0 || form.check() != nil {
 		return nil // the page says why
@@ -104,7 +105,7 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 	}
 	if p.Previewed = fmt.Sprint(a.On, a.Districts, a.Roles); form.posted.Get("sure") == p.Previewed {
 		a.DryRun = false
-		if doc, err = client.Adopt(req.ctx(), a); err != nil {
+		if doc, err = admin.For(client).Adopt(req.ctx(), a); err != nil {
 			return err
 		}
 		p.IsDone = true

@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -113,7 +114,7 @@ var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
 func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 3)
-	_, err := p.Operator().Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))})
+	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))})
 	p.check(err)
 	expectVersions := func(want string) {
 		t.Helper()
@@ -194,7 +195,7 @@ func TestAnAnnexIsPublishedAtOnce(t *testing.T) {
 func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)
 	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
-	_, err := p.Operator().Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
+	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
 	p.check(err)
 	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với bản 1")
 	annex := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1) + untimedTable

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -46,7 +47,7 @@ func (req *request) load() (err error) {
 	if req.now, err = req.engine.Now(req.ctx()); err != nil {
 		return err
 	}
-	if req.hold, err = req.engine.Hold(req.ctx()); err != nil {
+	if req.hold, err = admin.Hold(req.ctx(), req.engine); err != nil {
 		return err
 	}
 	if req.home, err = req.client.District(req.ctx()); err != nil {

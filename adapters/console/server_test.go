@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -139,7 +140,7 @@ func (act *fixture) in(district string) *engine.Client { return act.Operator().W
 // load loads a district file.
 func (act *fixture) load(text string) {
 	act.t.Helper()
-	_, err := act.Operator().LoadDistrict(act.t.Context(), engine.File{Name: "district.yaml", Text: []byte(text)}, engine.LoadOptions{})
+	_, err := admin.For(act.Operator()).LoadDistrict(act.t.Context(), engine.File{Name: "district.yaml", Text: []byte(text)}, admin.LoadOptions{})
 	act.check(err)
 }
 

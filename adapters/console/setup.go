@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -317,7 +318,7 @@ func (s *setup) finish(administrator string) error {
 		return badRequest(nil, "chưa ghi gì: hãy xem lại danh sách và ai làm việc gì, rồi bấm Hoàn tất lần nữa",
 			"nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}
-	tried, err := s.client.LoadDistrict(s.ctx(), s.districtFile(), engine.LoadOptions{DryRun: true})
+	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), s.districtFile(), admin.LoadOptions{DryRun: true})
 	if err != nil {
 		return err
 	}

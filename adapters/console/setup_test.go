@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
@@ -90,7 +91,7 @@ func TestAWardIsSetUp(t *testing.T) {
 	act.expect(act.post("", otherTab, form), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
 	act.expect(act.get("", otherTab), http.StatusUnauthorized, "đã dùng hoặc đã hết hạn")
 
-	exported, err := act.in("phuong-an-hoa").DistrictFile(t.Context())
+	exported, err := admin.For(act.in("phuong-an-hoa")).DistrictFile(t.Context())
 	act.check(err)
 	f := source.District("", []byte(exported.File)).File
 	outside := f.Unit("outside")
@@ -120,7 +121,7 @@ Lý Thị Thu		Chuyên viên`}})
 	const clerk = "tt-phuc-vu-hcc halt"
 	page = act.post("", address, filledIn(page, url.Values{"administrator": {clerk}, "role.clerk": {clerk}}))
 	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
-	exported, err := act.in("xa-a").DistrictFile(t.Context())
+	exported, err := admin.For(act.in("xa-a")).DistrictFile(t.Context())
 	act.check(err)
 	if f := source.District("", []byte(exported.File)).File; f.Unit("committee") != nil || f.Unit("phong-kinh-te").Parent != "ubnd" {
 		t.Errorf("the ward is\n%s", exported.File)

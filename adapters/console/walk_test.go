@@ -19,6 +19,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -77,7 +78,7 @@ func newWalker(t *testing.T) *walker {
 		w.definitions = append(w.definitions, source.Read(text).Definition)
 	}
 	file := engine.File{Name: "ward.yaml", Text: procedures.DistrictSkeleton(starterWard, i18n.VI, "vietnam", w.definitions...), Beside: find}
-	_, err := w.Operator().LoadDistrict(t.Context(), file, engine.LoadOptions{})
+	_, err := admin.For(w.Operator()).LoadDistrict(t.Context(), file, admin.LoadOptions{})
 	w.check(err)
 	return w
 }

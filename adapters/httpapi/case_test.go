@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -51,7 +52,7 @@ func TestDueIsTheDateThatTheTextCallsDue(t *testing.T) {
 	w := newFixture(t)
 	urgent := strings.NewReplacer("version: 1", "version: 2",
 		"states:", "clocks:\n  total: {title: Giải quyết | Processing, basis: [Luật Hộ tịch 2014], within: 3 working days, starts: [examine]}\nstates:").Replace(extract)
-	_, err := w.Operator().Publish(t.Context(), engine.File{Name: "extract.yaml", Text: []byte(urgent)})
+	_, err := admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: "extract.yaml", Text: []byte(urgent)})
 	check(t, err)
 	w.load(t, strings.Replace(ward("xa-a", "An"), "version: 1", "version: 2", 1))
 

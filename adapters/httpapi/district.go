@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -24,7 +25,7 @@ func (c *call) showDistrictHistory(in *struct {
 	DistrictParam
 	AsOfParam
 }) (doc view.RegisterHistory, err error) {
-	return c.within(in.District).DistrictHistory(c.ctx())
+	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
 func (c *call) showCalendar(in *struct {
@@ -54,35 +55,35 @@ func (c *call) loadDistrict(in *struct {
 	Position int64  `query:"position" minimum:"0" doc:"The position of the file that was edited; if the district has changed since, nothing is recorded"`
 	RawBody  []byte `contentType:"application/yaml"`
 }) (doc view.LoadResult, err error) {
-	o := engine.LoadOptions{DryRun: in.DryRun, Position: in.Position}
+	o := admin.LoadOptions{DryRun: in.DryRun, Position: in.Position}
 	if in.On != "" {
 		var ok bool
 		if o.On, ok = calendar.ParseDate(in.On); !ok {
 			return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write the date like 2027-01-01")
 		}
 	}
-	return c.within(in.District).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)
+	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)
 }
 
 func (c *call) showDistrictFile(in *struct{ DistrictParam }) (view.DistrictFile, error) {
-	return c.within(in.District).DistrictFile(c.ctx())
+	return admin.For(c.within(in.District)).DistrictFile(c.ctx())
 }
 
 func (c *call) cancelPlan(in *struct {
 	DistrictParam
 	Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
 }) (doc view.RegisterHistory, err error) {
-	if err := c.within(in.District).CancelPlan(c.ctx(), in.Plan); err != nil {
+	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {
 		return doc, err
 	}
-	return c.within(in.District).DistrictHistory(c.ctx())
+	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
 func (c *call) eraseOfficer(in *struct {
 	DistrictParam
 	Officer string `path:"officer" maxLength:"128" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
-	if err := c.within(in.District).ForgetOfficer(c.ctx(), in.Officer); err != nil {
+	if err := admin.For(c.within(in.District)).ForgetOfficer(c.ctx(), in.Officer); err != nil {
 		return doc, err
 	}
 	return c.within(in.District).Districts(c.ctx())

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -113,7 +114,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 // load loads a district file as the operator.
 func (w *fixture) load(t testing.TB, file string) {
 	t.Helper()
-	_, err := w.Operator().LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, engine.LoadOptions{})
+	_, err := admin.For(w.Operator()).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, admin.LoadOptions{})
 	check(t, err)
 }
 
@@ -201,7 +202,7 @@ func (w response) expect(status int, docs ...any) response {
 
 // listDigest returns the digest of the list that a district has loaded last, or "".
 func (w *fixture) listDigest(t testing.TB, district string) string {
-	history, err := w.Operator().Within(district).DistrictHistory(t.Context())
+	history, err := admin.For(w.Operator().Within(district)).DistrictHistory(t.Context())
 	check(t, err)
 	var list struct{ Digest string }
 	for _, ch := range history.Changes {

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -139,7 +140,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 	for _, path := range []string{"", "/due", "/values"} {
 		sound = append(sound, request{method: http.MethodGet, path: at + path + "?"})
 	}
-	before, err := w.Progress(t.Context())
+	before, err := admin.Progress(t.Context(), w.Engine)
 	check(t, err)
 	r, refused := rand.New(rand.NewPCG(1, 2)), 0
 	for refused < 5000 {
@@ -178,7 +179,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		}
 		refused++
 	}
-	after, err := w.Progress(t.Context())
+	after, err := admin.Progress(t.Context(), w.Engine)
 	check(t, err)
 	if before.Positions["xa-a"] != after.Positions["xa-a"] || before.Positions["xa-b"] != after.Positions["xa-b"] {
 		t.Errorf("entries were written: %v, then %v", before, after)

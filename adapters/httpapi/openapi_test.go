@@ -18,6 +18,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -251,7 +252,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	for _, name := range procedures.Names() {
 		file, err := procedures.Load(name)
 		check(t, err)
-		_, err = w.Operator().Publish(t.Context(), engine.File{Name: name + ".yaml", Text: file, Beside: procedures.Load})
+		_, err = admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: name + ".yaml", Text: file, Beside: procedures.Load})
 		check(t, err)
 		get("/procedures/" + name)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -24,7 +25,7 @@ func (c *call) showProcedure(in *struct {
 func (c *call) lintProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.Lint, err error) {
-	return c.client.Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
+	return admin.For(c.client).Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
 func (c *call) lookBack(in *struct {
@@ -33,16 +34,16 @@ func (c *call) lookBack(in *struct {
 	To       string `query:"to" format:"date" doc:"The last such day; defaults to today" example:"2026-12-31"`
 	RawBody  []byte `contentType:"application/yaml"`
 }) (doc view.LookBack, err error) {
-	var o engine.LookBackOptions
+	var o admin.LookBackOptions
 	o.From, _ = calendar.ParseDate(in.From) // the format was checked; none gives 0
 	o.To, _ = calendar.ParseDate(in.To)
-	return c.client.Within(in.District).LookBack(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody}, o)
+	return admin.For(c.client.Within(in.District)).LookBack(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody}, o)
 }
 
 func (c *call) publishProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.Catalogue, err error) {
-	return c.client.Publish(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
+	return admin.For(c.client).Publish(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
 func (c *call) adopt(in *struct {
@@ -59,7 +60,7 @@ func (c *call) adopt(in *struct {
 	}
 }) (doc view.Rollout, err error) {
 	b := &in.Body
-	a := engine.Adoption{
+	a := admin.Adoption{
 		Procedure: b.Procedure, Version: b.Version, Districts: b.Districts, Roles: b.Roles,
 		Cancel: b.Cancel, Withdraw: b.Withdraw, DryRun: b.DryRun,
 	}
@@ -77,7 +78,7 @@ func (c *call) adopt(in *struct {
 			return doc, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 		}
 	}
-	if doc, err = c.client.Within("").Adopt(c.ctx(), a); a.DryRun && doc.Districts != nil && errors.Is(err, engine.ErrInvalid) {
+	if doc, err = admin.For(c.client.Within("")).Adopt(c.ctx(), a); a.DryRun && doc.Districts != nil && errors.Is(err, engine.ErrInvalid) {
 		return doc, nil
 	}
 	return doc, err

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -58,7 +59,7 @@ func (c *call) inspect(in *struct {
 }
 
 func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
-	return c.client.Coverage(c.ctx())
+	return admin.For(c.client).Coverage(c.ctx())
 }
 
 func (c *call) auditDistrict(in *struct{ DistrictParam }) (doc view.Audit, err error) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
@@ -189,11 +190,11 @@ func (w *fixture) planIn(t *testing.T, path, district string) string {
 		return ""
 	}
 	operator := w.Operator().Within(district)
-	current, err := operator.DistrictFile(t.Context())
+	current, err := admin.For(operator).DistrictFile(t.Context())
 	check(t, err)
-	_, err = operator.LoadDistrict(t.Context(), engine.File{Text: []byte(current.File)}, engine.LoadOptions{On: calendar.DateOf(2027, 1, 1)})
+	_, err = admin.For(operator).LoadDistrict(t.Context(), engine.File{Text: []byte(current.File)}, admin.LoadOptions{On: calendar.DateOf(2027, 1, 1)})
 	check(t, err)
-	history, err := operator.DistrictHistory(t.Context())
+	history, err := admin.For(operator).DistrictHistory(t.Context())
 	check(t, err)
 	return history.Plans[0].ID
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -193,7 +194,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	}
 	titles, err := s.engine.Wards(r.Context())
 	if err == nil && len(titles) == 0 && s.Pages != nil {
-		page.NeedsSetup, _ = s.engine.IsEmpty(r.Context()) // in doubt, the form is shown
+		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
 	}
 	var rosters engine.Officers
 	if page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0; page.CanImpersonate {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -65,7 +66,7 @@ func newArchive(t *testing.T) *archive {
 	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
 	a.must(err)
 	client := e.Operator().Within(ward)
-	_, err = client.LoadDistrict(ctx, engine.File{Name: ward + ".yaml", Text: []byte(small)}, engine.LoadOptions{})
+	_, err = admin.For(client).LoadDistrict(ctx, engine.File{Name: ward + ".yaml", Text: []byte(small)}, admin.LoadOptions{})
 	a.must(err)
 	at := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
 	scan, err := client.Receive(ctx, strings.NewReader("scan"))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -70,7 +71,7 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 	if err != nil {
 		return "", err
 	}
-	if _, err := s.Publish(ctx, engine.File{Name: arg, Text: b, Beside: lookupInFolder(filepath.Dir(arg))}); err != nil {
+	if _, err := admin.For(s.Client).Publish(ctx, engine.File{Name: arg, Text: b, Beside: lookupInFolder(filepath.Dir(arg))}); err != nil {
 		return "", err
 	}
 	file := source.Read(b).Definition

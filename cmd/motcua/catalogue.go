@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -40,7 +41,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 	}
 	s, err := a.openInMemory(ctx)
 	if err == nil {
-		_, err = s.Publish(ctx, files...)
+		_, err = admin.For(s.Client).Publish(ctx, files...)
 	}
 	return s, err
 }
@@ -51,7 +52,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao; lịch áp dụng", "Show which district runs which version, how punctually, and what is scheduled"),
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
-			doc, err := s.Coverage(ctx)
+			doc, err := admin.For(s.Client).Coverage(ctx)
 			if err == nil && len(doc.Districts) == 0 {
 				defer s.advise("Nạp bằng motcua district load.", "Load one with motcua district load.")
 			}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -19,7 +20,7 @@ import (
 
 // catalogueAdopt is `motcua catalogue adopt`.
 type catalogueAdopt struct {
-	engine.Adoption
+	admin.Adoption
 	at string
 }
 
@@ -75,7 +76,7 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (er
 	}
 	bar := s.app.Progress(-1, s.app.Say("địa phương", "districts"))
 	o.Progress = bar.Update
-	doc, err := s.Adopt(ctx, o.Adoption)
+	doc, err := admin.For(s.Client).Adopt(ctx, o.Adoption)
 	bar.Done()
 	if err == nil || s.app.JSON && doc.Districts != nil { // a script also gets the details of a failure
 		if err := s.app.Print(doc); err != nil {
@@ -109,7 +110,7 @@ func (o *catalogueAdopt) readFile(ctx context.Context, s *session, path string) 
 	if o.Draft = (engine.File{Name: path, Text: b, Beside: lookupInFolder(filepath.Dir(path))}); o.DryRun {
 		return nil
 	}
-	doc, err := s.Publish(ctx, o.Draft)
+	doc, err := admin.For(s.Client).Publish(ctx, o.Draft)
 	s.warn(doc.Warnings)
 	return err
 }

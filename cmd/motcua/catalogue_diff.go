@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -49,7 +50,7 @@ would have been late, and at which step.`),
 				return err
 			}
 			doc := view.NewProcedureDiff(from, to, a.Lang)
-			var o engine.LookBackOptions
+			var o admin.LookBackOptions
 			if o.From, err = parseOptionalDate(first); err == nil {
 				o.To, err = parseOptionalDate(last)
 			}
@@ -80,11 +81,11 @@ func parseOptionalDate(typed string) (calendar.Date, error) {
 
 // lookBack counts the limits of a version over the recorded cases. text is its file, and arg what the user called it.
 // The result is nil if there is no district.
-func (s *session) lookBack(ctx context.Context, arg string, text []byte, o engine.LookBackOptions) (*view.LookBack, error) {
+func (s *session) lookBack(ctx context.Context, arg string, text []byte, o admin.LookBackOptions) (*view.LookBack, error) {
 	bar := s.app.Progress(-1, s.app.Say("tính lại thời hạn", "counting cases"))
 	defer bar.Done()
 	o.Progress = bar.Set
-	doc, err := s.LookBack(ctx, engine.File{Name: arg, Text: text, Beside: lookupInFolder(filepath.Dir(arg))}, o)
+	doc, err := admin.For(s.Client).LookBack(ctx, engine.File{Name: arg, Text: text, Beside: lookupInFolder(filepath.Dir(arg))}, o)
 	if err != nil || doc.Districts+len(doc.Missing) == 0 {
 		return nil, err
 	}

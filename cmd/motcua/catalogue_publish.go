@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
@@ -22,7 +23,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 				return err
 			}
 			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
-				doc, err := s.Publish(ctx, files...)
+				doc, err := admin.For(s.Client).Publish(ctx, files...)
 				s.warn(doc.Warnings)
 				return s.app.PrintResult(doc, err)
 			})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 )
 
@@ -37,7 +38,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 			if err != nil {
 				return err
 			}
-			doc, err := s.ConfirmClock(ctx, stated, func(ctx context.Context) error {
+			doc, err := admin.For(s.Client).ConfirmClock(ctx, stated, func(ctx context.Context) error {
 				if cli.IsPostgres(a.DB) {
 					return nil
 				}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 func districtCmd(a *app) *cobra.Command {
@@ -48,7 +49,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &names[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(s.DistrictHistory(ctx))
+			return a.PrintResult(admin.For(s.Client).DistrictHistory(ctx))
 		}),
 	}
 	addAsOfFlag(a.Flags(c), &at)
@@ -65,7 +66,7 @@ func districtExportCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
-			return a.PrintResult(s.DistrictFile(ctx))
+			return a.PrintResult(admin.For(s.Client).DistrictFile(ctx))
 		}),
 	}
 }
@@ -79,7 +80,7 @@ func districtCancelCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
-			if err := s.CancelPlan(ctx, args[1]); err != nil {
+			if err := admin.For(s.Client).CancelPlan(ctx, args[1]); err != nil {
 				return err
 			}
 			return a.PrintResult(s.Districts(ctx))
@@ -99,7 +100,7 @@ func districtEraseCmd(a *app) *cobra.Command {
 			if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{}, &args[1]); err != nil {
 				return err
 			}
-			if err := s.ForgetOfficer(ctx, args[1]); err != nil {
+			if err := admin.For(s.Client).ForgetOfficer(ctx, args[1]); err != nil {
 				return err
 			}
 			return a.PrintResult(s.Districts(ctx))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -18,7 +19,7 @@ import (
 
 // districtLoad is `motcua district load`.
 type districtLoad struct {
-	engine.LoadOptions
+	admin.LoadOptions
 	at                    string
 	districts, procedures []engine.File
 }
@@ -131,7 +132,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 		return err
 	}
 	if len(l.procedures) > 0 && !l.DryRun { // a dry run finds them beside the file
-		if _, err := s.Publish(ctx, l.procedures...); err != nil {
+		if _, err := admin.For(s.Client).Publish(ctx, l.procedures...); err != nil {
 			return err
 		}
 	}
@@ -141,7 +142,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) error {
 		if !isPath(file.Name) { // a sample names other samples, and is meant to be tried alone
 			options.Alongside = slices.Concat(options.Alongside, procedures.Districts())
 		}
-		result, err := s.LoadDistrict(ctx, file, options)
+		result, err := admin.For(s.Client).LoadDistrict(ctx, file, options)
 		if err != nil {
 			return err
 		}

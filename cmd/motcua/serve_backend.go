@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -84,10 +85,10 @@ func (s *serve) folders() map[string]string {
 // file has no other servers, and may be copied without its papers.
 func (s *serve) checkPapers(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
 	if !cli.IsPostgres(s.DB) {
-		return eng.CheckPapers(ctx)
+		return admin.CheckPapers(ctx, eng)
 	}
-	isNewPlace := s.adoptPapers && errors.Is(eng.CheckPapers(ctx), engine.ErrInvalid)
-	err := eng.MarkPapers(ctx, s.adoptPapers)
+	isNewPlace := s.adoptPapers && errors.Is(admin.CheckPapers(ctx, eng), engine.ErrInvalid)
+	err := admin.MarkPapers(ctx, eng, s.adoptPapers)
 	e, failed := errors.AsType[*engine.Error](err)
 	switch {
 	case err == nil && isNewPlace:

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
@@ -24,11 +25,11 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(t, err)
-	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "phuong-hoan-kiem.yaml", Text: file}, engine.LoadOptions{})
+	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "phuong-hoan-kiem.yaml", Text: file}, admin.LoadOptions{})
 	must(t, err)
 	file, err = procedures.District("xa-dong-anh")
 	must(t, err)
-	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "xa-dong-anh.yaml", Text: file}, engine.LoadOptions{})
+	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "xa-dong-anh.yaml", Text: file}, admin.LoadOptions{})
 	must(t, err)
 	scan := strings.Repeat("A", 86)
 	_, err = eng.Operator().Within("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{

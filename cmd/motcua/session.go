@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -105,7 +106,7 @@ func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session,
 func (a *app) storeZone(ctx context.Context) calendar.Zone {
 	if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
 		defer s.close()
-		isEmpty, _ := s.engine.IsEmpty(ctx) // if it fails, so does Zone
+		isEmpty, _ := admin.IsEmpty(ctx, s.engine) // if it fails, so does Zone
 		if zone, err := s.engine.Zone(ctx, ""); err == nil && !isEmpty {
 			return zone
 		}
@@ -124,7 +125,7 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 	if err != nil {
 		return nil, err
 	}
-	if hold, _ := s.engine.Hold(ctx); hold == nil { // else the verb itself says so; Settle reports any error again
+	if hold, _ := admin.Hold(ctx, s.engine); hold == nil { // else the verb itself says so; Settle reports any error again
 		s.warnUnsettled(s.engine.Settle(ctx))
 	}
 	return s, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -94,7 +95,7 @@ func officeOver(t *testing.T, config engine.Config) *office {
 
 func (o *office) load(file string) {
 	o.Helper()
-	_, err := o.engine.Operator().LoadDistrict(o.Context(), engine.File{Name: "district.yaml", Text: []byte(file)}, engine.LoadOptions{})
+	_, err := admin.For(o.engine.Operator()).LoadDistrict(o.Context(), engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
 	must(o, err)
 }
 

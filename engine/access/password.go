@@ -20,6 +20,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
@@ -182,7 +183,7 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 
 // checkCode is checkCredentials once the password is right.
 func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
-	hold, err := a.engine.Hold(ctx)
+	hold, err := admin.Hold(ctx, a.engine)
 	if err != nil {
 		return "", err
 	}

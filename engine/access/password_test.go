@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -402,7 +403,7 @@ func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
 	factor := o.accept("gam", "with a code")
 	now = now.AddDate(0, 2, 0)
 	o = officeOver(t, engine.Config{Store: st, Now: clock})
-	if hold, err := o.engine.Hold(t.Context()); hold == nil {
+	if hold, err := admin.Hold(t.Context(), o.engine); hold == nil {
 		t.Fatal("the engine does not hold:", err)
 	}
 	in := access.Credentials{District: "ward", Login: "gam", Password: password, Code: access.Code(factor, now)}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -106,7 +107,7 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 	}
 	districts, err := c.access.wardDistricts(ctx, district)
 	for _, d := range districts {
-		history, err := c.engine.Within(d).DistrictHistory(ctx)
+		history, err := admin.For(c.engine.Within(d)).DistrictHistory(ctx)
 		if err != nil {
 			return err
 		}

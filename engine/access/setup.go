@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
@@ -26,7 +27,7 @@ const (
 // NewSetupLink returns the secret with which somebody can create the first district, on any node and
 // within three days. It returns "" if the store has a district.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
-	if isEmpty, err := a.engine.IsEmpty(ctx); !isEmpty {
+	if isEmpty, err := admin.IsEmpty(ctx, a.engine); !isEmpty {
 		return "", err
 	}
 	secret = rand.Text()
@@ -43,7 +44,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
 	isEmpty := false
 	if err == nil {
-		isEmpty, err = a.engine.IsEmpty(ctx)
+		isEmpty, err = admin.IsEmpty(ctx, a.engine)
 	}
 	switch {
 	case isEmpty:
@@ -96,7 +97,7 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 		return "", err
 	}
 	who := s.Administrator
-	if _, err := operator.Within(who.District).LoadDistrict(ctx, s.File, engine.LoadOptions{By: who.Officer}); err != nil {
+	if _, err := admin.For(operator.Within(who.District)).LoadDistrict(ctx, s.File, admin.LoadOptions{By: who.Officer}); err != nil {
 		return "", err
 	}
 	g := grant{district: who.District, Officer: who.Officer, By: who}

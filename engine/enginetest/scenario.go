@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -120,7 +121,7 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 
 // loadDistrict loads a district file. New cases are opened in its district.
 func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
-	result, err := r.client.LoadDistrict(ctx, engine.File{Name: name, Text: file, Beside: r.lookup}, engine.LoadOptions{})
+	result, err := admin.For(r.client).LoadDistrict(ctx, engine.File{Name: name, Text: file, Beside: r.lookup}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
@@ -61,8 +62,8 @@ procedures: {permit: {version: 1}}
 func Example_form() {
 	ctx := context.Background()
 	eng, _ := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
-	_, _ = eng.Operator().Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(permit)})
-	_, _ = eng.Operator().LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, engine.LoadOptions{})
+	_, _ = admin.For(eng.Operator()).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(permit)})
+	_, _ = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, admin.LoadOptions{})
 	uy := eng.As(engine.Identity{District: "ward", Officer: "uy"}).In(i18n.EN)
 	w := httptest.NewRecorder()
 	form{uy}.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/permit", nil))

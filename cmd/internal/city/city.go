@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
@@ -131,7 +132,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		}
 	}
 	for i, f := range files {
-		if _, err := c.Engine.Operator().LoadDistrict(ctx, engine.File{Name: f.Name, Text: f.Text}, engine.LoadOptions{}); err != nil {
+		if _, err := admin.For(c.Engine.Operator()).LoadDistrict(ctx, engine.File{Name: f.Name, Text: f.Text}, admin.LoadOptions{}); err != nil {
 			return nil, err
 		}
 		if len(parsed[i].Procedures) == 0 {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -280,7 +281,7 @@ func (c *City) reload(d *district) error {
 	if err := c.sweep(); err != nil {
 		return err
 	}
-	loaded, err := c.Engine.Operator().LoadDistrict(c.ctx, engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}, engine.LoadOptions{})
+	loaded, err := admin.For(c.Engine.Operator()).LoadDistrict(c.ctx, engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/report"
 )
 
@@ -29,7 +29,7 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 		stopped = 0
 		d, err := ward.District(ctx)
 		for _, p := range d.Procedures {
-			if _, err := ward.Adopt(ctx, engine.Adoption{Procedure: p.Procedure, Withdraw: true}); err == nil { // others open some
+			if _, err := admin.For(ward).Adopt(ctx, admin.Adoption{Procedure: p.Procedure, Withdraw: true}); err == nil { // others open some
 				stopped++
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -25,7 +26,7 @@ func (c *City) publish(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Engine.Operator().Publish(ctx, engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}); err != nil {
+	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}); err != nil {
 		return err
 	}
 	m, def, faults := source.Procedure(name+".yaml", text, c.Procedures)

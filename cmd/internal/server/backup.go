@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 // Backups makes a copy of the database every night.
@@ -47,7 +48,7 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 func (b *Backups) run(ctx context.Context, eng *engine.Engine, log *slog.Logger) {
 	for b.Folder != "" && ctx.Err() == nil {
 		now := time.Now()
-		if hold, _ := eng.Hold(ctx); hold != nil { // if the clock cannot be read, the backup fails and says so
+		if hold, _ := admin.Hold(ctx, eng); hold != nil { // if the clock cannot be read, the backup fails and says so
 			now = hold.Trusted.Local()
 		}
 		if err := b.Ensure(ctx, now); err != nil && ctx.Err() == nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/procedures"
 )
@@ -29,7 +30,7 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 	for _, district := range []string{"north", "south"} {
 		file := "language: 1\ndistrict: " + district + "\ncalendar: vietnam\nroles: {}\nprocedures: {}\n" +
 			"units: {office: {title: Văn phòng | Office, head: an, officers: {an: [administrator], em: [auditor]}}}\n"
-		_, err := eng.Operator().LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, engine.LoadOptions{})
+		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
 		check(err)
 	}
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng, Backup: func(_ context.Context, file string, o backup.Options) error {

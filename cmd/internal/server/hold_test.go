@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/procedures"
@@ -36,7 +37,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 	})
 	check(err)
-	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, engine.LoadOptions{})
+	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{

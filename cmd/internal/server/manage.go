@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -73,7 +74,7 @@ func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Heal
 	defer cancel()
 	health, err := s.Engine.Health(ctx)
 	if err == nil {
-		progress, _ := s.Engine.Progress(ctx) // districts that do not answer leave the node ready
+		progress, _ := admin.Progress(ctx, s.Engine) // districts that do not answer leave the node ready
 		for _, l := range progress.Lags {
 			r.Behind = max(r.Behind, l.Behind)
 		}

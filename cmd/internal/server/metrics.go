@@ -19,6 +19,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/report"
 )
 
@@ -82,7 +83,7 @@ func (s *Server) writeSurvey(ctx context.Context, e exposition) {
 	}
 	brief, cancel := context.WithTimeout(ctx, papersTimeout)
 	defer cancel()
-	e.gauge("motcua_papers_up", "Whether the papers can be read, and are those of the database.", number(!failed("papers", s.Engine.CheckPapers(brief))))
+	e.gauge("motcua_papers_up", "Whether the papers can be read, and are those of the database.", number(!failed("papers", admin.CheckPapers(brief, s.Engine))))
 	s.writeDisks(e)
 	if pg := s.backend.Postgres; pg != nil {
 		if all, synchronous, err := pg.Standbys(ctx); !failed("standbys", err) {

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -76,7 +77,7 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	const lots = 1e18
 	st, folder := &blockedStore{Store: memory.New(memory.Config{Virtual: true})}, t.TempDir()
 	eng := openWard(t, engine.Config{Store: st, Papers: paperfolder.New(folder), Poll: 20 * time.Millisecond})
-	must(t, eng.MarkPapers(t.Context(), false))
+	must(t, admin.MarkPapers(t.Context(), eng, false))
 	public, manage := monitored(t, server.Backend{Engine: eng})
 	for _, path := range []string{"/metrics", "/readyz"} {
 		if _, body := get(t, public+path); strings.Contains(body, "motcua_ready") || strings.Contains(body, `"ready"`) {

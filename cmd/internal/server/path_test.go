@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -38,7 +39,7 @@ func openWard(t *testing.T, config engine.Config) *engine.Engine {
 	if _, virtual, _ := config.Store.Now(t.Context()); virtual {
 		must(t, eng.Advance(t.Context(), time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	}
-	_, err = eng.Operator().LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, engine.LoadOptions{})
+	_, err = admin.For(eng.Operator()).LoadDistrict(t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})
 	must(t, err)
 	return eng
 }

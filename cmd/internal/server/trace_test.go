@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -34,7 +35,7 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 	check(err)
 	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
 	for _, file := range districtFiles {
-		_, err := eng.Operator().LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, engine.LoadOptions{})
+		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
 		check(err)
 	}
 	opened, err := eng.As(engine.Identity{District: "xa-a", Officer: "an"}).OpenCase(ctx, engine.Opening{

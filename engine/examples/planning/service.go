@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -48,7 +49,7 @@ func start(ctx context.Context, db store.Store, c council) (*service, error) {
 }
 
 func (s *service) syncStaff(ctx context.Context) error {
-	var staff engine.Staff
+	var staff admin.Staff
 	for _, team := range []string{"validation", "planning", "committee"} {
 		unit := organisation.Unit{ID: team}
 		for _, u := range s.users {
@@ -60,7 +61,7 @@ func (s *service) syncStaff(ctx context.Context) error {
 		}
 		staff.Units = append(staff.Units, unit)
 	}
-	_, err := s.engine.Operator().Within("borough").SetStaff(ctx, staff)
+	_, err := admin.For(s.engine.Operator().Within("borough")).SetStaff(ctx, staff)
 	return err
 }
 

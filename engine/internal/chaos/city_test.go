@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/indicators"
@@ -215,7 +216,7 @@ func createCity(ctx context.Context, address string, cases int) error {
 		return err
 	}
 	for _, name := range districts {
-		if _, err := e.Operator().LoadDistrict(ctx, engine.File{Name: name + ".yaml", Text: []byte(districtFile(name))}, engine.LoadOptions{}); err != nil {
+		if _, err := admin.For(e.Operator()).LoadDistrict(ctx, engine.File{Name: name + ".yaml", Text: []byte(districtFile(name))}, admin.LoadOptions{}); err != nil {
 			return err
 		}
 	}

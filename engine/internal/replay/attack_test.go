@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
@@ -251,7 +252,7 @@ var attacks = []struct {
 		s.db.exec(s, "delete from @note where name in ('an', 'binh')")
 		s.isCaught(nil, view.CheckNames, "the name of «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
-			_ = s.engine.Operator().Within("merged").ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
+			_ = admin.For(s.engine.Operator().Within("merged")).ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
 		}
 		s.passes("by the command line", "name erased for binh")
 

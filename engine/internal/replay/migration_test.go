@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
@@ -30,7 +31,7 @@ func beforeMigration(t *testing.T) *ward {
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
 	for version, days := range map[string]string{"2": "4", "3": "40"} {
 		text := strings.NewReplacer("version: 1", "version: "+version, "within: 2 working", "within: "+days+" working", "within: 1 working day", "within: 2 working days").Replace(permit)
-		_, err := w.engine.Operator().Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
 		must(t, err)
 	}
 	w.play(load(monday.Add(time.Hour), "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)), settle(migrationTime))

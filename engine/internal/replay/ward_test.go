@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -154,7 +155,7 @@ func (w *ward) as(officer string, channel engine.Channel) *engine.Client {
 
 func load(at time.Time, by, file string) step {
 	return step{"load " + at.String(), at, func(w *ward) error {
-		loaded, err := w.engine.Operator().LoadDistrict(w.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, engine.LoadOptions{By: by})
+		loaded, err := admin.For(w.engine.Operator()).LoadDistrict(w.Context(), engine.File{Name: "ward.yaml", Text: []byte(file)}, admin.LoadOptions{By: by})
 		if err != nil {
 			return err
 		}

@@ -129,3 +129,9 @@ func (r *Registry) Trees(ctx context.Context, district string) (t *node.Trees, i
 	}
 	return t, info.ForAudit, Wrap(err)
 }
+
+// RegisterChanges returns every change in a district's register, in order.
+func (r *Registry) RegisterChanges(ctx context.Context, district string) ([]register.Change, error) {
+	records, err := r.Node.Districts.Records(ctx, district, 0)
+	return register.Changes(records), Wrap(err)
+}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -34,7 +35,7 @@ func start(t *testing.T, f fixture, s store.Store) *installation {
 		Language: i18n.EN, Webhooks: r, Notices: engine.Notices{Mail: r},
 	})
 	must(t, err)
-	must(t, eng.CheckPapers(t.Context()))
+	must(t, admin.CheckPapers(t.Context(), eng))
 	must(t, eng.On(t.Context(), "archive", r.handle))
 	return &installation{fixture: f, store: s, eng: eng, receiver: r}
 }

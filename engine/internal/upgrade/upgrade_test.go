@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -78,7 +79,7 @@ func (in *installation) checkAttachments(t *testing.T) {
 	// The database still remembers which folder holds its attachments.
 	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Papers: paperfolder.New(t.TempDir())})
 	must(t, err)
-	if err := other.CheckPapers(t.Context()); !errors.Is(err, engine.ErrInvalid) {
+	if err := admin.CheckPapers(t.Context(), other); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)
 	}
 }
@@ -118,7 +119,7 @@ func (in *installation) checkVersions(t *testing.T) {
 	}
 
 	// Without a version, Adopt takes the highest one that is not withdrawn.
-	rollout, err := in.eng.Operator().Adopt(t.Context(), engine.Adoption{Procedure: "licence", DryRun: true})
+	rollout, err := admin.For(in.eng.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "licence", DryRun: true})
 	must(t, err)
 	equal(t, "the version on offer", rollout.Version, 1)
 	opened, err := in.as("an").OpenCase(t.Context(), engine.Opening{Procedure: "licence"})
@@ -130,7 +131,7 @@ func (in *installation) checkVersions(t *testing.T) {
 
 func (in *installation) checkOfficialList(t *testing.T) {
 	mai := in.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
-	file, err := mai.DistrictFile(t.Context())
+	file, err := admin.For(mai).DistrictFile(t.Context())
 	must(t, err)
 	if !strings.Contains(file.File, "\nindicators: lists\n") {
 		t.Errorf("the ward has lost its indicators:\n%s", file.File)

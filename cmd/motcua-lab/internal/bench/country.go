@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -101,7 +102,7 @@ func loadCountry(ctx context.Context, p database, wards int, steps *progress) (t
 	}
 	for i := range wards {
 		file := engine.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(string(sample), sampleWard, name(i)))}
-		if _, err := e.Operator().LoadDistrict(ctx, file, engine.LoadOptions{}); err != nil {
+		if _, err := admin.For(e.Operator()).LoadDistrict(ctx, file, admin.LoadOptions{}); err != nil {
 			return "", err
 		}
 		steps.step()

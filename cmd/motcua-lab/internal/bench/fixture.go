@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -60,7 +61,7 @@ procedures: {bench: {version: 1}}
 // loadDistrict loads a district from districtFile, or from a variant of it.
 func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) error {
 	file := engine.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
-	_, err := e.Operator().LoadDistrict(ctx, file, engine.LoadOptions{})
+	_, err := admin.For(e.Operator()).LoadDistrict(ctx, file, admin.LoadOptions{})
 	return err
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -236,7 +237,7 @@ func (c *fixture) queries(w *client, lookup string) []query {
 	return []query{
 		{"overview page", nil, inspect("/city")},
 		{"coverage", func(ctx context.Context) error {
-			_, err := c.engine.Operator().Coverage(ctx)
+			_, err := admin.For(c.engine.Operator()).Coverage(ctx)
 			return err
 		}, inspect("/api/v1/coverage")},
 		{"list by due", list(engine.Query{Open: true, Order: engine.ByDue}), get("binh", "/api/v1/cases?open=true&order=due&limit=50")},

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -58,7 +59,7 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 	for i := range timerDistricts {
 		name := fmt.Sprintf("timers-%02d", i)
 		text := strings.Replace(districtFile, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}", 1)
-		if _, err := e.Operator().Publish(ctx, engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}); err != nil {
+		if _, err := admin.For(e.Operator()).Publish(ctx, engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}); err != nil {
 			return t, err
 		}
 		if err := loadDistrict(ctx, e, name, text); err != nil {

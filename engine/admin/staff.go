@@ -1,11 +1,14 @@
-package engine
+package admin
 
 import (
 	"cmp"
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -29,13 +32,13 @@ type Staff struct {
 // go back to their unit. A role that nobody has is only a warning, and cases wait for somebody to get it.
 //
 // The rights and errors are those of [Client.LoadDistrict]. A fault names its place as in a district file.
-func (c *Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
-	if _, _, err := c.beginChange(ctx); err != nil {
+func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
+	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
 	}
 	for _, fault := range (&organisation.File{Units: s.Units, Leave: s.Leave}).Check() { // a file could not even hold these
 		if !fault.Warning {
-			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
+			return doc, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
 		}
 	}
 	err = tenant.RetryConflicts(func() error {
@@ -48,7 +51,7 @@ func (c *Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, er
 		if len(s.Roles) > 0 {
 			f.Roles = s.Roles
 		}
-		doc, err = c.loadDistrict(ctx, File{Name: "staff", Text: source.FormatDistrict(f)}, tenant.LoadOptions{
+		doc, err = c.loadDistrict(ctx, engine.File{Name: "staff", Text: source.FormatDistrict(f)}, tenant.LoadOptions{
 			Position: current.Position, KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err

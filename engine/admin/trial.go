@@ -1,4 +1,4 @@
-package engine
+package admin
 
 import (
 	"context"
@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -27,22 +29,22 @@ import (
 // tightened limits are dropped, because they belong to the version that it runs. Other
 // districts that may receive child cases do not reveal their officers: two players staff each
 // of their units. The same commands at the same instants give the same ids and numbers.
-func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine, error) {
-	checkCtx, q, err := c.begin(ctx)
+func (c Client) Trial(ctx context.Context, in store.Store, draft engine.File) (*engine.Engine, error) {
+	checkCtx, q, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.DistrictFor(checkCtx, OpDistrictShow)
+	district, err := q.DistrictFor(checkCtx, engine.OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
-	e := c.engine
-	trial, err := runner{e}.Sandbox(ctx, in)
+	sandbox, err := q.Sandbox(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	name, _ := e.node.Machines.Declares(draft)
-	others, err := e.copyTrialData(ctx, in, district, name)
+	trial := trialHost{core.HostOf(sandbox)}
+	name, _ := q.Node.Machines.Declares(draft)
+	others, err := q.copyTrialData(ctx, in, district, name)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -51,22 +53,22 @@ func (c *Client) Trial(ctx context.Context, in store.Store, draft File) (*Engine
 			return nil, err
 		}
 	}
-	trial.node.Machines.CopyFrom(e.node.Machines)
-	published, err := trial.registry.Publish(ctx, []File{draft})
+	trial.Node.Machines.CopyFrom(q.Node.Machines)
+	published, err := trial.Publish(ctx, []engine.File{draft})
 	if err != nil {
 		return nil, err
 	}
-	p, err := trial.registry.Procedure(ctx, name, published[0].Version)
+	p, err := trial.Procedure(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
-	return trial, trial.putInForce(ctx, district, p.Machine)
+	return sandbox, trial.putInForce(ctx, district, p.Machine)
 }
 
 // copyTrialData copies what a district's cases depend on into a store: the registers, the display
 // names, and all published procedures except one. It returns the other districts that it copied.
-func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, except string) (others []string, err error) {
-	published, err := e.store.ListDefinitions(ctx, 0)
+func (c *call) copyTrialData(ctx context.Context, in store.Store, district, except string) (others []string, err error) {
+	published, err := c.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -74,13 +76,13 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, ex
 	if err := in.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
-	state, err := e.node.Districts.Refresh(ctx, district)
+	state, err := c.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range append(boundDistricts(state.Timeline.Facts()), district) {
 		var records []store.RegisterRecord
-		for r, err := range e.store.Register(ctx, name, 0) {
+		for r, err := range c.Store.Register(ctx, name, 0) {
 			if err != nil {
 				return nil, err
 			}
@@ -89,7 +91,7 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, ex
 		if len(records) == 0 {
 			continue // this district is not loaded yet
 		}
-		names, err := kv.Name.Items(ctx, e.store, name)
+		names, err := kv.Name.Items(ctx, c.Store, name)
 		if err != nil {
 			return nil, err
 		}
@@ -129,9 +131,12 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 	return list
 }
 
+// trialHost is the engine in which a draft is tried.
+type trialHost struct{ *core.Host }
+
 // staffWithPlayers replaces all officers of a district with players.
-func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
-	state, err := e.registry.Register(ctx, district)
+func (t trialHost) staffWithPlayers(ctx context.Context, district string) error {
+	state, err := t.Register(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -147,12 +152,12 @@ func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
 		u.Head = u.Officers[0].ID
 		f.Units = append(f.Units, u)
 	}
-	return e.amend(ctx, district, &f)
+	return t.amend(ctx, district, &f)
 }
 
 // putInForce makes a district run a procedure, and staffs each of its vacant roles.
-func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
-	state, err := e.registry.Register(ctx, district)
+func (t trialHost) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
+	state, err := t.Register(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -171,12 +176,12 @@ func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.M
 			removals = append(removals, organisation.Fact{Kind: fact.Kind, Key: fact.Key})
 		}
 	}
-	return e.amend(ctx, district, &f, removals...)
+	return t.amend(ctx, district, &f, removals...)
 }
 
 // amend adds the facts of a partial file, and further changes, to a district's register.
-func (e *Engine) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	_, err := e.registry.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
+func (t trialHost) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
+	_, err := t.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)

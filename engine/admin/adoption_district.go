@@ -1,4 +1,4 @@
-package engine
+package admin
 
 import (
 	"cmp"
@@ -44,14 +44,14 @@ type wardRollout struct {
 
 // readWard reads what a ward runs and has scheduled.
 func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, error) {
-	state, err := r.node.Districts.Refresh(ctx, district)
+	state, err := r.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, tenant.NotFound(err, errs.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
 	if by := org.ContinuedBy(); by != "" {
-		return nil, &Error{
-			Kind: ErrInvalid, Message: i18n.Textf("«%s» nay thuộc «%s»", "«%s» is now part of «%s»", district, by),
+		return nil, &errs.Error{
+			Kind: errs.ErrInvalid, Message: i18n.Textf("«%s» nay thuộc «%s»", "«%s» is now part of «%s»", district, by),
 			Hint: i18n.T("nêu địa phương đó", "name that district"),
 		}
 	}
@@ -61,7 +61,7 @@ func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, 
 	}
 	w.Adoption = tenant.Adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := r.registry.LoadPlans(ctx, log)
+		plans, err := r.LoadPlans(ctx, log)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
@@ -104,17 +104,17 @@ func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
 	if r.isCommon {
 		return nil
 	}
-	denied := &Error{Kind: ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
+	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
 	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
 	if slices.ContainsFunc(w.replaced, isCommon) || w.status != view.RolloutCancelled && w.UndoesCommon(w.state) {
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
-			"in %v this would undo a decision of those who administer all districts", r.registry.DistrictTitle(ctx, w.district))
+			"in %v this would undo a decision of those who administer all districts", r.DistrictTitle(ctx, w.district))
 		return denied
 	}
 	if w.To == 0 {
 		return nil
 	}
-	if may, err := r.registry.MayAdoptAlone(ctx, r.Procedure, w.From, w.To, r.withdrawn); may || err != nil {
+	if may, err := r.MayAdoptAlone(ctx, r.Procedure, w.From, w.To, r.withdrawn); may || err != nil {
 		return err
 	}
 	denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
@@ -165,7 +165,7 @@ func (r *rollout) versionBefore(ctx context.Context, w *wardRollout) (int, error
 	if r.Version == 0 {
 		return 0, nil
 	}
-	published, err := r.node.Machines.Versions(ctx, r.Procedure)
+	published, err := r.Node.Machines.Versions(ctx, r.Procedure)
 	withdrawn := w.state.Timeline.Withdrawn(r.Procedure)
 	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, w.state.Timeline.Versions(r.Procedure)...))) {
 		if v != 0 && v < r.Version && !slices.Contains(withdrawn, v) {
@@ -184,13 +184,13 @@ func (r *rollout) dateIn(w *wardRollout) (calendar.Date, error) {
 	on, today := cmp.Or(r.On, legal), w.state.LatestCalendar().DateOf(r.now)
 	switch {
 	case r.On != 0 && r.On < today:
-		return 0, &Error{
-			Kind: ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", view.FormatDate(r.On)),
+		return 0, &errs.Error{
+			Kind: errs.ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", view.FormatDate(r.On)),
 			Hint: i18n.T("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
 		}
 	case on < legal:
-		return 0, &Error{
-			Kind: ErrInvalid, Hint: i18n.T("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
+		return 0, &errs.Error{
+			Kind: errs.ErrInvalid, Hint: i18n.T("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
 			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", w.To, w.machine.Title, view.FormatDate(legal)),
 		}
 	case w.notBefore > today:
@@ -224,12 +224,12 @@ func (r *rollout) refusal(ctx context.Context) error {
 	for _, why := range reasons {
 		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(wards[why], ", "), why))
 	}
-	return &Error{Kind: ErrInvalid, Message: i18n.Join(lines, "\n")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n")}
 }
 
 // wardLabel returns the title of a ward with its id.
-func (e *Engine) wardLabel(ctx context.Context, district string) i18n.Text {
-	return (&match.Candidate{Id: district, Title: e.registry.DistrictTitle(ctx, district)}).Label()
+func (c *call) wardLabel(ctx context.Context, district string) i18n.Text {
+	return (&match.Candidate{Id: district, Title: c.DistrictTitle(ctx, district)}).Label()
 }
 
 // parallelWards is how many wards are written at once. Each waits until no node relies on its old register.
@@ -242,7 +242,7 @@ func (r *rollout) write(ctx context.Context) error {
 		mu    sync.Mutex
 		done  int
 	)
-	if group.SetLimit(parallelWards); r.registry.IsVirtual {
+	if group.SetLimit(parallelWards); r.IsVirtual {
 		group.SetLimit(1) // each record moves the clock
 	}
 	for _, w := range r.wards {
@@ -268,8 +268,8 @@ func (r *rollout) write(ctx context.Context) error {
 			w.status, left = view.RolloutLeft, append(left, w.district)
 		}
 	}
-	return &Error{
-		Kind: ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
+	return &errs.Error{
+		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
 		Message: i18n.Textf("%v: đã xong ở %d trên %d địa phương; còn lại: %s", "%v: done in %d of %d districts; left: %s",
 			r.subjectText(), len(r.wards)-len(left), len(r.wards), strings.Join(left, ", ")),
 	}
@@ -283,13 +283,13 @@ func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
 	switch w.status {
 	case view.RolloutScheduled:
 		kept = w.PlanName(w.on)
-		err = r.registry.PutPlan(ctx, w.district, kept, &tenant.Plan{At: w.state.LatestCalendar().Midnight(w.on), By: w.by, Adoption: &w.Adoption})
+		err = r.PutPlan(ctx, w.district, kept, &tenant.Plan{At: w.state.LatestCalendar().Midnight(w.on), By: w.by, Adoption: &w.Adoption})
 	case view.RolloutAdopted, view.RolloutUnchanged:
-		w.adjusted, err = r.registry.RecordAdoption(ctx, w.district, &w.Adoption, w.by)
+		w.adjusted, err = r.RecordAdoption(ctx, w.district, &w.Adoption, w.by)
 	}
 	for i := 0; err == nil && i < len(w.replaced); i++ {
 		if p := &w.replaced[i]; p.District != w.district || p.ID != kept {
-			err = r.registry.DropPlan(ctx, p)
+			err = r.DropPlan(ctx, p)
 		}
 	}
 	return err
@@ -298,7 +298,7 @@ func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
 // describe returns the document of a rollout. If it went well, that counts the open cases which stay
 // under the versions that it replaces.
 func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, error) {
-	lang := r.client.lang
+	lang := r.Lang
 	doc := view.Rollout{Procedure: r.Procedure, Version: r.Version, IsWithdrawal: r.Withdraw, IsDryRun: r.DryRun}
 	if r.Calendar != nil {
 		doc.Calendar, doc.Title = tenant.CalendarEdition(r.Calendar.Data()), r.Calendar.Data().Title.In(lang)
@@ -308,7 +308,7 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 	var errs []error
 	for _, w := range r.wards {
 		d := view.RolloutDistrict{
-			District: w.district, Title: r.registry.DistrictTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To,
+			District: w.district, Title: r.DistrictTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To,
 		}
 		if w.on != 0 {
 			d.On = &w.on
@@ -348,6 +348,36 @@ func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
 	if may, err := r.MayCount(ctx, w.district, left.Confidential); err != nil || !may {
 		return 0, err
 	}
-	open, err := r.registry.OpenByVersion(ctx, w.district, r.Procedure, time.Time{}, time.Time{})
+	open, err := r.OpenByVersion(ctx, w.district, r.Procedure, time.Time{}, time.Time{})
 	return open[w.From], err
+}
+
+// checkCalendar notes why a ward cannot take the calendar, and reports whether it has it already.
+func (r *rollout) checkCalendar(ctx context.Context, w *wardRollout) (isSame bool, err error) {
+	old := w.state.LatestCalendar()
+	if on := max(w.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
+		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), view.FormatDate(on))}
+	}
+	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
+		w.obstacles.Others = append(w.obstacles.Others, i18n.T("lịch này theo múi giờ khác", "the calendar is for another time zone"))
+	}
+	cal, _, err := r.Rebased(ctx, w.state, w.Calendar)
+	if errors.Is(err, errs.ErrInvalid) {
+		w.obstacles.Others = append(w.obstacles.Others, i18n.ErrorText(err))
+		return false, nil
+	}
+	if err != nil || cal.Version() == old.Version() {
+		return err == nil, err
+	}
+	was, is := old.Data(), r.Calendar.Data()
+	if tenant.CalendarEdition(was) == tenant.CalendarEdition(is) {
+		w.obstacles.Others = append(w.obstacles.Others, i18n.Textf("bản «%s» đang có hiệu lực với nội dung khác; ghi «edition» mới cho lịch đã sửa",
+			"edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
+	}
+	if is.From > was.From || is.To < was.To {
+		w.warnings = append(w.warnings, i18n.Textf("lịch này chỉ có từ %s đến %s, còn lịch trước có từ %s đến %s; ngoài khoảng đó không tính được thời hạn",
+			"the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it",
+			view.FormatDate(is.From), view.FormatDate(is.To), view.FormatDate(was.From), view.FormatDate(was.To)))
+	}
+	return false, nil
 }

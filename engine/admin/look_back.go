@@ -1,11 +1,13 @@
-package engine
+package admin
 
 import (
 	"cmp"
 	"context"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
@@ -28,8 +30,8 @@ const lookBackDays = 90
 //
 // Voided cases are left out. So are those that are confidential to the caller, because the conditions
 // of a draft could ask about their values. A faulty draft gives an ErrInvalid that carries all faults.
-func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (view.LookBack, error) {
-	ctx, q, err := c.beginQuery(ctx)
+func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (view.LookBack, error) {
+	ctx, q, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return view.LookBack{}, err
 	}
@@ -37,7 +39,7 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	p, err := q.node.Machines.Check(ctx, draft, tenant.Beside(draft, File{Beside: q.config.Procedures}))
+	p, err := q.Node.Machines.Check(ctx, draft, tenant.Beside(draft, engine.File{Beside: q.Config.Procedures}))
 	if err != nil {
 		return view.LookBack{}, tenant.Wrap(err)
 	}
@@ -50,9 +52,9 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 		}
 	}
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
-		return view.LookBack{}, errs.New(ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
+		return view.LookBack{}, errs.New(errs.ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
 	}
-	sum, n := describe.NewLookBack(p.Machine, p.Definition, c.lang), 0
+	sum, n := describe.NewLookBack(p.Machine, p.Definition, q.Lang), 0
 	for _, ward := range wards {
 		err := q.eachOpened(ctx, ward, p.Name, o.From, o.To, func(d *describe.Case) error {
 			if n++; o.Progress != nil {
@@ -72,24 +74,24 @@ func (c *Client) LookBack(ctx context.Context, draft File, o LookBackOptions) (v
 // dateIn returns the latest date that it is in any of the wards, or in UTC if there is none.
 func (c *call) dateIn(ctx context.Context, wards []string) (today calendar.Date, err error) {
 	for _, ward := range wards {
-		state, err := c.registry.Register(ctx, ward)
+		state, err := c.Register(ctx, ward)
 		if err != nil {
 			return 0, err
 		}
-		today = max(today, state.LatestCalendar().DateOf(c.now))
+		today = max(today, state.LatestCalendar().DateOf(c.At))
 	}
-	return cmp.Or(today, calendar.DateOf(c.now.UTC().Date())), nil
+	return cmp.Or(today, calendar.DateOf(c.At.UTC().Date())), nil
 }
 
 // eachOpened visits the cases of a procedure that a ward opened in a period and did not void, with
 // their entries and labels.
 func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
-	state, err := c.registry.Register(ctx, ward)
+	state, err := c.Register(ctx, ward)
 	if err != nil {
 		return err
 	}
 	cal := state.LatestCalendar()
-	q := Query{Own: true, Procedure: procedure, Opened: Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
+	q := engine.Query{Own: true, Procedure: procedure, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
 	listErr := c.Each(ctx, ward, q, func(d *describe.Case, _ *describe.Dossier) bool {
 		if d.File.Voided {
 			return true

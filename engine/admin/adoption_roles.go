@@ -1,4 +1,4 @@
-package engine
+package admin
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -19,7 +20,7 @@ import (
 func (r *rollout) checkRoles(context.Context) error {
 	for _, role := range slices.Sorted(maps.Keys(r.Roles)) {
 		if r.Calendar != nil || r.subject.Role(role) == nil {
-			return &Error{Kind: ErrInvalid, Message: i18n.Textf("%v không có vai trò «%s»", "%v has no role «%s»", r.subjectText(), role)}
+			return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có vai trò «%s»", "%v has no role «%s»", r.subjectText(), role)}
 		}
 	}
 	return nil
@@ -64,7 +65,7 @@ func (r *rollout) fillRoles(ctx context.Context, w *wardRollout) error {
 		return nil
 	}
 	for _, log := range append(w.state.Timeline.Latest().Continues(), w.district) {
-		_, err := r.registry.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
+		_, err := r.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			org := s.Timeline.Latest()
 			return s.RecordsForFacts(organisation.Diff(org.File(w.district, nil).Facts(), r.filled(org, w).Facts()), w.by, now)
 		})
@@ -80,7 +81,7 @@ func (r *rollout) describeRoles(ctx context.Context, w *wardRollout) (lines []st
 	if len(r.Roles) == 0 || w.To == 0 || w.status == view.RolloutCancelled {
 		return nil, nil
 	}
-	names, err := r.registry.DisplayNames(ctx, w.district)
+	names, err := r.DisplayNames(ctx, w.district)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +107,7 @@ func (r *rollout) describeRoles(ctx context.Context, w *wardRollout) (lines []st
 		if isGiven {
 			line = i18n.Textf("«%v» được giao ngay cho %s", "«%v» goes at once to %s", title, list)
 		}
-		lines = append(lines, line.In(r.client.lang))
+		lines = append(lines, line.In(r.Lang))
 	}
 	return lines, nil
 }

@@ -1,11 +1,13 @@
-package engine
+package admin
 
 import (
 	"context"
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
@@ -20,16 +22,16 @@ import (
 // Faulty files give an ErrInvalid that carries all faults, as a *source.Error. So does a version
 // that is in two files, or in the store with another identity (C40), because a procedure must not
 // change under its cases. A new wording of the same identity is accepted.
-func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, error) {
-	ctx, q, err := c.beginChange(ctx)
+func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
+	ctx, q, err := c.begin(ctx, core.Change)
 	if err == nil {
-		err = q.Check(ctx, OpProcedurePublish, "", "")
+		err = q.Check(ctx, engine.OpProcedurePublish, "", "")
 	}
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	national := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return c.isOperator && !f.IsNational })
-	published, err := q.registry.Publish(ctx, files, missingStatuses(national)...)
+	national := slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return q.IsOperator && !f.IsNational })
+	published, err := q.Publish(ctx, files, missingStatuses(national)...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -38,7 +40,7 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 		return !slices.ContainsFunc(published, func(p node.Published) bool { return p.Identity == v.Identity })
 	})
 	for _, p := range published {
-		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, c.lang)...)
+		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, q.Lang)...)
 	}
 	return doc, err
 }
@@ -46,15 +48,15 @@ func (c *Client) Publish(ctx context.Context, files ...File) (view.Catalogue, er
 // Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for
 // children in the store and with Config.Procedures, not beside the file, and does not ask for
 // national statuses. The faults are in the document; the error is a failure of the store, or ErrDenied.
-func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
-	ctx, q, err := c.begin(ctx)
+func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err error) {
+	ctx, q, err := c.begin(ctx, core.Present)
 	if err == nil {
-		err = q.Check(ctx, OpProcedureLint, "", "")
+		err = q.Check(ctx, engine.OpProcedureLint, "", "")
 	}
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.node.Machines.Check(ctx, f, q.config.Procedures)
+	found, err := q.Node.Machines.Check(ctx, f, q.Config.Procedures)
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}
@@ -64,7 +66,7 @@ func (c *Client) Lint(ctx context.Context, f File) (doc view.Lint, err error) {
 
 // missingStatuses returns a fault (C44) for each file with a state that lacks the status code
 // which the national portal shows. That portal is Viet Nam's, so other procedures need none.
-func missingStatuses(files []File) source.Faults {
+func missingStatuses(files []engine.File) source.Faults {
 	var codes []i18n.Text
 	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
 		codes = append(codes, i18n.Textf("%d %s", "%d %s", c, c.Text()))

@@ -1,4 +1,4 @@
-package engine
+package admin
 
 import (
 	"cmp"
@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -23,15 +25,15 @@ const minSettled = 20
 // scheduled. It covers all wards, whatever the client's, except offices that only oversee others. It
 // has figures only for those whose reports the caller may see, and counts open cases also in those
 // where the caller may adopt, unless the procedure is confidential.
-func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
-	ctx, q, err := c.beginQuery(ctx)
+func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
+	ctx, q, err := c.begin(ctx, core.Query)
 	if err == nil {
-		err = q.Check(ctx, OpProcedureShow, "", "")
+		err = q.Check(ctx, engine.OpProcedureShow, "", "")
 	}
 	if err != nil {
 		return view.Coverage{}, err
 	}
-	published, err := q.node.Machines.List(ctx)
+	published, err := q.Node.Machines.List(ctx)
 	if err != nil {
 		return view.Coverage{}, tenant.Wrap(err)
 	}
@@ -46,7 +48,7 @@ func (c *Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
 		return view.Coverage{}, err
 	}
-	withdrawals, err := c.engine.registry.Withdrawals(ctx)
+	withdrawals, err := q.Today.Withdrawals(ctx)
 	if _, err := node.Missing(err); err != nil { // the registers show most of them
 		return view.Coverage{}, tenant.Wrap(err)
 	}
@@ -99,18 +101,18 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 	withPost := tenant.NamesOf(scope)
 	for i := range wards {
 		w := &wards[i]
-		var report, adopt Reach
+		var report, adopt engine.Reach
 		if _, hasPost := slices.BinarySearch(withPost, w.District); hasPost {
 			var reportErr error
-			report, reportErr = c.Reach(ctx, OpReport, w.District)
-			if adopt, err = c.Reach(ctx, OpProcedureAdopt, w.District); reportErr != nil || err != nil {
+			report, reportErr = c.Reach(ctx, engine.OpReport, w.District)
+			if adopt, err = c.Reach(ctx, engine.OpProcedureAdopt, w.District); reportErr != nil || err != nil {
 				return nil, cmp.Or(reportErr, err)
 			}
 		}
-		w.showFigures = report > ReachNothing
+		w.showFigures = report > engine.ReachNothing
 		for _, n := range counts[i] {
 			w.counts[n.Procedure] = w.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
-			if n.Outcome == "" && max(report, adopt) > ReachNothing {
+			if n.Outcome == "" && max(report, adopt) > engine.ReachNothing {
 				w.open[n.Procedure] += int(n.Cases)
 			}
 		}
@@ -122,8 +124,8 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard, withdrawals tenant.Withdrawals) (view.ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
-	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.client.lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
-	untightened := describe.Allowances(&procedure.Machine{}, nil, c.client.lang) // shared by most wards
+	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
+	untightened := describe.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most wards
 	uses, open, withdrawn, bestShare := map[int]int{}, map[int]int{}, map[int]bool{}, -1.0
 	for i := range wards {
 		w := &wards[i]
@@ -144,11 +146,11 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 		}
 		x := w.coverage(run, &versions[at])
 		if x.Allowances = untightened; run.Tightened != nil { // compiling a province's catalogue would take seconds
-			m, err := c.node.Machines.Get(ctx, x.Identity)
+			m, err := c.Node.Machines.Get(ctx, x.Identity)
 			if err != nil {
 				return doc, tenant.Wrap(err)
 			}
-			x.Allowances = describe.Allowances(m, run.Tightened, c.client.lang)
+			x.Allowances = describe.Allowances(m, run.Tightened, c.Lang)
 		}
 		if x.Settled >= minSettled && *x.OnTime > bestShare {
 			doc.Best, bestShare = new(w.District), *x.OnTime
@@ -192,7 +194,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 	if run.Version != 0 && len(w.Continues) == 0 {
 		openedBefore = w.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.client.engine.registry.OpenByVersion(ctx, w.District, name, c.client.at, openedBefore)
+	found, err := c.Today.OpenByVersion(ctx, w.District, name, c.RewoundTo, openedBefore)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
@@ -203,10 +205,10 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 // scheduledAdoptions returns what waits for its date in the wards, the earliest first.
 func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, published []node.Listed) ([]view.ScheduledAdoption, error) {
 	list := []view.ScheduledAdoption{}
-	if c.present != nil { // plans leave no history
+	if c.Present != nil { // plans leave no history
 		return list, nil
 	}
-	plans, err := c.client.engine.registry.LoadPlans(ctx, "")
+	plans, err := c.Today.LoadPlans(ctx, "")
 	if _, err := node.Missing(err); err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -235,7 +237,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 			continue
 		}
 		s := c.describeScheduled(a, p.Date(), published)
-		s.IsOverdue = c.now.Sub(p.At) > time.Minute
+		s.IsOverdue = c.At.Sub(p.At) > time.Minute
 		k := key{s.On, s.Procedure, s.Calendar, s.Version, s.Withdraws}
 		if _, isListed := places[k]; !isListed {
 			places[k], list = len(list), append(list, s)
@@ -247,16 +249,16 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		if listed.Districts = append(listed.Districts, ward); !s.IsOverdue {
 			continue
 		}
-		state, err := c.registry.Register(ctx, ward)
+		state, err := c.Register(ctx, ward)
 		if err != nil {
 			return nil, err
 		}
-		why, err := c.client.engine.registry.HoldUp(ctx, state, a)
+		why, err := c.Today.HoldUp(ctx, state, a)
 		if err != nil {
 			return nil, err
 		}
 		if !why.IsZero() {
-			listed.Problems = append(listed.Problems, wards[at].Title+": "+why.In(c.client.lang))
+			listed.Problems = append(listed.Problems, wards[at].Title+": "+why.In(c.Lang))
 		}
 	}
 	return list, nil
@@ -267,21 +269,21 @@ func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, ward *regist
 	if a.IsCommon {
 		return a.IsBehind(ward.Edition, ward.Run(a.Procedure).Version), nil
 	}
-	state, err := c.registry.Register(ctx, ward.District)
+	state, err := c.Register(ctx, ward.District)
 	return err == nil && a.IsOvertaken(state), err
 }
 
 func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
 	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
-		s.Calendar, s.Title = tenant.CalendarEdition(*a.Calendar), a.Calendar.Title.In(c.client.lang)
+		s.Calendar, s.Title = tenant.CalendarEdition(*a.Calendar), a.Calendar.Title.In(c.Lang)
 		return s
 	}
 	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *tenant.Adoption) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
 	})
 	if s.Title = a.Procedure; isPublished {
-		s.Title = published[at].Title.In(c.client.lang)
+		s.Title = published[at].Title.In(c.Lang)
 	}
 	return s
 }
@@ -294,7 +296,7 @@ func (c *call) calendarsOf(wards []coveredWard) []view.CalendarCoverage {
 		edition := tenant.CalendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
-			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.client.lang)})
+			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.Lang)})
 		}
 		list[at].Districts = append(list[at].Districts, w.District)
 	}

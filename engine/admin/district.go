@@ -1,4 +1,4 @@
-package engine
+package admin
 
 import (
 	"cmp"
@@ -6,11 +6,14 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -57,12 +60,12 @@ type LoadOptions struct {
 //
 // A change takes effect no earlier than it is recorded, and reaches each open case that it
 // concerns as one entry. If that is interrupted, Run or Settle completes it.
-func (c *Client) LoadDistrict(ctx context.Context, f File, o LoadOptions) (view.LoadResult, error) {
+func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) (view.LoadResult, error) {
 	return c.loadDistrict(ctx, f, tenant.LoadOptions{On: o.On, DryRun: o.DryRun, Position: o.Position, By: o.By, Alongside: o.Alongside})
 }
 
-func (c *Client) loadDistrict(ctx context.Context, f File, o tenant.LoadOptions) (view.LoadResult, error) {
-	checkCtx, q, err := c.beginChange(ctx) // loading itself must see every new record, so it uses no cache
+func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOptions) (view.LoadResult, error) {
+	checkCtx, q, err := c.begin(ctx, core.Change) // loading itself must see every new record, so it uses no cache
 	if err == nil {
 		o.By, err = q.authorOf(checkCtx, &f, o.By)
 	}
@@ -72,7 +75,7 @@ func (c *Client) loadDistrict(ctx context.Context, f File, o tenant.LoadOptions)
 	if o.IsAlone = q.isAlone(checkCtx); f.Beside != nil && o.IsAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
-	l, err := q.registry.Load(ctx, f, o)
+	l, err := q.Load(ctx, f, o)
 	if err == nil {
 		l.Adjusted, err = q.WithoutHiddenMoves(ctx, l.Adjusted)
 	}
@@ -87,11 +90,11 @@ func (c *Client) loadDistrict(ctx context.Context, f File, o tenant.LoadOptions)
 // isAlone reports whether the caller lacks the right to publish, and so does not answer for all wards.
 // That cannot be shown while a ward does not answer.
 func (c *call) isAlone(ctx context.Context) bool {
-	return c.Check(ctx, OpProcedurePublish, "", "") != nil
+	return c.Check(ctx, engine.OpProcedurePublish, "", "") != nil
 }
 
 // onlyCalendars returns a lookup that finds the calendars of another, and nothing else.
-func onlyCalendars(find Lookup) Lookup {
+func onlyCalendars(find engine.Lookup) engine.Lookup {
 	return func(name string) ([]byte, error) {
 		if text, err := find(name); err == nil && source.KindOf(text) == source.KindCalendar {
 			return text, nil
@@ -101,28 +104,27 @@ func onlyCalendars(find Lookup) Lookup {
 }
 
 // authorOf checks that the caller may load a file, and returns the author to record.
-func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error) {
-	client := c.client
-	if client.isOperator && !client.isConfined {
+func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string, error) {
+	if c.IsOperator && !c.IsConfined {
 		return cmp.Or(by, register.CommandLine), nil
 	}
-	if client.isConfined { // before the file is looked at, which costs more
-		if err := c.Check(ctx, OpDistrictLoad, client.district, ""); err != nil {
+	if c.IsConfined { // before the file is looked at, which costs more
+		if err := c.Check(ctx, engine.OpDistrictLoad, c.Within, ""); err != nil {
 			return "", err
 		}
 	}
 	file := source.District(f.Name, f.Text)
-	district := cmp.Or(file.District, client.district, client.who.District) // a faulty file may name none
+	district := cmp.Or(file.District, c.Within, c.Who.District) // a faulty file may name none
 	switch {
-	case client.isConfined && district != client.district:
-		return "", errs.New(ErrInvalid, "tệp mô tả một địa phương khác", "the file describes another district")
-	case client.isOperator:
+	case c.IsConfined && district != c.Within:
+		return "", errs.New(errs.ErrInvalid, "tệp mô tả một địa phương khác", "the file describes another district")
+	case c.IsOperator:
 		return cmp.Or(by, register.CommandLine), nil
-	case by != "" && by != client.who.Officer:
+	case by != "" && by != c.Who.Officer:
 		return "", tenant.ImpersonationError()
 	}
 	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
-		if err := c.Check(ctx, OpDistrictLoad, d, ""); err != nil {
+		if err := c.Check(ctx, engine.OpDistrictLoad, d, ""); err != nil {
 			return "", err
 		}
 	}
@@ -130,9 +132,9 @@ func (c *call) authorOf(ctx context.Context, f *File, by string) (string, error)
 }
 
 func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
-	lang := c.client.lang
+	lang := c.Lang
 	doc = view.LoadedDistrict{
-		District: l.District, Title: c.registry.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
+		District: l.District, Title: c.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
 		Reorganised: []view.ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
 		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
 	}
@@ -151,7 +153,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 	}
 	for _, r := range l.Continued {
 		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
-			District: r.District, Title: c.registry.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
+			District: r.District, Title: c.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
 		})
 	}
 	for _, r := range l.Adjusted {
@@ -169,7 +171,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
 		}
 	}
-	doc.Planned, err = c.registry.PlannedDates(ctx, l.District)
+	doc.Planned, err = c.PlannedDates(ctx, l.District)
 	return doc, err
 }
 
@@ -180,4 +182,83 @@ func faultTexts(faults source.Faults, lang i18n.Lang) []string {
 		texts[i] = f.In(lang)
 	}
 	return texts
+}
+
+// DistrictFile returns the client's district as a file, which changes nothing if it is loaded as it
+// is. To change a district, edit this file and give it to [Client.LoadDistrict] with its position.
+// The file has logins and addresses, so it needs the right to load one.
+func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
+	checkCtx, q, err := c.begin(ctx, core.Present)
+	if err != nil {
+		return view.DistrictFile{}, err
+	}
+	district, err := q.DistrictFor(checkCtx, engine.OpDistrictLoad)
+	if err != nil {
+		return view.DistrictFile{}, err
+	}
+	f, position, err := q.CurrentFile(ctx, district)
+	if err != nil {
+		return view.DistrictFile{}, err
+	}
+	for i := range f.Procedures {
+		f.Procedures[i].Version = 0 // the one in force, whenever the file is loaded
+	}
+	doc := view.DistrictFile{District: district, Position: position, File: string(source.FormatDistrict(f))}
+	for key := range q.Node.Districts.Cached(district).Timeline.Adoptions() {
+		if key != organisation.BaseCalendar {
+			doc.Adopted = append(doc.Adopted, key)
+		}
+	}
+	return doc, nil
+}
+
+// DistrictHistory returns every change in the register of the client's district, in order, each
+// with its author and the value that it replaced, and those that are planned.
+func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
+	ctx, q, err := c.begin(ctx, core.RegisterQuery)
+	if err != nil {
+		return doc, err
+	}
+	name, err := q.DistrictFor(ctx, engine.OpDistrictHistory)
+	if err != nil {
+		return doc, err
+	}
+	d, err := q.District(ctx, name)
+	if err != nil {
+		return doc, err
+	}
+	runs, err := q.Procedures(ctx, d.Organisation())
+	if err != nil {
+		return doc, err
+	}
+	changes, err := q.RegisterChanges(ctx, name)
+	if err != nil {
+		return doc, err
+	}
+	if doc, err = q.History(ctx, d, changes, runs); err == nil && !q.IsRewound {
+		doc.Plans, err = q.describePlans(ctx, d)
+	}
+	return doc, err
+}
+
+// ForgetOfficer erases the name and login of an officer in the whole ward of the client, including the
+// district files that are scheduled for it. Their id stays in the journals, and the register records
+// the erasure. It returns ErrNotFound if no name is stored.
+func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
+	ctx, q, err := c.begin(ctx, core.Change)
+	if err != nil {
+		return err
+	}
+	district, err := q.OneDistrict(ctx) // an id identifies a person only within a ward
+	if err == nil {
+		err = q.Check(ctx, engine.OpDistrictErase, district, officer)
+	}
+	if err != nil {
+		return err
+	}
+	by, err := q.AuthorIn(ctx, district)
+	if err != nil {
+		return err
+	}
+	return q.ForgetOfficer(ctx, district, officer, by)
 }

@@ -1,4 +1,4 @@
-package engine
+package admin
 
 import (
 	"cmp"
@@ -6,10 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
@@ -47,7 +51,7 @@ type Adoption struct {
 	// DryRun checks and answers, but writes nothing.
 	DryRun bool
 	// Draft is the file of the version, for a dry run before it is published.
-	Draft File
+	Draft engine.File
 	// Progress, if set, is called after each ward that is written, never concurrently.
 	Progress func(done, total int)
 }
@@ -67,10 +71,10 @@ type Adoption struct {
 // The caller needs OpProcedureAdopt in each ward. What was adopted by someone who may also publish,
 // and so answers for all wards, can be cancelled or undone only by such a person. Anybody else can only
 // catch up with the version that most wards run or, if none has ever run it, take the highest.
-func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
-	checkCtx, q, err := c.beginChange(ctx) // writing must see every new record, so it uses no cache
+func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
+	checkCtx, q, err := c.begin(ctx, core.Change) // writing must see every new record, so it uses no cache
 	if err == nil {
-		err = cmp.Or(q.Check(checkCtx, OpProcedureAdopt, c.who.District, ""), a.check())
+		err = cmp.Or(q.Check(checkCtx, engine.OpProcedureAdopt, q.Who.District, ""), a.check())
 	}
 	if err != nil {
 		return view.Rollout{}, err
@@ -93,11 +97,11 @@ func (c *Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 func (a *Adoption) check() error {
 	switch {
 	case (a.Procedure == "") == (a.Calendar == nil) || a.Version < 0:
-		return errs.New(ErrInvalid, "nêu một phiên bản của thủ tục, hoặc một lịch", "name either a version of a procedure or a calendar")
+		return errs.New(errs.ErrInvalid, "nêu một phiên bản của thủ tục, hoặc một lịch", "name either a version of a procedure or a calendar")
 	case a.Cancel && (a.Withdraw || a.On != 0):
-		return errs.New(ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
+		return errs.New(errs.ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
 	case a.Withdraw && a.Calendar != nil:
-		return errs.New(ErrInvalid, "không thu hồi được lịch làm việc", "a calendar cannot be withdrawn").
+		return errs.New(errs.ErrInvalid, "không thu hồi được lịch làm việc", "a calendar cannot be withdrawn").
 			WithHint("áp dụng bản đúng của lịch", "adopt the right edition instead")
 	}
 	return nil
@@ -111,6 +115,7 @@ type rollout struct {
 	isEverywhere bool // the procedure is brought to all wards
 	isForAll     bool // the caller answers for all wards, and has named none
 	withdrawn    tenant.Withdrawals
+	now          time.Time
 	subject      node.Published
 	wards        []*wardRollout
 }
@@ -121,27 +126,27 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 		return err
 	}
 	if !r.DryRun {
-		r.registry.TryApplyPlans(ctx, r.now)
+		r.TryApplyPlans(ctx, r.now)
 	}
 	if r.Calendar != nil {
 		return nil
 	}
-	if r.withdrawn, err = r.registry.Withdrawals(ctx); err != nil {
+	if r.withdrawn, err = r.Withdrawals(ctx); err != nil {
 		return tenant.Wrap(err)
 	}
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
-		versions, err := r.node.Machines.Versions(ctx, r.Procedure)
+		versions, err := r.Node.Machines.Versions(ctx, r.Procedure)
 		if err != nil {
 			return tenant.Wrap(err)
 		}
 		if r.Version = slices.Max(append(r.withdrawn.Without(r.Procedure, versions), 0)); !r.isCommon {
-			if r.Version, err = r.registry.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
+			if r.Version, err = r.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
 				return err
 			}
 		}
 	}
-	r.subject, err = r.registry.Procedure(ctx, r.Procedure, r.Version)
-	if errors.Is(err, ErrNotFound) && !r.Cancel && !r.Withdraw {
+	r.subject, err = r.Registry.Procedure(ctx, r.Procedure, r.Version)
+	if errors.Is(err, errs.ErrNotFound) && !r.Cancel && !r.Withdraw {
 		err = r.publishShipped(ctx, err)
 	}
 	if err == nil && !r.Cancel && !r.Withdraw {
@@ -153,15 +158,15 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 // publishShipped publishes the version from Config.Procedures, as loading a district file would. It
 // does so before any ward is checked, since wards can bind only the roles of published procedures.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
-	version := cmp.Or(r.Version, tenant.DeclaredVersion(r.Procedure, r.config.Procedures))
-	file, err := r.registry.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	version := cmp.Or(r.Version, tenant.DeclaredVersion(r.Procedure, r.Config.Procedures))
+	file, err := r.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
 	if r.DryRun && r.Draft.Text != nil {
 		file, err = r.Draft, nil
 	}
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.node.Machines.Prepare(ctx, []File{file}, tenant.Beside(r.Draft), r.config.Procedures)
+	compiled, publish, err := r.Node.Machines.Prepare(ctx, []engine.File{file}, tenant.Beside(r.Draft), r.Config.Procedures)
 	if err == nil && !r.DryRun {
 		err = publish(ctx)
 	}
@@ -177,10 +182,10 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 // findWards finds the wards that the call is about, and checks the right in each.
 func (r *rollout) findWards(ctx context.Context) error {
 	names := slices.Compact(slices.Sorted(slices.Values(r.Districts)))
-	if own := r.client.district; own != "" && len(names) == 0 {
+	if own := r.Within; own != "" && len(names) == 0 {
 		names = []string{own}
-	} else if r.client.isConfined && !slices.Equal(names, []string{own}) {
-		return errs.New(ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
+	} else if r.IsConfined && !slices.Equal(names, []string{own}) {
+		return errs.New(errs.ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
 	}
 	isNamed := len(names) > 0
 	r.isForAll = r.isCommon && !isNamed
@@ -215,7 +220,7 @@ func (r *rollout) findWards(ctx context.Context) error {
 // the caller has no post, it matters only whether any is meant, because the call is then refused. So one stands
 // for all that run and await the same.
 func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.registry.AllWards(ctx)
+	all, err := r.AllWards(ctx)
 	if err != nil || r.isCommon {
 		return tenant.DistrictsOf(all), err
 	}
@@ -223,7 +228,7 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.registry.LoadPlans(ctx, "")
+	plans, err := r.LoadPlans(ctx, "")
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
@@ -247,10 +252,10 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 
 func (r *rollout) checkRights(ctx context.Context) error {
 	for _, w := range r.wards {
-		err := r.call.Check(ctx, OpProcedureAdopt, w.district, "")
-		if errors.Is(err, ErrDenied) {
-			return &Error{
-				Kind: ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.registry.DistrictTitle(ctx, w.district)),
+		err := r.call.Check(ctx, engine.OpProcedureAdopt, w.district, "")
+		if errors.Is(err, errs.ErrDenied) {
+			return &errs.Error{
+				Kind: errs.ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.DistrictTitle(ctx, w.district)),
 				Hint: i18n.T("nêu những địa phương mình quản trị", "name the districts that you do"),
 			}
 		}
@@ -313,7 +318,7 @@ func (r *rollout) isInForce(w *wardRollout) bool {
 
 func (r *rollout) errNoWard() error {
 	what := r.subjectText()
-	err := &Error{Kind: ErrNotFound}
+	err := &errs.Error{Kind: errs.ErrNotFound}
 	switch {
 	case r.Cancel:
 		err.Message = i18n.Textf("%v không có trong lịch áp dụng", "%v is not scheduled", what)
@@ -322,7 +327,7 @@ func (r *rollout) errNoWard() error {
 		err.Message = i18n.Textf("%v không có hiệu lực, cũng không có trong lịch áp dụng", "%v is neither in force nor scheduled", what)
 	default:
 		err.Message = i18n.Textf("chưa địa phương nào dùng %v", "no district uses %v", what)
-		err.Kind, err.Hint, err.Noun = ErrInvalid, i18n.T("nêu các địa phương", "name the districts"), NounDistrict
+		err.Kind, err.Hint, err.Noun = errs.ErrInvalid, i18n.T("nêu các địa phương", "name the districts"), errs.NounDistrict
 	}
 	return err
 }
@@ -340,9 +345,25 @@ func (r *rollout) subjectText() i18n.Text {
 
 // version returns another version of the procedure, or the subject.
 func (r *rollout) version(ctx context.Context, number int) (node.Published, error) {
-	p, err := r.node.Machines.Find(ctx, r.Procedure, number)
+	p, err := r.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version { // shipped, in a dry run
 		return r.subject, nil
 	}
 	return p, tenant.Wrap(err)
+}
+
+// recordWithdrawal bars a version that is withdrawn from all wards. Adopting it for all, or cancelling
+// its withdrawal, lifts that.
+func (r *rollout) recordWithdrawal(ctx context.Context) error {
+	if !r.isForAll || r.Version == 0 {
+		return nil
+	}
+	name := tenant.WithdrawalName(r.Procedure, r.Version)
+	switch {
+	case r.Withdraw:
+		return tenant.Wrap(kv.Withdrawal.PutBytes(ctx, r.Store, kv.WholeStore, name, []byte{1}))
+	case r.withdrawn[name]:
+		return tenant.Wrap(kv.Withdrawal.Delete(ctx, r.Store, kv.WholeStore, name))
+	}
+	return nil
 }

@@ -1,0 +1,2 @@
+// Package admin loads districts, and publishes, tries and adopts procedures.
+package admin
