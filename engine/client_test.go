@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -135,7 +136,7 @@ func (p *probed) plant() {
 	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, p.receive(markedPaper).ID
 	_, err = p.OpenCase(t.Context(), o)
 	must(t, err)
-	_, err = p.Watch(t.Context(), "", listOf(monday.AddDate(0, 0, 10), "a.csv", watch.Dossier{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
+	_, err = external.For(p.Client).Watch(t.Context(), "", listOf(monday.AddDate(0, 0, 10), "a.csv", watch.Dossier{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
 	must(t, err)
 
 	number := p.number
@@ -265,7 +266,9 @@ func (p *probed) questions() []question {
 		}
 	}
 	list := func(day time.Time, name string, d watch.Dossier) func(ctx, client, string) (any, error) {
-		return func(ctx ctx, c client, _ string) (any, error) { return c.Watch(ctx, "", listOf(day, name, d)) }
+		return func(ctx ctx, c client, _ string) (any, error) {
+			return external.For(c).Watch(ctx, "", listOf(day, name, d))
+		}
 	}
 	why := map[string]string{engine.Reason: "so"}
 	draft := engine.File{Name: "draft.yaml", Text: []byte(replaced(files["permit"], "version: 1", "version: 2")), Beside: file}
@@ -398,15 +401,15 @@ func (p *probed) questions() []question {
 			return nil, c.SaveDraft(ctx, ref, "consult", map[string][]string{"reason": {"so"}})
 		}},
 		{"Draft", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Draft(ctx, ref, "consult") }},
-		{"List", refused, func(ctx ctx, c client, _ string) (any, error) { return c.List(ctx, "000000000000") }},
+		{"List", refused, func(ctx ctx, c client, _ string) (any, error) { return external.For(c).List(ctx, "000000000000") }},
 		{"Receive", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Receive(ctx, strings.NewReader("form")) }},
 		{"Watch, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"Watch, a list of the same day that names Hoa", changing, list(listDay, "0.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"Watch, the last list of that day", changing, list(listDay, "z.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"CheckLists", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return c.CheckLists(ctx, "", listOf(listDay, "a.csv", watch.Dossier{Unit: "Một cửa"}))
+			return external.For(c).CheckLists(ctx, "", listOf(listDay, "a.csv", watch.Dossier{Unit: "Một cửa"}))
 		}},
-		{"Morning", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Morning(ctx) }},
+		{"Morning", 0, func(ctx ctx, c client, _ string) (any, error) { return external.For(c).Morning(ctx) }},
 		{"Slip, the apology", ofCase | refused, slip(view.SlipApology)},
 		{"Watch, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"LoadDistrict", changing, load(p.file, admin.LoadOptions{})},
@@ -672,7 +675,7 @@ func TestAnAdministratorSeesNoCase(t *testing.T) {
 	empty := probedWith(t, full.file, file, false, func(p *probed) {
 		day := monday.AddDate(0, 0, 10)
 		must(t, p.Advance(t.Context(), day))
-		_, err := p.Watch(t.Context(), "", listOf(day, "a.csv", watch.Dossier{Unit: "Một cửa"}))
+		_, err := external.For(p.Client).Watch(t.Context(), "", listOf(day, "a.csv", watch.Dossier{Unit: "Một cửa"}))
 		must(t, err)
 	})
 	if _, err := full.as("ward", "gam").Case(t.Context(), listedCode); !errors.Is(err, engine.ErrNotFound) {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -32,7 +33,7 @@ func keptCity(t *testing.T) *city {
 	c := staffedCity(t)
 	c.load(replaced(staffedWard, "binh: [desk]", "binh: [desk, list_keeper]"))
 	must(t, c.Advance(t.Context(), monday.Add(10*time.Hour)))
-	_, err := c.as("ward", "binh").Watch(t.Context(), "", listDue(time.February, 27))
+	_, err := external.For(c.as("ward", "binh")).Watch(t.Context(), "", listDue(time.February, 27))
 	must(t, err)
 	return c
 }
@@ -58,12 +59,12 @@ func (c *city) storedLists() (notes []store.Note, hasApplicant bool) {
 func TestAListCannotBeReplacedSilently(t *testing.T) {
 	c, ctx := keptCity(t), t.Context()
 	for _, officer := range []string{"an", "chi"} {
-		if _, err := c.as("ward", officer).Watch(ctx, "", listDue(time.March, 20)); !errors.Is(err, engine.ErrDenied) {
+		if _, err := external.For(c.as("ward", officer)).Watch(ctx, "", listDue(time.March, 20)); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("loaded by %s: %v", officer, err)
 		}
 	}
 	for range 2 { // the second time changes nothing
-		_, err := c.as("ward", "binh").Watch(ctx, "", listDue(time.March, 20))
+		_, err := external.For(c.as("ward", "binh")).Watch(ctx, "", listDue(time.March, 20))
 		must(t, err)
 	}
 	if late := c.cases("ward", engine.Query{Overdue: true}); len(late) != 0 {
@@ -82,7 +83,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 	if notes, hasApplicant := copied.storedLists(); len(notes) != 2 || hasApplicant {
 		t.Errorf("the audit copy has %d lists; with the applicant: %t", len(notes), hasApplicant)
 	}
-	old, err := copied.Within("ward").List(ctx, digest)
+	old, err := external.For(copied.Within("ward")).List(ctx, digest)
 	if err != nil || old.List.Dossiers[0].Due.Date != calendar.DateOf(2026, time.February, 27) {
 		t.Errorf("the replaced list is %+v, %v", old, err)
 	}
@@ -92,7 +93,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 		t.Errorf("the audit says %+v", v)
 	}
 
-	_, err = c.as("ward", "binh").Watch(ctx, "A", listDue(time.March, 27))
+	_, err = external.For(c.as("ward", "binh")).Watch(ctx, "A", listDue(time.March, 27))
 	must(t, err)
 	v, err = audit.Store(ctx, c.store, nil)
 	if must(t, err); !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, `the system "A"`) }) {
@@ -131,7 +132,7 @@ func TestErasureReachesAWatchedDossier(t *testing.T) {
 	}
 	_, err := c.as("ward", "an").Do(ctx, listedCode, erase)
 	must(t, err)
-	_, err = c.Within("ward").Watch(ctx, "", listOf(monday, "later.csv", watch.Dossier{Applicant: markedListed}))
+	_, err = external.For(c.Within("ward")).Watch(ctx, "", listOf(monday, "later.csv", watch.Dossier{Applicant: markedListed}))
 	must(t, err)
 	if _, hasApplicant := c.storedLists(); hasApplicant || c.caseOf("ward", listedCode).Watched.Applicant != "" {
 		t.Error("the applicant is still there")

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -233,7 +234,7 @@ func TestASubstituteIsToldInsteadOfWhoIsAway(t *testing.T) {
 func TestAListedDossierIsToldAsItsListHasIt(t *testing.T) {
 	c := newToldCity(t, files["permit"], nil)
 	list := func(day int) {
-		_, err := c.Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(2026, 3, day), File: fmt.Sprint(day), Dossiers: []watch.Dossier{{
+		_, err := external.For(c.Client).Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(2026, 3, day), File: fmt.Sprint(day), Dossiers: []watch.Dossier{{
 			Code: "H01-1", Procedure: "Khai sinh", Applicant: "Trần Thị B", Officer: "Lê Bình", Unit: "Một cửa", Status: "Đang xử lý",
 			Received: watch.Moment{Date: calendar.DateOf(2026, 3, 2)}, Due: watch.Moment{Date: calendar.DateOf(2026, 3, 3), Clock: 17 * 60},
 		}}}})

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -137,7 +138,7 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	if then := checkFigures(t, "in the past", an.At(monday.Add(2*time.Hour))); then != first {
 		t.Errorf("in the past %+v, at the time %+v", then, first)
 	}
-	_, err := c.Watch(t.Context(), "", officialLists())
+	_, err := external.For(c.Client).Watch(t.Context(), "", officialLists())
 	must(t, err)
 	if got := checkFigures(t, "with watched dossiers", an); got.Overdue < 2 {
 		t.Errorf("no dossier is overdue: %+v", got)

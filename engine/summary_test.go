@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -160,7 +161,7 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 		}
 		ids = append(ids, a.Case)
 	}
-	if _, err := c.Watch(t.Context(), "", officialLists()); err != nil {
+	if _, err := external.For(c.Client).Watch(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
 	c.checkLists("before any summary")

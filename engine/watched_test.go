@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -52,7 +53,7 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 	c := virtualCity(t)
 	own := c.open("").Case
 	c.do(own, "pass", "an", monday.Add(time.Hour))
-	if _, err := c.Watch(t.Context(), "", officialLists()); err != nil {
+	if _, err := external.For(c.Client).Watch(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
 	first, gone, done, last := listedCodes[0], listedCodes[1], listedCodes[2], listedCodes[3]
@@ -95,7 +96,7 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 // Lists give the same result if they arrive late, repeatedly or one by one.
 func TestTheOrderOfListsChangesNothing(t *testing.T) {
 	whole := virtualCity(t)
-	if _, err := whole.Watch(t.Context(), "", officialLists()); err != nil {
+	if _, err := external.For(whole.Client).Watch(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
 	want := whole.watched()
@@ -104,7 +105,7 @@ func TestTheOrderOfListsChangesNothing(t *testing.T) {
 		lists := slices.Concat(officialLists(), officialLists())
 		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
 		for chunk := range slices.Chunk(lists, 1+rand.IntN(len(lists))) {
-			if _, err := c.Watch(t.Context(), "", chunk); err != nil {
+			if _, err := external.For(c.Client).Watch(t.Context(), "", chunk); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -112,7 +113,7 @@ func TestTheOrderOfListsChangesNothing(t *testing.T) {
 			t.Errorf("%d dossiers (-at once +in parts):\n%s", len(want), diff)
 		}
 	}
-	if _, err := whole.Within("nowhere").Watch(t.Context(), "", officialLists()); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := external.For(whole.Within("nowhere")).Watch(t.Context(), "", officialLists()); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }

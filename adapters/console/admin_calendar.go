@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -56,7 +57,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 	if from == 0 {
 		return nil
 	}
-	m, err := c.client.Morning(c.ctx())
+	m, err := external.For(c.client).Morning(c.ctx())
 	switch {
 	case errors.Is(err, engine.ErrNotFound):
 		return nil
@@ -80,7 +81,7 @@ func (c *change) warnOfLists() error {
 	if !c.can(engine.OpCaseWatch, c.district.District) {
 		return nil
 	}
-	watched, err := c.client.CheckLists(c.ctx(), "", nil)
+	watched, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
 	if len(watched.Systems) > 0 {
 		c.warnings = append(c.warnings, c.say(
 			"Hạn trong danh sách chính thức không đổi: hồ sơ đến hạn vào ngày nghỉ phải xong trước đó. Các hồ sơ ấy không được tính ở đây.",

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -15,7 +16,7 @@ const asNewcomer = "new officer"
 
 // matchNames asks who is meant by each name in the official lists that fits no officer, or several.
 func (c *change) matchNames() error {
-	doc, err := c.client.CheckLists(c.ctx(), "", nil)
+	doc, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
 	if err != nil {
 		return err
 	}

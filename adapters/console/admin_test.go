@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/external"
 )
 
 // newAdministered has two administrators, Khoa and Lan, an auditor, another ward, and a case that Binh holds.
@@ -153,7 +154,7 @@ func TestAClosureMovesNoDueOfAList(t *testing.T) {
 	act.change("/admin/officer?officer=khoa&unit=van-phong", url.Values{"roles": {"list_reader"}})
 	act.change("/admin/closure", storm, "H9.1-261102-0003", "danh sách chính thức vẫn là 17/11/2026")
 	act.expect(act.get("chi", "/lists"), http.StatusOK, "hôm nay là ngày làm việc cuối trước hạn")
-	m, err := act.in("xa-a").Morning(t.Context())
+	m, err := external.For(act.in("xa-a")).Morning(t.Context())
 	if act.check(err); m.Headline()[1].EN != "1 to finish today" {
 		t.Error(m.Headline())
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -57,14 +58,14 @@ func (req *request) loadLists(p *listsPage) error {
 	if p.KeepsApplicants = req.r.PostFormValue("applicants") != ""; err != nil {
 		return err
 	}
-	doc, err := req.client.CheckLists(req.ctx(), "", up.Lists)
+	doc, err := external.For(req.client).CheckLists(req.ctx(), "", up.Lists)
 	if err != nil {
 		return err
 	}
 	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l view.CheckedList) bool { return len(l.Warnings) > 0 })
 	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Chưa nạp gì. Hãy xem lại tệp:", "Nothing is loaded. Check the files:")}
 	if !p.IsDoubted {
-		if doc, err = req.client.Watch(req.ctx(), "", up.Lists); err != nil {
+		if doc, err = external.For(req.client).Watch(req.ctx(), "", up.Lists); err != nil {
 			return err
 		}
 		p.Notice.Text = req.say("Đã đọc %d danh sách.", "%d list(s) read.", len(doc.Lists))
@@ -87,7 +88,7 @@ func (req *request) renderLists(status int, p listsPage) error {
 	p.MayLoad, p.MayMatch = req.can(engine.OpCaseWatch, req.user.District), req.can(engine.OpDistrictLoad, req.user.District)
 	var latest calendar.Date
 	if p.MayLoad {
-		doc, err := req.client.CheckLists(req.ctx(), "", nil)
+		doc, err := external.For(req.client).CheckLists(req.ctx(), "", nil)
 		if err != nil {
 			return err
 		}
@@ -96,7 +97,7 @@ func (req *request) renderLists(status int, p listsPage) error {
 		}
 		p.Unmatched = doc.Unmatched
 	}
-	switch m, err := req.client.Morning(req.ctx()); {
+	switch m, err := external.For(req.client).Morning(req.ctx()); {
 	case err == nil:
 		latest, p.Morning = m.Today(), new(newMorningPage(m, req.lang, true))
 	case !errors.Is(err, engine.ErrNotFound) && !(p.MayLoad && errors.Is(err, engine.ErrDenied)): // an administrator sees no dossiers

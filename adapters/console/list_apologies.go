@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
@@ -25,7 +26,7 @@ type apologiesPage struct {
 // showApologies prints the apologies for the dossiers of the URL (?case) or, at first, for all that are
 // late. Lists do not show which were sent, so the user unticks those. Nothing is recorded.
 func (req *request) showApologies() error {
-	m, err := req.client.Morning(req.ctx())
+	m, err := external.For(req.client).Morning(req.ctx())
 	if err != nil {
 		return err
 	}

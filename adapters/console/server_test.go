@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
@@ -146,7 +147,7 @@ func (act *fixture) load(text string) {
 
 // watch stores lists of an official system.
 func (act *fixture) watch(district, system string, lists []watch.List) error {
-	_, err := act.in(district).Watch(act.t.Context(), system, lists)
+	_, err := external.For(act.in(district)).Watch(act.t.Context(), system, lists)
 	return err
 }
 

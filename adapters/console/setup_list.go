@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/procedures"
@@ -44,7 +45,7 @@ func (s *setup) watchOnly() error {
 		return err
 	}
 	client := s.engine.As(engine.Identity{District: s.file.District, Officer: user.Login})
-	if _, err := client.Watch(context.WithoutCancel(s.ctx()), "", up.Lists); err != nil { // the next page asks for the list again, and explains
+	if _, err := external.For(client).Watch(context.WithoutCancel(s.ctx()), "", up.Lists); err != nil { // the next page asks for the list again, and explains
 		s.Log.WarnContext(s.ctx(), "the list of a set-up was not stored", "error", err)
 	}
 	return s.leadToPassword(invitation)

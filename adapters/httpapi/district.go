@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -98,14 +99,14 @@ func (c *call) watchLists(in *struct {
 	}
 }) (doc view.WatchedDistrict, err error) {
 	if in.DryRun {
-		return c.within(in.District).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
+		return external.For(c.within(in.District)).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
 	}
-	return c.within(in.District).Watch(c.ctx(), in.Body.System, in.Body.Lists)
+	return external.For(c.within(in.District)).Watch(c.ctx(), in.Body.System, in.Body.Lists)
 }
 
 func (c *call) showList(in *struct {
 	DistrictParam
 	Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
 }) (doc view.StoredList, err error) {
-	return c.within(in.District).List(c.ctx(), in.Digest)
+	return external.For(c.within(in.District)).List(c.ctx(), in.Digest)
 }

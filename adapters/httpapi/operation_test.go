@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/report"
 )
 
@@ -38,7 +39,7 @@ var notServed = map[string]string{
 // Every method of the client, and of the clients of the features, is called by a route or listed with a reason.
 func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 	called, exists := clientCalls(t), map[string]bool{}
-	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, report.Client{}} {
+	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, external.Client{}, report.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
 			exists[method.Name] = true
 			if reason := notServed[method.Name]; called[method.Name] == (reason != "") {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -121,7 +122,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", id))
 
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
-	_, err := w.Operator().Within("xa-c").Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
+	_, err := external.For(w.Operator().Within("xa-c")).Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
 	check(t, err)
 	digest := w.listDigest(t, "xa-c")
 	receipt := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases/"+elsewhere+"/receipt", "").Body.String()

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -130,7 +131,7 @@ func auditListCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			return a.PrintResult(s.List(ctx, args[0]))
+			return a.PrintResult(external.For(s.Client).List(ctx, args[0]))
 		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")

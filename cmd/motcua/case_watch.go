@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/external"
 )
 
 func caseWatchCmd(a *app) *cobra.Command {
@@ -44,9 +45,9 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
 				return err
 			}
 			if dryRun {
-				return a.PrintResult(s.Within(district).CheckLists(ctx, system, folder.ListsToStore()))
+				return a.PrintResult(external.For(s.Within(district)).CheckLists(ctx, system, folder.ListsToStore()))
 			}
-			return a.PrintResult(s.Within(district).Watch(ctx, system, folder.ListsToStore()))
+			return a.PrintResult(external.For(s.Within(district)).Watch(ctx, system, folder.ListsToStore()))
 		}),
 	}
 	p := a.Flags(c)

@@ -26,7 +26,7 @@ var layers = [][]string{
 	{"engine/internal/attachment"},
 	{"engine"},
 	{"engine/internal/core"},
-	{"engine/report", "engine/audit", "engine/backup", "engine/admin"}, // the features
+	{"engine/report", "engine/audit", "engine/backup", "engine/admin", "engine/external"}, // the features
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -137,10 +138,10 @@ func (in *installation) checkOfficialList(t *testing.T) {
 		t.Errorf("the ward has lost its indicators:\n%s", file.File)
 	}
 
-	stored, err := mai.List(t.Context(), in.want.ListDigest)
+	stored, err := external.For(mai).List(t.Context(), in.want.ListDigest)
 	must(t, err)
 	equal(t, "the list's day", stored.List.Day.String(), "2026-11-10")
-	_, err = mai.Morning(t.Context())
+	_, err = external.For(mai).Morning(t.Context())
 	must(t, err)
 
 	overdue, err := mai.Cases(t.Context(), engine.Query{Watched: true, Overdue: true})

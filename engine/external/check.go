@@ -1,4 +1,4 @@
-package engine
+package external
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ import (
 
 // checkLists says what storing each of the incoming lists would do, and why it may be a mistake.
 func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []tenant.List) (checked []view.CheckedList, err error) {
-	stored, err := c.registry.LoadLists(ctx, d.Register.District)
+	stored, err := c.LoadLists(ctx, d.Register.District)
 	if err != nil {
 		return nil, err
 	}

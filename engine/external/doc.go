@@ -1,0 +1,2 @@
+// Package external loads and checks the lists of official systems.
+package external
