@@ -34,6 +34,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
+	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -428,13 +429,13 @@ func (p *probed) questions() []question {
 		{"SetNoticeSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return c.SetNoticeSettings(ctx, view.NoticeSettings{Topics: view.OfficerTopics})
 		}},
-		{"Webhooks", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Webhooks(ctx) }},
+		{"Webhooks", 0, func(ctx ctx, c client, _ string) (any, error) { return webhook.For(c).List(ctx) }},
 		{"AddWebhook", changing, func(ctx ctx, c client, _ string) (any, error) {
-			_, err := c.AddWebhook(ctx, engine.Webhook{URL: "https://portal.example"}) // its id and secret are random
+			_, err := webhook.For(c).Add(ctx, webhook.Endpoint{URL: "https://portal.example"}) // its id and secret are random
 			return nil, err
 		}},
-		{"RemoveWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.RemoveWebhook(ctx, "none") }},
-		{"RetryWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, c.RetryWebhook(ctx, "none") }},
+		{"RemoveWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Remove(ctx, "none") }},
+		{"RetryWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Retry(ctx, "none") }},
 		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).ForgetOfficer(ctx, "binh") }},
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit"})

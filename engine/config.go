@@ -1,10 +1,14 @@
 package engine
 
 import (
+	"context"
 	"crypto/rand"
+	"errors"
 	"io"
 	"io/fs"
 	"log/slog"
+	"reflect"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -90,9 +94,9 @@ type Config struct {
 	// Observe, if set, is called after each command and each call of a handler, on the goroutine that
 	// waited for it. It must be fast and safe for concurrent use.
 	Observe func(Observation)
-	// Webhooks posts to the webhooks of all districts while the engine runs; see [Client.AddWebhook]. If it
-	// is nil, that is left to other engines.
-	Webhooks WebhookSender
+	// Plugins are the features that take part in the engine's own work: those of packages notification and
+	// webhook. At most one of each kind may be given.
+	Plugins []Plugin
 	// Notices tells officers and applicants what they need to know. If it has no sender, that is left to other engines.
 	Notices Notices
 	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
@@ -106,6 +110,13 @@ type Config struct {
 	// Lease is how long the lease for a district's background work lasts; the default is
 	// DefaultLease. It should be about a second or more.
 	Lease time.Duration
+}
+
+// Plugin is a feature that takes part in the engine's own work. Only motcua's packages can write one that
+// does more than call the public API.
+type Plugin interface {
+	// Attach is called once by [Open], before Config.Files are loaded. If it fails, Open fails.
+	Attach(ctx context.Context, e *Engine) error
 }
 
 func (c Config) withDefaults() Config {
@@ -145,15 +156,32 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// validate returns all errors of a configuration that has its defaults, joined. Each is an ErrInvalid.
 func (c Config) validate() error {
+	var faults []error
 	if c.Store == nil {
-		return errs.New(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").WithHint("đặt Config.Store", "set Config.Store")
+		faults = append(faults, errs.New(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").WithHint("đặt Config.Store", "set Config.Store"))
 	}
 	if c.Language != i18n.VI && c.Language != i18n.EN {
-		return tenant.LanguageError(c.Language)
+		faults = append(faults, tenant.LanguageError(c.Language))
 	}
-	if c.Poll < 0 || c.Lease < 0 || c.HandlerTimeout < 0 {
-		return errs.New(ErrInvalid, "Poll, Lease, HandlerTimeout không được âm", "Poll, Lease and HandlerTimeout cannot be negative")
+	check := func(isFaulty bool, vi, en string, field any) {
+		if isFaulty {
+			faults = append(faults, &Error{Kind: ErrInvalid, Message: i18n.Textf(vi, en, field)})
+		}
 	}
-	return nil
+	const negativeVI, negativeEN = "Config.%s không được âm", "Config.%s cannot be negative"
+	check(c.UploadQuota < 0, negativeVI, negativeEN, "UploadQuota")
+	check(c.HandlerTimeout < 0, negativeVI, negativeEN, "HandlerTimeout")
+	check(c.Poll < 0, negativeVI, negativeEN, "Poll")
+	check(c.Lease < 0, negativeVI, negativeEN, "Lease")
+	for i, d := range c.Definitions {
+		check(d == nil, "Definitions[%d] là nil", "Definitions[%d] is nil", i)
+	}
+	for i, p := range c.Plugins {
+		isRepeated := p != nil && slices.ContainsFunc(c.Plugins[:i], func(other Plugin) bool { return reflect.TypeOf(other) == reflect.TypeOf(p) })
+		check(p == nil, "Plugins[%d] là nil", "Plugins[%d] is nil", i)
+		check(isRepeated, "Plugins[%d] cùng loại với một plugin đứng trước", "Plugins[%d] is of the same kind as an earlier one", i)
+	}
+	return errors.Join(faults...)
 }

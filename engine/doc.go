@@ -45,7 +45,7 @@
 //   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
 //     [Client.Procedures], [Client.Adopt], [Client.Coverage].
 //   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe;
-//     [Client.AddWebhook], [Client.Webhooks], [Client.RemoveWebhook], [Client.RetryWebhook].
+//     [Client.Add], [Client.Webhooks], [Client.Remove], [Client.Retry].
 //   - Tell people: Config.Notices, [Client.NoticeSettings], [Client.SetNoticeSettings]. An applicant looks a
 //     case up with [Engine.Receipt], and sends what it lacks with [Engine.Supply].
 //   - Turn what people type into ids: [Client.Resolve]. Read the times that they type in [Engine.Zone].

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/attachment"
@@ -42,7 +43,7 @@ type Engine struct {
 // A faulty file gives an ErrInvalid that carries its faults, as a *source.Error.
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	own, err := readOwnFiles(&config)
-	if err != nil {
+	if err = errors.Join(config.withDefaults().validate(), err); err != nil {
 		return nil, err
 	}
 	own.offer(&config)
@@ -52,6 +53,11 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	}
 	if err := e.node.Guard(ctx, e.guard()); err != nil {
 		return nil, tenant.Wrap(err)
+	}
+	for _, plugin := range config.Plugins {
+		if err := plugin.Attach(ctx, e); err != nil {
+			return nil, err
+		}
 	}
 	if err := e.loadOwnFiles(ctx, own); err != nil {
 		return nil, err
@@ -65,9 +71,6 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 // openUnguarded is Open for a store that is only read.
 func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	config = config.withDefaults()
-	if err := config.validate(); err != nil {
-		return nil, err
-	}
 	_, virtual, err := config.Store.Now(ctx)
 	if err != nil {
 		return nil, tenant.Wrap(err)

@@ -45,10 +45,9 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 	}
 	for i, d := range config.Definitions {
 		name := "Definitions[" + strconv.Itoa(i) + "]"
-		if d == nil {
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.Textf("%s là nil", "%s is nil", name)}
+		if d != nil { // validate reports it
+			own.procedures = append(own.procedures, File{Name: name, Text: source.Format(d)})
 		}
-		own.procedures = append(own.procedures, File{Name: name, Text: source.Format(d)})
 	}
 	if config.Files == nil {
 		return own, nil

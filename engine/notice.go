@@ -53,7 +53,7 @@ type Notices struct {
 	IsInternal bool
 }
 
-// NoticeSender sends notices. Packages adapters/mail and adapters/webhook have one each.
+// NoticeSender sends notices. Packages adapters/mail and adapters/httppost have one each.
 type NoticeSender interface {
 	// SendNotice makes one attempt. Its error is logged, so it must not name the recipient.
 	SendNotice(context.Context, view.Notice) error

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -228,18 +227,11 @@ func (e *Engine) ownParked(ctx context.Context) (docs []view.Parked, err error) 
 	all, err := e.parked(ctx, "")
 	for _, p := range all {
 		if subs[p.Subscription] != nil {
-			docs = append(docs, describeParked(p, e.config.Language))
+			docs = append(docs, tenant.DescribeParked(p, e.config.Language))
 		}
 	}
 	_, err = node.Missing(err)
 	return docs, tenant.Wrap(err)
-}
-
-func describeParked(p node.Parked, lang i18n.Lang) view.Parked {
-	return view.Parked{
-		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
-		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: i18n.T(cmp.Or(p.ErrorVI, p.Error), p.Error).In(lang),
-	}
 }
 
 // scanSchedule decides when a running engine scans its subscriptions.
@@ -283,12 +275,12 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 }
 
 func (e *Engine) hasSubscriptions() bool {
-	return e.config.Webhooks != nil || len(e.node.Subscriptions()) > 0
+	return e.hooks.Scans() || len(e.node.Subscriptions()) > 0
 }
 
 // scanSubscriptions reads what other engines may have stored about the subscriptions of this one.
 func (e *Engine) scanSubscriptions(ctx context.Context) error {
-	hookErr := e.subscribeWebhooks(ctx)
+	hookErr := e.hooks.Scan(ctx)
 	if len(e.node.Subscriptions()) == 0 {
 		return hookErr
 	}

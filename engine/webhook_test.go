@@ -19,9 +19,10 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
-// postbox is a WebhookSender that keeps what it is given.
+// postbox is a Sender that keeps what it is given.
 type postbox struct {
 	inbox
 	isDown atomic.Bool
@@ -51,7 +52,7 @@ const hookURL = "https://portal.example/hook?key=QUERYKEY"
 
 func (c *city) addWebhook(procedures ...string) view.Webhook {
 	c.t.Helper()
-	w, err := c.AddWebhook(c.t.Context(), engine.Webhook{URL: hookURL, Procedures: procedures})
+	w, err := webhook.For(c.Client).Add(c.t.Context(), webhook.Endpoint{URL: hookURL, Procedures: procedures})
 	must(c.t, err)
 	return w
 }
@@ -63,12 +64,12 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		ctx, box, log := t.Context(), new(postbox), new(strings.Builder)
 		cli := newCity(t, memory.New(memory.Config{}), nil)
 		cli.load(strings.Replace(ward, "an: [desk]", "an: {name: Nguyễn An, roles: [desk]}", 1))
-		server := openCity(t, engine.Config{Store: cli.store, Webhooks: box, Log: slog.New(slog.NewTextHandler(log, nil))})
+		server := openCity(t, engine.Config{Store: cli.store, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}, Log: slog.New(slog.NewTextHandler(log, nil))})
 		stop := running(t, server.Engine)
 		id := now(cli)
 		hook := cli.addWebhook()
 		cli.do(id, "consult", "an", time.Time{}) // opens a case of the police
-		if list, err := cli.Webhooks(ctx); err != nil || list.Webhooks[0].Behind != 1 {
+		if list, err := webhook.For(cli.Client).List(ctx); err != nil || list.Webhooks[0].Behind != 1 {
 			t.Errorf("before the server has looked: %+v, %v", list, err)
 		}
 		time.Sleep(3 * time.Second)
@@ -80,20 +81,20 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		box.isDown.Store(true)
 		id = now(cli)
 		time.Sleep(100 * time.Second)
-		list, err := cli.Webhooks(ctx)
+		list, err := webhook.For(cli.Client).List(ctx)
 		must(t, err)
 		if w := list.Webhooks[0]; w.Parked != 1 || w.Behind != 0 || w.Failure.Case != id || len(server.parked()) != 1 {
 			t.Errorf("listed: %+v", w)
 		}
 		box.isDown.Store(false)
-		must(t, cli.RetryWebhook(ctx, hook.ID))
+		must(t, webhook.For(cli.Client).Retry(ctx, hook.ID))
 		time.Sleep(3 * time.Second)
 		box.want(t, id, "opened")
 
 		box.isDown.Store(true)
 		stuck := now(cli)
 		time.Sleep(3 * time.Second)
-		must(t, cli.RemoveWebhook(ctx, hook.ID))
+		must(t, webhook.For(cli.Client).Remove(ctx, hook.ID))
 		box.isDown.Store(false)
 		id = now(server)
 		time.Sleep(time.Minute)
@@ -117,10 +118,10 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 
 func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 	ctx, box := t.Context(), new(postbox)
-	c := openCity(t, engine.Config{Store: virtualCity(t).store, Webhooks: box})
+	c := openCity(t, engine.Config{Store: virtualCity(t).store, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}})
 	hook := c.addWebhook()
 	box.accept = func(context.Context, view.Event) error {
-		return errors.Join(c.RemoveWebhook(ctx, hook.ID), errors.New("timeout"))
+		return errors.Join(webhook.For(c.Client).Remove(ctx, hook.ID), errors.New("timeout"))
 	}
 	c.open("")
 	must(t, c.Settle(ctx))
@@ -131,7 +132,7 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 
 func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	ctx, box := t.Context(), new(postbox)
-	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Webhooks: box}, files["permit"])
+	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}}, files["permit"])
 	c.open("")
 	c.addWebhook("opinion")
 	hook := c.addWebhook("permit")
@@ -143,11 +144,11 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 		}
 	}
 	for url, kind := range map[string]error{"https://internal": engine.ErrInvalid, "https://a:b@portal.example": engine.ErrInvalid, "portal.example": engine.ErrInvalid} {
-		if _, err := c.AddWebhook(ctx, engine.Webhook{URL: url}); !errors.Is(err, kind) {
+		if _, err := webhook.For(c.Client).Add(ctx, webhook.Endpoint{URL: url}); !errors.Is(err, kind) {
 			t.Errorf("%s: %v", url, err)
 		}
 	}
-	if err := c.Within("police").RemoveWebhook(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
+	if err := webhook.For(c.Within("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("removed by another district: %v", err)
 	}
 
@@ -157,16 +158,16 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	must(t, c.Settle(ctx))
 	box.want(t, old, kinds(c.journal("ward", old)))
 	box.want(t, fresh, "")
-	if list, err := c.Webhooks(ctx); err != nil || len(list.Webhooks) != 2 || !list.Webhooks[0].IsPartial {
+	if list, err := webhook.For(c.Client).List(ctx); err != nil || len(list.Webhooks) != 2 || !list.Webhooks[0].IsPartial {
 		t.Errorf("after the merger: %+v, %v", list, err)
 	}
-	must(t, c.RemoveWebhook(ctx, hook.ID))
+	must(t, webhook.For(c.Client).Remove(ctx, hook.ID))
 	c.checkAudit()
 }
 
 func TestAWebhookGetsNoConfidentialCase(t *testing.T) {
 	box := new(postbox)
-	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Webhooks: box}, confidentialPermit)
+	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}}, confidentialPermit)
 	c.addWebhook()
 	b := c.subscribe("own", nil)
 	id := c.open("").Case

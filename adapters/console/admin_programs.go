@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
 // programsPage lists what lets other programs into a district, with a form for one more.
@@ -124,21 +125,21 @@ func (a *administration) webhooks() error {
 		adminLayout: a.newAdminLayout(a.say("Webhook", "Webhooks")), FormTitle: a.say("Thêm webhook", "Add a webhook"),
 		Lead: a.say("Mỗi bước của hồ sơ được báo đến các địa chỉ này, không kèm dữ liệu cá nhân.", "Every move of a case is posted to these addresses, without personal data."),
 	}
-	asked := engine.Webhook{
+	asked := webhook.Endpoint{
 		URL:        form.ask("url", "url", a.say("Địa chỉ", "Address"), "").required().Value(),
 		Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Tick none for all.")).Values,
 	}
 	switch p.Inputs = form.all; {
 	case form.posted.Has("remove"):
-		err = a.client.RemoveWebhook(a.ctx(), form.posted.Get("remove"))
+		err = webhook.For(a.client).Remove(a.ctx(), form.posted.Get("remove"))
 	case form.posted.Has("retry"):
-		err = a.client.RetryWebhook(a.ctx(), form.posted.Get("retry"))
+		err = webhook.For(a.client).Retry(a.ctx(), form.posted.Get("retry"))
 	case form.posted != nil:
 		var added view.Webhook
-		added, err = a.client.AddWebhook(a.ctx(), asked)
+		added, err = webhook.For(a.client).Add(a.ctx(), asked)
 		p.Secret = added.Secret
 	}
-	doc, listErr := a.client.Webhooks(a.ctx())
+	doc, listErr := webhook.For(a.client).List(a.ctx())
 	if listErr != nil {
 		return listErr
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/watch"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
 // posts is a ward where each officer has a single role: Mai works at the desk that Lan
@@ -206,11 +207,11 @@ func (w *fixture) webhookIn(t *testing.T, path, district string) string {
 		return ""
 	}
 	client := w.Operator().Within(district)
-	all, err := client.Webhooks(t.Context())
+	all, err := webhook.For(client).List(t.Context())
 	if check(t, err); len(all.Webhooks) > 0 {
 		return all.Webhooks[0].ID
 	}
-	added, err := client.AddWebhook(t.Context(), engine.Webhook{URL: "https://portal.example/motcua"})
+	added, err := webhook.For(client).Add(t.Context(), webhook.Endpoint{URL: "https://portal.example/motcua"})
 	check(t, err)
 	return added.ID
 }

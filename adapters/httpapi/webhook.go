@@ -1,14 +1,14 @@
 package httpapi
 
 import (
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
 func (c *call) listWebhooks(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 }) (view.Webhooks, error) {
-	return c.within(in.District).Webhooks(c.ctx())
+	return webhook.For(c.within(in.District)).List(c.ctx())
 }
 
 func (c *call) addWebhook(in *struct {
@@ -18,7 +18,7 @@ func (c *call) addWebhook(in *struct {
 		District   string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	}
 }) (view.Webhook, error) {
-	return c.within(in.Body.District).AddWebhook(c.ctx(), engine.Webhook{URL: in.Body.URL, Procedures: in.Body.Procedures})
+	return webhook.For(c.within(in.Body.District)).Add(c.ctx(), webhook.Endpoint{URL: in.Body.URL, Procedures: in.Body.Procedures})
 }
 
 type webhookParams struct {
@@ -28,16 +28,16 @@ type webhookParams struct {
 
 func (c *call) removeWebhook(in *webhookParams) (doc view.Webhooks, err error) {
 	client := c.within(in.District)
-	if err := client.RemoveWebhook(c.ctx(), in.Webhook); err != nil {
+	if err := webhook.For(client).Remove(c.ctx(), in.Webhook); err != nil {
 		return doc, err
 	}
-	return client.Webhooks(c.ctx())
+	return webhook.For(client).List(c.ctx())
 }
 
 func (c *call) retryWebhook(in *webhookParams) (doc view.Webhooks, err error) {
 	client := c.within(in.District)
-	if err := client.RetryWebhook(c.ctx(), in.Webhook); err != nil {
+	if err := webhook.For(client).Retry(c.ctx(), in.Webhook); err != nil {
 		return doc, err
 	}
-	return client.Webhooks(c.ctx())
+	return webhook.For(client).List(c.ctx())
 }

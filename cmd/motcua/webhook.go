@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/webhook"
+	"github.com/motcua/motcua/adapters/httppost"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
 func webhookCmd(a *app) *cobra.Command {
@@ -37,13 +37,13 @@ the ids of officers. A running server needs no restart. An internal address need
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.AddWebhook(ctx, engine.Webhook{URL: args[0], Procedures: procedures})
+			doc, err := webhook.For(s.Client).Add(ctx, webhook.Endpoint{URL: args[0], Procedures: procedures})
 			if err != nil {
 				return err
 			}
 			s.advise("Đã thêm webhook "+doc.ID+". Đưa khóa ký này cho bên nhận; nó không hiện lại lần nào nữa.",
 				"Webhook "+doc.ID+" is added. Give this secret to the receiver; it is never shown again.")
-			if webhook.NewSender(nil).Check(args[0]) != nil {
+			if httppost.NewSender(nil).Check(args[0]) != nil {
 				adviseAllowing(s)
 			}
 			return a.Print(doc)
@@ -70,9 +70,9 @@ func webhookListCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			doc, err := s.Webhooks(ctx)
+			doc, err := webhook.For(s.Client).List(ctx)
 			if slices.ContainsFunc(doc.Webhooks, func(w view.Webhook) bool {
-				return w.Failure != nil && w.Failure.Error == i18n.ErrorText(webhook.ErrInternal).In(a.Lang)
+				return w.Failure != nil && w.Failure.Error == i18n.ErrorText(httppost.ErrInternal).In(a.Lang)
 			}) {
 				defer adviseAllowing(s)
 			}
@@ -84,7 +84,7 @@ func webhookListCmd(a *app) *cobra.Command {
 }
 
 func webhookRemoveCmd(a *app) *cobra.Command {
-	return webhookChangeCmd(a, (*engine.Client).RemoveWebhook, a.Say("Đã xóa webhook %s.", "Webhook %s is removed."), &cobra.Command{
+	return webhookChangeCmd(a, webhook.Client.Remove, a.Say("Đã xóa webhook %s.", "Webhook %s is removed."), &cobra.Command{
 		Use:   "remove ID",
 		Short: a.Say("Xóa ngay một webhook, trên mọi máy chủ", "Remove a webhook at once on all servers"),
 	})
@@ -92,7 +92,7 @@ func webhookRemoveCmd(a *app) *cobra.Command {
 
 func webhookRetryCmd(a *app) *cobra.Command {
 	done := a.Say("Máy chủ đang chạy sẽ gửi lại ngay các hồ sơ đang chờ của %s.", "A running server now posts the parked cases of %s again.")
-	return webhookChangeCmd(a, (*engine.Client).RetryWebhook, done, &cobra.Command{
+	return webhookChangeCmd(a, webhook.Client.Retry, done, &cobra.Command{
 		Use:   "retry ID",
 		Short: a.Say("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted"),
 		Long: a.Say("Máy chủ tự gửi lại sau 5 giây, rồi thưa dần đến mỗi giờ một lần, và không bao giờ bỏ. Lệnh này bảo máy chủ đừng chờ nữa.",
@@ -103,17 +103,17 @@ gives up. This tells it not to wait.`),
 
 // webhookChangeCmd completes a verb that changes one webhook. done is its message, with a %s for the id. As JSON it
 // prints the webhooks.
-func webhookChangeCmd(a *app, change func(*engine.Client, context.Context, string) error, done string, c *cobra.Command) *cobra.Command {
+func webhookChangeCmd(a *app, change func(webhook.Client, context.Context, string) error, done string, c *cobra.Command) *cobra.Command {
 	var district string
 	c.Args = cobra.ExactArgs(1)
 	c.RunE = a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
 		if err := s.within(ctx, &district); err != nil {
 			return err
 		}
-		if err := change(s.Client, ctx, ids[0]); err != nil {
+		if err := change(webhook.For(s.Client), ctx, ids[0]); err != nil {
 			return err
 		}
-		doc, err := s.Webhooks(ctx)
+		doc, err := webhook.For(s.Client).List(ctx)
 		if err != nil {
 			return err
 		}

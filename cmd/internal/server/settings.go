@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/adapters/webhook"
+	"github.com/motcua/motcua/adapters/httppost"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -95,10 +95,10 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	return faults
 }
 
-// WebhookSender returns the sender that WebhookRanges ask for. The settings must have no faults.
-func (s *Settings) WebhookSender() *webhook.Sender {
+// Sender returns the sender that WebhookRanges ask for. The settings must have no faults.
+func (s *Settings) WebhookSender() *httppost.Sender {
 	allowed, _ := parseRanges(s.WebhookRanges)
-	return webhook.NewSender(allowed)
+	return httppost.NewSender(allowed)
 }
 
 // parseRanges parses IP addresses and ranges.

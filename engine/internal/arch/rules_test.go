@@ -26,11 +26,11 @@ var layers = [][]string{
 	{"engine/internal/attachment"},
 	{"engine"},
 	{"engine/internal/core"},
-	{"engine/report", "engine/audit", "engine/backup", "engine/admin", "engine/external"}, // the features
+	{"engine/report", "engine/audit", "engine/backup", "engine/admin", "engine/external", "engine/webhook"}, // the features
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/webhook", "adapters/mail"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"}, // never each other
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},

@@ -63,3 +63,11 @@ type Runner interface {
 	// epoch there. papers may be nil.
 	Reader(ctx context.Context, s store.Store, papers store.Papers) (*engine.Engine, error)
 }
+
+// PluginOf returns the engine's plugin of type P, and whether it has one.
+func PluginOf[P engine.Plugin](h *Host) (plugin P, ok bool) {
+	for i := 0; !ok && i < len(h.Config.Plugins); i++ {
+		plugin, ok = h.Config.Plugins[i].(P)
+	}
+	return plugin, ok
+}

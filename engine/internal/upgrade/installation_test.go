@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -32,7 +33,7 @@ func start(t *testing.T, f fixture, s store.Store) *installation {
 	r := &receiver{webhookSecret: f.want.WebhookSecret}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: s, Papers: f.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
-		Language: i18n.EN, Webhooks: r, Notices: engine.Notices{Mail: r},
+		Language: i18n.EN, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: r})}, Notices: engine.Notices{Mail: r},
 	})
 	must(t, err)
 	must(t, admin.CheckPapers(t.Context(), eng))

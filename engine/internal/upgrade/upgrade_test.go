@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
 const webhookURL = "https://portal.example/motcua"
@@ -234,7 +235,7 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 // once. That includes the entry that the release had not reached, and the post that it had parked.
 func (in *installation) checkDeliveries(t *testing.T) {
 	must(t, in.eng.Settle(t.Context()))
-	hooks, err := in.as("yen").Webhooks(t.Context())
+	hooks, err := webhook.For(in.as("yen")).List(t.Context())
 	must(t, err)
 	if h := hooks.Webhooks; len(h) != 1 || h[0].URL != webhookURL || h[0].Parked != 0 || h[0].Behind != 0 {
 		t.Errorf("got the webhooks %+v, want one for %s without a backlog", h, webhookURL)

@@ -1,4 +1,4 @@
-package engine
+package webhook
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -16,15 +17,6 @@ import (
 
 // webhookPrefix begins the name of a webhook's subscription.
 const webhookPrefix = "webhook:"
-
-// WebhookSender posts to webhooks. Package adapters/webhook has one.
-type WebhookSender interface {
-	// Check returns why an address will not be reached, if that is known without trying.
-	Check(url string) error
-	// Send signs a JSON body and posts it once. id is the same at every attempt. The error is shown to
-	// administrators and logged.
-	Send(ctx context.Context, url, secret, id string, body []byte) error
-}
 
 // storedWebhook is the note of a webhook. It never changes.
 type storedWebhook struct {
@@ -41,8 +33,8 @@ type storedWebhook struct {
 func (w *storedWebhook) subscription() string { return webhookPrefix + w.id }
 
 // storedWebhooks returns the webhooks that a district has added, or all for "". Its errors are those of Items.
-func (e *Engine) storedWebhooks(ctx context.Context, district string) (all []storedWebhook, err error) {
-	notes, err := e.registry.Items(ctx, kv.Webhook, district)
+func storedWebhooks(ctx context.Context, h *core.Host, district string) (all []storedWebhook, err error) {
+	notes, err := h.Items(ctx, kv.Webhook, district)
 	for _, note := range notes {
 		hook, err := kv.Decode[storedWebhook](note)
 		if err != nil {
@@ -54,19 +46,22 @@ func (e *Engine) storedWebhooks(ctx context.Context, district string) (all []sto
 	return all, err
 }
 
-// subscribeWebhooks gives each stored webhook a subscription, and ends those of the others.
-func (e *Engine) subscribeWebhooks(ctx context.Context) error {
-	if e.config.Webhooks == nil {
-		return nil
-	}
-	hooks, err := e.storedWebhooks(ctx, "")
-	e.node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
+// poster posts the entries of one engine.
+type poster struct {
+	*core.Host
+	sender Sender
+}
+
+// scan gives each stored webhook a subscription, and ends those of the others.
+func (p *poster) scan(ctx context.Context) error {
+	hooks, err := storedWebhooks(ctx, p.Host, "")
+	p.Node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
 		stored := map[string]bool{}
 		for _, hook := range hooks {
 			name := hook.subscription()
 			if stored[name] = true; all[name] == nil && len(hook.Logs) > 0 {
 				all[name] = &node.Subscription{Name: name, Districts: hook.Logs, Handle: func(ctx context.Context, d node.Delivery) error {
-					return e.callHandler(ctx, name, d, func(ctx context.Context) error { return e.post(ctx, &hook, d) })
+					return p.CallHandler(ctx, name, d, func(ctx context.Context) error { return p.post(ctx, &hook, d) })
 				}}
 			}
 		}
@@ -80,8 +75,8 @@ func (e *Engine) subscribeWebhooks(ctx context.Context) error {
 }
 
 // post sends an entry to a webhook, unless it is not for that one, or the webhook has been removed.
-func (e *Engine) post(ctx context.Context, hook *storedWebhook, d node.Delivery) error {
-	event, err := e.eventOf(ctx, d, false)
+func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery) error {
+	event, err := p.EventOf(ctx, d)
 	if err != nil || event.IsConfidential || len(hook.Procedures) > 0 && !slices.Contains(hook.Procedures, event.Procedure) {
 		return err
 	}
@@ -93,18 +88,18 @@ func (e *Engine) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 	if err != nil {
 		return err
 	}
-	if isRemoved, err := e.isRemoved(ctx, hook); isRemoved || err != nil {
+	if isRemoved, err := p.isRemoved(ctx, hook); isRemoved || err != nil {
 		return err
 	}
-	if err = e.config.Webhooks.Send(ctx, hook.URL, hook.Secret, event.ID, body); err != nil {
-		if isRemoved, _ := e.isRemoved(ctx, hook); isRemoved { // nobody would erase its parked case
+	if err = p.sender.Send(ctx, hook.URL, hook.Secret, event.ID, body); err != nil {
+		if isRemoved, _ := p.isRemoved(ctx, hook); isRemoved { // nobody would erase its parked case
 			return nil
 		}
 	}
 	return err
 }
 
-func (e *Engine) isRemoved(ctx context.Context, hook *storedWebhook) (bool, error) {
-	isStored, err := kv.Webhook.Has(ctx, e.store, hook.district, hook.id)
+func (p *poster) isRemoved(ctx context.Context, hook *storedWebhook) (bool, error) {
+	isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id)
 	return !isStored && err == nil, tenant.Wrap(err)
 }

@@ -1,13 +1,13 @@
-// Package webhook posts signed messages to addresses that somebody else has chosen, as the Standard
+// Package httppost posts signed messages to addresses that somebody else has chosen, as the Standard
 // Webhooks specification describes (https://www.standardwebhooks.com). It reaches no internal address
 // unless the operator allows it.
 //
-//	sender := webhook.NewSender(nil)
-//	eng, err := engine.Open(ctx, engine.Config{Store: s, Webhooks: sender}) // Run posts to the districts' webhooks
-//	err = sender.Send(ctx, url, "whsec_…", id, body)                        // or post a message of your own
+//	sender := httppost.NewSender(nil)
+//	plugin := webhook.New(webhook.Config{Sender: sender}) // for engine.Config.Plugins
+//	err := sender.Send(ctx, url, "whsec_…", id, body)     // or post a message of your own
 //
 // The package retries nothing and stores nothing; a subscription of the engine does.
-package webhook
+package httppost
 
 import (
 	"bytes"
