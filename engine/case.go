@@ -83,7 +83,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		}
 		doc.Cycles = d.Lacking(cycles)
 	}
-	if doc.ApplicantNotice, err = c.applicantNotice(ctx, d); err != nil {
+	if doc.ApplicantNotice, err = c.hooks.Told(ctx, d); err != nil {
 		return doc, err
 	}
 	if err := c.addChildren(ctx, &doc, d); err != nil {

@@ -28,6 +28,7 @@ import (
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
@@ -424,10 +425,10 @@ func (p *probed) questions() []question {
 		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: april})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", admin.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).ConfirmClock(ctx, probeTime, nil) }},
-		{"NoticeSettings", 0, func(ctx ctx, c client, _ string) (any, error) { return c.NoticeSettings(ctx, "") }},
-		{"NoticeSettings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return c.NoticeSettings(ctx, "chi") }},
+		{"NoticeSettings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
+		{"NoticeSettings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
 		{"SetNoticeSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return c.SetNoticeSettings(ctx, view.NoticeSettings{Topics: view.OfficerTopics})
+			return notification.For(c).SetSettings(ctx, view.NoticeSettings{Topics: view.OfficerTopics})
 		}},
 		{"Webhooks", 0, func(ctx ctx, c client, _ string) (any, error) { return webhook.For(c).List(ctx) }},
 		{"AddWebhook", changing, func(ctx ctx, c client, _ string) (any, error) {

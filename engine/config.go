@@ -97,8 +97,6 @@ type Config struct {
 	// Plugins are the features that take part in the engine's own work: those of packages notification and
 	// webhook. At most one of each kind may be given.
 	Plugins []Plugin
-	// Notices tells officers and applicants what they need to know. If it has no sender, that is left to other engines.
-	Notices Notices
 	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
 	// DefaultHandlerTimeout. Its context then ends. If it still does not return, it is left behind.
 	HandlerTimeout time.Duration

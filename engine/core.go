@@ -76,6 +76,8 @@ func (r runner) ProjectDistrict(ctx context.Context, district string) error {
 
 func (r runner) AddHooks(s hook.Set) { r.e.hooks = append(r.e.hooks, s) }
 
+func (r runner) Hooks() hook.List { return r.e.hooks }
+
 func (r runner) Subscribe(s *node.Subscription) error { return r.e.subscribe(s) }
 
 func (r runner) CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error {

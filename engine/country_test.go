@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -58,8 +59,8 @@ func newNation(t *testing.T, wards int) *nation {
 }
 
 // newNode opens an engine that has read nothing yet. mail may be nil.
-func (c *nation) newNode(mail engine.NoticeSender) *city {
-	return openCity(c.t, engine.Config{Store: c, Procedures: file, Calendars: procedures.Calendar, Notices: engine.Notices{Mail: mail}})
+func (c *nation) newNode(mail notification.Sender) *city {
+	return openCity(c.t, engine.Config{Store: c, Procedures: file, Calendars: procedures.Calendar, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})}})
 }
 
 // count returns the calls of the store that some work makes, by method.

@@ -260,7 +260,7 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 }
 
 // Officers returns the roster of a district, or of all wards that answer for "". An unknown district
-// has none. For "" it reads every register; see [Engine.Wards] and [Engine.WardsByLogin].
+// has none. For "" it reads every register; see [Engine.Wards].
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
@@ -362,11 +362,4 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
 		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
 	}
-}
-
-// WardsByLogin narrows the search for somebody who signs in without naming their ward. asLogin has every
-// ward that answers in which a serving officer has that login, and asID those in which one has it as their
-// id and has no login. Both are sorted, and may have a few wards too many; [Engine.Officers] tells.
-func (e *Engine) WardsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
-	return e.registry.WardsByLogin(ctx, login)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -129,7 +130,7 @@ func TestTwoAdministratorsDoNotOverwriteEachOther(t *testing.T) {
 	c := virtualCity(t)
 	first, position := c.edited(closing(3))
 	second, _ := c.edited(closing(4))
-	must(t, c.RecordCredential(t.Context(), engine.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: monday}))
+	must(t, core.HostOf(c.Engine).RecordCredential(t.Context(), core.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: monday}))
 	_, err := c.tryLoad(first, admin.LoadOptions{Position: position}) // a token is no change
 	must(t, err)
 	for _, o := range []admin.LoadOptions{{Position: position}, {Position: position, DryRun: true}, {Position: position, On: april}, {Position: 1000}} {

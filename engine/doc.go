@@ -46,7 +46,7 @@
 //     [Client.Procedures], [Client.Adopt], [Client.Coverage].
 //   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe;
 //     [Client.Add], [Client.Webhooks], [Client.Remove], [Client.Retry].
-//   - Tell people: Config.Notices, [Client.NoticeSettings], [Client.SetNoticeSettings]. An applicant looks a
+//   - Tell people: Config.Notices, [Client.Settings], [Client.SetSettings]. An applicant looks a
 //     case up with [Engine.Receipt], and sends what it lacks with [Engine.Supply].
 //   - Turn what people type into ids: [Client.Resolve]. Read the times that they type in [Engine.Zone].
 //   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].

@@ -30,7 +30,6 @@ type Engine struct {
 	*caches
 	uploads *uploadLedger
 	scans   scanSchedule
-	noticeSchedule
 	// projector is set in the engine that serves one query.
 	projector *node.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
@@ -62,9 +61,6 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err := e.loadOwnFiles(ctx, own); err != nil {
 		return nil, err
 	}
-	if err := e.subscribeNotices(ctx); err != nil {
-		return nil, err
-	}
 	return e, nil
 }
 
@@ -87,7 +83,6 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators, Random: config.Random,
 		Above: tenant.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}, Hooks: &e.hooks,
 	})
-	e.hooks = append(e.hooks, hook.Set{Appended: e.alertOfPowers, Renaming: e.alertsOfNames, Wake: func(district string) { e.rounds.Delete(district) }})
 	n.AddJob(node.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil
 }

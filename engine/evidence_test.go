@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -149,7 +150,7 @@ func TestEvidenceConcernsNoCase(t *testing.T) {
 	opened := c.open("1")
 	before, err := c.Now(t.Context())
 	must(t, err)
-	must(t, c.RecordCredential(t.Context(), engine.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: before.Add(time.Hour)}))
+	must(t, core.HostOf(c.Engine).RecordCredential(t.Context(), core.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: before.Add(time.Hour)}))
 	if claimed := c.do(opened.Case, engine.Claim, "an", time.Time{}); !claimed.Entry.At.Equal(before) || claimed.Entry.Seq != 2 {
 		t.Errorf("the next command is entry %d at %s, not %s", claimed.Entry.Seq, claimed.Entry.At, before)
 	}

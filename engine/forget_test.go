@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -62,7 +63,7 @@ func (c *city) fileAfterThursday(district string) string {
 func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	ctx, c := t.Context(), newToldCity(t, files["permit"], new(outbox))
 	c.load(wardWithLogin)
-	_, err := c.SetNoticeSettings(ctx, view.NoticeSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
+	_, err := notification.For(c.Client).SetSettings(ctx, view.NoticeSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
 	must(t, err)
 	id := c.file(citizen)
 	c.act(id, "pass", "binh")

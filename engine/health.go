@@ -46,7 +46,7 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
-	h.FailedNotices = e.failedNotices.Load()
+	h.FailedNotices = e.hooks.Failed()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -15,12 +17,12 @@ import (
 func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
 	c := newToldCity(t, files["permit"], nil)
 	chi := engine.Identity{District: "ward", Officer: "chi"}
-	_, err := c.As(chi).SetNoticeSettings(t.Context(), view.NoticeSettings{Language: i18n.EN})
+	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), view.NoticeSettings{Language: i18n.EN})
 	must(t, err)
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {
 		by := engine.Identity{District: "ward", Officer: "an"}
-		must(t, c.RecordCredential(t.Context(), engine.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: monday.AddDate(0, 0, 3)}))
+		must(t, core.HostOf(c.Engine).RecordCredential(t.Context(), core.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: monday.AddDate(0, 0, 3)}))
 	}
 	invite("first", false)
 	c.expect(time.Second, "")
@@ -48,7 +50,7 @@ func TestAMergerKeepsNoOldAddress(t *testing.T) {
 	c.load(town)
 	c.load(replaced(town, "chi@ward", "chi@town"))
 	c.expect(time.Second, "chi:account binh:account")
-	if left, err := c.Notes().Notes(t.Context(), "alert", ""); err != nil || len(left) > 0 {
+	if left, err := c.store.Notes(t.Context(), "alert", ""); err != nil || len(left) > 0 {
 		t.Errorf("%d alerts are left: %v", len(left), err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/adapters/mail/mailtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,11 +22,11 @@ import (
 const crashSMTP = "MOTCUA_CRASH_SMTP"
 
 // announcedMail prints a line just before each attempt.
-type announcedMail struct{ engine.NoticeSender }
+type announcedMail struct{ notification.Sender }
 
 func (m announcedMail) SendNotice(ctx context.Context, n view.Notice) error {
 	fmt.Println()
-	return m.NoticeSender.SendNotice(ctx, n)
+	return m.Sender.SendNotice(ctx, n)
 }
 
 // noticeNode is a process that sends notices until it is killed.
@@ -40,7 +41,7 @@ func noticeNode(db string) error {
 		return err
 	}
 	e, err := engine.Open(ctx, engine.Config{
-		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, Notices: engine.Notices{Mail: announcedMail{sender}},
+		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
 		Now: func() time.Time { return monday.Add(time.Hour) }, Skew: -1,
 	})
 	if err != nil {
@@ -64,7 +65,7 @@ func TestNoticesSurviveKill9(t *testing.T) {
 			defer s.Close()
 			sender, err := mail.NewSender(server.URL, "motcua@ward.example")
 			must(t, err)
-			config := engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1, Lease: 200 * time.Millisecond, Notices: engine.Notices{Mail: sender}}
+			config := engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: sender})}}
 			c := &toldCity{city: cityWith(t, config, files["permit"])}
 			now = now.Add(time.Minute)
 			for i := range applicants {

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -49,7 +50,7 @@ var wardWithMail = strings.NewReplacer(
 
 const citizen = "lan@home.example"
 
-// outbox is a NoticeSender that keeps what it is given.
+// outbox is a Sender that keeps what it is given.
 type outbox struct {
 	mu     sync.Mutex
 	isDown bool
@@ -80,11 +81,11 @@ type toldCity struct {
 	log *strings.Builder
 }
 
-func newToldCity(t *testing.T, permit string, gateway engine.NoticeSender) *toldCity {
+func newToldCity(t *testing.T, permit string, gateway notification.Sender) *toldCity {
 	c := &toldCity{outbox: new(outbox), log: new(strings.Builder)}
 	c.city = cityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Log: slog.New(slog.NewTextHandler(c.log, nil)),
-		Notices: engine.Notices{Mail: c.outbox, Gateway: gateway, URL: "https://ward.example/"},
+		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.outbox, Gateway: gateway, URL: "https://ward.example/"})},
 	}, withSupplement.Replace(permit))
 	c.load(wardWithMail)
 	must(t, c.Advance(t.Context(), monday))
@@ -151,7 +152,7 @@ func wantWords(t *testing.T, n view.Notice, words ...string) {
 func TestAnApplicantGetsNoLinkIntoTheOffice(t *testing.T) {
 	c := &toldCity{outbox: new(outbox)}
 	c.city = cityWith(t, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Notices: engine.Notices{Mail: c.outbox, URL: "https://10.0.0.5", IsInternal: true},
+		Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.outbox, URL: "https://10.0.0.5", IsInternal: true})},
 	}, withSupplement.Replace(files["permit"]))
 	c.load(wardWithMail)
 	must(t, c.Advance(t.Context(), monday))
@@ -164,7 +165,7 @@ func TestAnApplicantGetsNoLinkIntoTheOffice(t *testing.T) {
 
 func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c := newToldCity(t, files["permit"], nil)
-	_, err := c.As(engine.Identity{District: "ward", Officer: "binh"}).SetNoticeSettings(t.Context(), view.NoticeSettings{Topics: view.OfficerTopics, Language: i18n.EN})
+	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), view.NoticeSettings{Topics: view.OfficerTopics, Language: i18n.EN})
 	must(t, err)
 	id := c.file("")
 	c.act(id, "pass", "an")
@@ -197,7 +198,7 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 
 func TestANoticeIsTrueWhenItIsSent(t *testing.T) {
 	c := newToldCity(t, files["permit"], nil)
-	_, err := c.SetNoticeSettings(t.Context(), view.NoticeSettings{Officer: "binh"})
+	_, err := notification.For(c.Client).SetSettings(t.Context(), view.NoticeSettings{Officer: "binh"})
 	must(t, err)
 	c.isDown = true
 	done, undone, waiting := c.file(citizen), c.file(""), c.file("")
@@ -251,7 +252,7 @@ func TestAnApplicantIsTold(t *testing.T) {
 	gateway := new(outbox)
 	c := newToldCity(t, files["permit"], gateway)
 	for _, officer := range []string{"an", "binh", "chi"} {
-		_, err := c.SetNoticeSettings(t.Context(), view.NoticeSettings{Officer: officer})
+		_, err := notification.For(c.Client).SetSettings(t.Context(), view.NoticeSettings{Officer: officer})
 		must(t, err)
 	}
 	id, byPhone, erased, silent := c.file("0912 345 678, "+citizen), c.file("0987.654.321"), c.file(citizen), c.file("không có")
@@ -312,11 +313,11 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	ctx, c := t.Context(), newToldCity(t, files["permit"], gateway)
 	an := c.As(engine.Identity{District: "ward", Officer: "an"})
 	for _, s := range []view.NoticeSettings{{Officer: "binh"}, {Topics: []view.Topic{view.TopicResult}}, {Language: "fr"}, {Phone: "0912"}, {Phone: "0912345678 or so"}} {
-		if _, err := an.SetNoticeSettings(ctx, s); !errors.Is(err, engine.ErrInvalid) && !errors.Is(err, engine.ErrDenied) {
+		if _, err := notification.For(an).SetSettings(ctx, s); !errors.Is(err, engine.ErrInvalid) && !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%+v: %v", s, err)
 		}
 	}
-	_, err := an.SetNoticeSettings(ctx, view.NoticeSettings{Topics: []view.Topic{view.TopicReminder}, Phone: "+84 912 345 678"})
+	_, err := notification.For(an).SetSettings(ctx, view.NoticeSettings{Topics: []view.Topic{view.TopicReminder}, Phone: "+84 912 345 678"})
 	must(t, err)
 	id := c.file("")
 	c.act(id, "pass", "an")
@@ -328,7 +329,7 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 		t.Errorf("the gateway got %+v", news)
 	}
 	must(t, admin.For(c.Client).ForgetOfficer(ctx, "an"))
-	if s, err := an.NoticeSettings(ctx, ""); err != nil || s.Phone+s.Email != "" {
+	if s, err := notification.For(an).Settings(ctx, ""); err != nil || s.Phone+s.Email != "" {
 		t.Errorf("once forgotten: %+v, %v", s, err)
 	}
 }
@@ -375,7 +376,7 @@ func TestASlowClockLosesNoNews(t *testing.T) {
 	ctx, s, now, mail := t.Context(), memory.New(memory.Config{}), monday, new(outbox)
 	ahead := &toldCity{city: cityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, files["permit"])}
 	ahead.load(wardWithMail)
-	behind := openCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1, Notices: engine.Notices{Mail: mail}})
+	behind := openCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})}})
 	settle := func() {
 		now = now.Add(time.Minute)
 		must(t, behind.Settle(ctx))

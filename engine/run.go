@@ -112,10 +112,10 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 }
 
 // nextHandledTimer settles what is due, and returns when the next timer may be. It returns zero if there is
-// none, or no handler to see it. Notices do not count: they say only what is true when they are sent.
+// none, or no handler to see it.
 func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
-	for name := range e.node.Subscriptions() {
-		if name != noticeSubscription {
+	for _, s := range e.node.Subscriptions() {
+		if !s.IgnoresTimers {
 			_ = e.settle(ctx, math.MaxInt64) // the last jump meets the error again
 			next, err := e.node.NextTimer(ctx)
 			return next, tenant.Wrap(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -76,7 +77,7 @@ func TestTrialReachesNobodyOutside(t *testing.T) {
 	ctx, mail, log, observed := t.Context(), new(outbox), new(strings.Builder), 0
 	c := cityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Log: slog.New(slog.NewTextHandler(log, nil)),
-		Notices: engine.Notices{Mail: mail, Gateway: mail}, Observe: func(engine.Observation) { observed++ },
+		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail, Gateway: mail})}, Observe: func(engine.Observation) { observed++ },
 	}, files["permit"])
 	c.load(wardWithMail)
 	must(t, c.Advance(ctx, monday))

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -178,7 +179,7 @@ func (a *administration) showAdmin() (err error) {
 // serverSection names what the server cannot do as it was started. Only whoever runs it can change that.
 func (a *administration) serverSection() adminSection {
 	s := adminSection{Title: a.say("Máy chủ", "The server")}
-	if n, err := a.request.client.NoticeSettings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
+	if n, err := notification.For(a.request.client).Settings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
 		s.Rows = append(s.Rows, adminRow{Title: a.say("Chưa gửi thông báo", "No notices are sent"), Detail: a.say(
 			"Cán bộ và người nộp không được báo gì. Người cài đặt máy chủ bật bằng --smtp và --mail-from.",
 			"Officers and applicants are told nothing. Whoever runs the server turns them on with --smtp and --mail-from.")})

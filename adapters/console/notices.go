@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -19,7 +20,7 @@ type noticesPage struct {
 
 // chooseNotices shows the user's choice of notices, and stores one that is posted.
 func (req *request) chooseNotices() error {
-	s, err := req.client.NoticeSettings(req.ctx(), "")
+	s, err := notification.For(req.client).Settings(req.ctx(), "")
 	if err != nil {
 		return err
 	}
@@ -30,7 +31,7 @@ func (req *request) chooseNotices() error {
 	p := noticesPage{layout: req.newLayout(req.say("Thông báo", "Notices"), "/notices"), Settings: s}
 	chosen, status := req.askNotices(&form, s), http.StatusOK
 	if form.posted != nil {
-		if _, err = req.client.SetNoticeSettings(req.ctx(), chosen); err == nil {
+		if _, err = notification.For(req.client).SetSettings(req.ctx(), chosen); err == nil {
 			return req.redirect("/notices?saved=1")
 		}
 		if !errors.Is(err, engine.ErrInvalid) {

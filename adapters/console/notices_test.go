@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/notification"
 )
 
 // permitWithUpload lets the applicant bring what is missing.
@@ -87,7 +88,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b.Type("Ngôn ngữ của thông báo", "English")
 	b.Submit("Lưu")
 	b.Inspect("notices")
-	if s, err := p.As(engine.Identity{District: "xa-a", Officer: "binh"}).NoticeSettings(t.Context(), ""); err != nil || len(s.Topics) != 4 || s.Language != "en" {
+	if s, err := notification.For(p.As(engine.Identity{District: "xa-a", Officer: "binh"})).Settings(t.Context(), ""); err != nil || len(s.Topics) != 4 || s.Language != "en" {
 		t.Errorf("%+v, %v", s, err)
 	}
 

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -80,7 +81,7 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 // explainContact says in the form of an opening what the applicant's address is for, if they will be told.
 func (req *request) explainContact(form *moveForm) {
 	i := slices.IndexFunc(form.Fields, func(f formField) bool { return f.Name == valuePrefix+procedure.Phone })
-	switch s, _ := req.client.NoticeSettings(req.ctx(), ""); { // the form does without
+	switch s, _ := notification.For(req.client).Settings(req.ctx(), ""); { // the form does without
 	case i < 0:
 	case s.HasGateway:
 		form.Fields[i].Hint = req.say("để báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "to be told of missing papers, a new date and the result")

@@ -2,11 +2,12 @@ package httpapi
 
 import (
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func (c *call) showNoticeSettings(*struct{}) (view.NoticeSettings, error) {
-	return c.client.NoticeSettings(c.ctx(), "")
+	return notification.For(c.client).Settings(c.ctx(), "")
 }
 
 func (c *call) setNoticeSettings(in *struct {
@@ -20,5 +21,5 @@ func (c *call) setNoticeSettings(in *struct {
 	for _, topic := range in.Body.Topics {
 		s.Topics = append(s.Topics, view.Topic(topic))
 	}
-	return c.client.SetNoticeSettings(c.ctx(), s)
+	return notification.For(c.client).SetSettings(c.ctx(), s)
 }

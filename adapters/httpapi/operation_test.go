@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -40,7 +41,7 @@ var notServed = map[string]string{
 // Every method of the client, and of the clients of the features, is called by a route or listed with a reason.
 func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 	called, exists := clientCalls(t), map[string]bool{}
-	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, external.Client{}, report.Client{}, webhook.Client{}} {
+	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
 			exists[method.Name] = true
 			if reason := notServed[method.Name]; called[method.Name] == (reason != "") {

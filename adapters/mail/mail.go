@@ -1,7 +1,7 @@
 // Package mail sends notices as e-mail, through an SMTP server.
 //
 //	sender, err := mail.NewSender("smtp://motcua:password@mail.ward.example:587", "motcua@ward.example")
-//	eng, err := engine.Open(ctx, engine.Config{Store: s, Notices: engine.Notices{Mail: sender}})
+//	plugin := notification.New(notification.Config{Mail: sender}) // for engine.Config.Plugins
 //
 // The package retries nothing and stores nothing; the engine does.
 package mail

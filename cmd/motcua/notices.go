@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +28,7 @@ the district file. Each officer can also choose on the page /notices.`),
 			if err := s.within(ctx, &officer.district); err != nil {
 				return err
 			}
-			doc, err := s.NoticeSettings(ctx, officer.as)
+			doc, err := notification.For(s.Client).Settings(ctx, officer.as)
 			if topics != nil {
 				doc.Topics = nil
 				for topic := range strings.FieldsSeq(strings.ReplaceAll(*topics, ",", " ")) {
@@ -41,7 +42,7 @@ the district file. Each officer can also choose on the page /notices.`),
 				doc.Phone = *phone
 			}
 			if err == nil && (topics != nil || language != nil || phone != nil) {
-				doc, err = s.SetNoticeSettings(ctx, doc)
+				doc, err = notification.For(s.Client).SetSettings(ctx, doc)
 			}
 			if err != nil {
 				return err

@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/webhook"
 )
 
 // openBackend opens the engine to serve, and returns a function that closes it. The sample city of --demo is in memory
@@ -51,7 +50,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 		clock = &server.DemoClock{}
 		eng, stopCity, err = server.StartDemo(ctx, st, papers, clock, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: s.WebhookSender()})}, Notices: notices}); err == nil {
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Plugins: plugins(notices, s.WebhookSender())}); err == nil {
 		err = s.checkPapers(ctx, eng, log)
 	}
 	if err != nil {

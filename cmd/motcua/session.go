@@ -14,8 +14,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -72,9 +74,18 @@ func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, erro
 	return engine.Open(ctx, config)
 }
 
+// plugins returns the plugins of the program's engines. They are attached even without senders, so that
+// every command shows what the server has sent.
+func plugins(notifications notification.Config, webhooks webhook.Sender) []engine.Plugin {
+	return []engine.Plugin{notification.New(notifications), webhook.New(webhook.Config{Sender: webhooks})}
+}
+
 // newSession returns a session over a store, which it closes after an error. Papers may be nil.
 func (a *app) newSession(ctx context.Context, st store.Store, papers store.Papers) (*session, error) {
-	eng, err := openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch})
+	eng, err := openEngine(ctx, engine.Config{
+		Store: st, Papers: papers, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch,
+		Plugins: plugins(notification.Config{}, nil), // a command leaves the sending to the server
+	})
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
 		return nil, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -41,6 +42,7 @@ const (
 // share a store.
 type Access struct {
 	engine    *engine.Engine
+	host      *core.Host
 	notes     store.Notes
 	config    Config
 	limiter   limiter
@@ -55,7 +57,8 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
-	return &Access{engine: e, notes: e.Notes(kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
+	host := core.HostOf(e)
+	return &Access{engine: e, host: host, notes: newNotes(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
 // roster returns who serves in a district. It is zero for an unknown one.
@@ -107,7 +110,7 @@ func (a *Access) FindByLogin(ctx context.Context, district, login string) (engin
 func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (who engine.Identity, err error) {
 	asLogin, asID := []string{district}, []string{district}
 	if district == "" {
-		if asLogin, asID, err = a.engine.WardsByLogin(ctx, login); err != nil {
+		if asLogin, asID, err = a.host.WardsByLogin(ctx, login); err != nil {
 			return who, err
 		}
 	}

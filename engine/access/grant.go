@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -114,7 +115,7 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 		}
 	}
 	if table != kv.Session {
-		err = a.engine.RecordCredential(ctx, engine.Credential{
+		err = a.host.RecordCredential(ctx, core.Credential{
 			IsInvitation: table == kv.Invitation, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -19,7 +20,7 @@ func (r *recipients) SendNotice(_ context.Context, n view.Notice) error {
 
 func TestOnlyAnInvitationOverAPasswordIsNews(t *testing.T) {
 	var told recipients
-	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Notices: engine.Notices{Gateway: &told}})
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Plugins: []engine.Plugin{notification.New(notification.Config{Gateway: &told})}})
 	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)
 	o.load(ward)

@@ -20,7 +20,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
@@ -183,7 +182,7 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 
 // checkCode is checkCredentials once the password is right.
 func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
-	hold, err := admin.Hold(ctx, a.engine)
+	hold, err := a.host.Hold(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -27,7 +27,7 @@ const (
 // NewSetupLink returns the secret with which somebody can create the first district, on any node and
 // within three days. It returns "" if the store has a district.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
-	if isEmpty, err := admin.IsEmpty(ctx, a.engine); !isEmpty {
+	if isEmpty, err := a.host.IsEmpty(ctx); !isEmpty {
 		return "", err
 	}
 	secret = rand.Text()
@@ -44,7 +44,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
 	isEmpty := false
 	if err == nil {
-		isEmpty, err = admin.IsEmpty(ctx, a.engine)
+		isEmpty, err = a.host.IsEmpty(ctx)
 	}
 	switch {
 	case isEmpty:

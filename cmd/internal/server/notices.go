@@ -9,11 +9,11 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/mail"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 )
 
-// NoticeSettings say how a server sends notices. Without SMTP and Gateway it sends none.
+// Settings say how a server sends notices. Without SMTP and Gateway it sends none.
 type NoticeSettings struct {
 	SMTP, From      string // as [mail.NewSender] takes them
 	Gateway, Secret string // the address of a program that passes notices on, and the key that signs them
@@ -35,7 +35,7 @@ func (s *Settings) isInternal() bool {
 
 // Notices returns the senders that the settings ask for, with links to site, and the faults of those settings.
 // A fault quotes no secret.
-func (s *Settings) Notices(site string) (n engine.Notices, faults []i18n.Text) {
+func (s *Settings) Notices(site string) (n notification.Config, faults []i18n.Text) {
 	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
 	n.URL, n.IsInternal = site, s.isInternal()
 	switch sender, err := mail.NewSender(s.SMTP, s.From); {

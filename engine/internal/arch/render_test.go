@@ -15,6 +15,7 @@ import (
 // so none of these packages may link anything in rendering, directly or through another package.
 var embedded = []string{
 	"engine", "engine/access", "engine/enginetest", "engine/examples/first",
+	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
 	"adapters/memory", "adapters/sqlite", "adapters/postgres",
 }
 

@@ -26,7 +26,7 @@ var layers = [][]string{
 	{"engine/internal/attachment"},
 	{"engine"},
 	{"engine/internal/core"},
-	{"engine/report", "engine/audit", "engine/backup", "engine/admin", "engine/external", "engine/webhook"}, // the features
+	{"engine/report", "engine/audit", "engine/backup", "engine/admin", "engine/external", "engine/webhook", "engine/notification"}, // the features
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},
@@ -105,7 +105,7 @@ type ban struct {
 // as a literal: package kv, and whatever implements or tests those methods. All other code names a table
 // of package kv, so every stored item has a rule for backup and for erasure.
 var itemStores = []string{
-	"engine/internal/kv", "engine/store", "engine/notes.go",
+	"engine/internal/kv", "engine/store", "engine/access/items.go",
 	"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore",
 }
 

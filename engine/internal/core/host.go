@@ -41,6 +41,8 @@ type Runner interface {
 
 	// AddHooks adds a plugin's hooks. It may be called only from the plugin's Attach method.
 	AddHooks(hook.Set)
+	// Hooks returns the hooks of all plugins.
+	Hooks() hook.List
 	// Subscribe adds a subscription. A name that is in use is an ErrConflict.
 	Subscribe(*node.Subscription) error
 	// CallHandler calls h for a delivery to the named subscription. It limits the call to

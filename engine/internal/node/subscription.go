@@ -30,6 +30,9 @@ type Subscription struct {
 	// ReadsPresent says that Handle acts on the case as it is now, whatever the entry. Such a
 	// subscription reads the past of a ward that joins, and retries a parked case at each new entry.
 	ReadsPresent bool
+	// IgnoresTimers says that it does not matter when Handle sees the entry of a timer. A virtual clock
+	// then need not stop at each timer for this subscription.
+	IgnoresTimers bool
 
 	pacer pacer
 	pool  handlerPool

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
@@ -33,7 +34,7 @@ func start(t *testing.T, f fixture, s store.Store) *installation {
 	r := &receiver{webhookSecret: f.want.WebhookSecret}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: s, Papers: f.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
-		Language: i18n.EN, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: r})}, Notices: engine.Notices{Mail: r},
+		Language: i18n.EN, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: r}), notification.New(notification.Config{Mail: r})},
 	})
 	must(t, err)
 	must(t, admin.CheckPapers(t.Context(), eng))

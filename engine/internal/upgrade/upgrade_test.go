@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -180,7 +181,7 @@ func (in *installation) checkKeyDraftAndSettings(t *testing.T) {
 	must(t, err)
 	equal(t, "the draft", form, map[string][]string{"reason": {"Half a sentence"}})
 
-	settings, err := in.as("chi").NoticeSettings(t.Context(), "")
+	settings, err := notification.For(in.as("chi")).Settings(t.Context(), "")
 	must(t, err)
 	equal(t, "the topics", settings.Topics, []view.Topic{view.TopicDigest})
 	equal(t, "the language", settings.Language, i18n.EN)

@@ -1,15 +1,14 @@
-package engine
+package notification
 
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -57,29 +56,29 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		r.comeBack(now)
 		return nil
 	}
-	k, lang := node.CaseKey(all[0].log, all[0].Case), r.config.Language
+	k, lang := node.CaseKey(all[0].log, all[0].Case), r.Config.Language
 	if r.district.Calendar().Zone().IsVietnam() { // as the slips are
 		lang = i18n.VI
 	}
 	d, err := r.readNow(ctx, k, lang)
-	if errors.Is(err, ErrNotFound) { // a restore has taken it
+	if errors.Is(err, errs.ErrNotFound) { // a restore has taken it
 		return r.dropNews(ctx, all)
 	}
 	if err != nil {
 		return err
 	}
 	progress, withValues := d.Progress(), *d
-	if withValues.Private, err = r.store.Private(ctx, k.District, k.Case); err != nil {
+	if withValues.Private, err = r.Store.Private(ctx, k.District, k.Case); err != nil {
 		return tenant.Wrap(err)
 	}
 	to := parseContact(withValues.Values()[procedure.Phone])
 	site := r.site
-	if r.config.Notices.IsInternal {
+	if r.config.IsInternal {
 		site = ""
 	}
 	var sent []store.Note
 	for _, n := range slices.Backward(all) {
-		if to == (view.Recipient{}) || r.config.Notices.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
+		if to == (view.Recipient{}) || r.config.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
 			continue
 		}
 		notice := progress.Notice(n.Topic, site, lang)
@@ -95,8 +94,8 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 
 // applicantNotice says whether the applicant was sent the latest news that is true of their case. It returns nil if
 // there is none, or if none was sent and this engine sends none.
-func (e *Engine) applicantNotice(ctx context.Context, d *describe.Case) (*view.ApplicantNotice, error) {
-	if d.File.Parent.Case != "" || !e.config.Notices.isOn() && !hasAddress(d.File) {
+func (nf *notifier) applicantNotice(ctx context.Context, d *describe.Case) (*view.ApplicantNotice, error) {
+	if d.File.Parent.Case != "" || !nf.config.isOn() && !hasAddress(d.File) {
 		return nil, nil
 	}
 	progress := sync.OnceValue(func() *view.Progress { return new(d.Progress()) })
@@ -105,11 +104,11 @@ func (e *Engine) applicantNotice(ctx context.Context, d *describe.Case) (*view.A
 			if n := (news{Seq: entry.Seq, Topic: topic}); slices.Contains(view.OfficerTopics, topic) || !n.isTrueOf(d, progress()) {
 				continue
 			}
-			sent, _, err := kv.Get[sentNews](ctx, e.store, kv.Sent, d.File.District, d.File.ID)
+			sent, _, err := kv.Get[sentNews](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID)
 			switch err = tenant.Wrap(err); {
 			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
 				return &view.ApplicantNotice{Topic: topic, Sent: &sent.At}, err
-			case sent.Seq <= entry.Seq && e.config.Notices.isOn(): // a later one would hide whether this was sent
+			case sent.Seq <= entry.Seq && nf.config.isOn(): // a later one would hide whether this was sent
 				return &view.ApplicantNotice{Topic: topic}, err
 			}
 			return nil, err
@@ -141,31 +140,4 @@ func (n *news) isTrueOf(d *describe.Case, p *view.Progress) bool {
 		return e.Settles && e.Outcome != "" && e.Outcome != procedure.Withdrawn
 	}
 	return e.Settles && p.IsReady
-}
-
-var (
-	emailAddress = regexp.MustCompile(`[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63}){1,6}`)
-	phoneNumber  = regexp.MustCompile(`\+?[0-9][0-9 .()-]{6,}[0-9]`)
-	phoneMarks   = strings.NewReplacer(" ", "", ".", "", "-", "", "(", "", ")", "")
-)
-
-// parseContact returns the first e-mail address and the first telephone number in what a clerk has typed.
-// It takes no part of a word, which would be somebody else's address.
-func parseContact(typed string) (to view.Recipient) {
-	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
-	for _, word := range words {
-		if !strings.Contains(word, "@") {
-			continue
-		}
-		if address := strings.Trim(word, ".()"); to.Email == "" && emailAddress.FindString(address) == address {
-			to.Email = address
-		}
-		typed = strings.Replace(typed, word, ",", 1)
-	}
-	for _, number := range phoneNumber.FindAllString(typed, -1) {
-		if number = phoneMarks.Replace(number); to.Phone == "" && len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15 {
-			to.Phone = number
-		}
-	}
-	return to
 }

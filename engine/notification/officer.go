@@ -1,4 +1,4 @@
-package engine
+package notification
 
 import (
 	"context"
@@ -9,9 +9,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -80,10 +83,10 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 	}
 	now, err := r.Now(ctx)
 	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
-	if err != nil || len(settings.Topics) == 0 || r.config.Notices.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
+	if err != nil || len(settings.Topics) == 0 || r.config.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
 		return nil, err
 	}
-	t, _, err := kv.Get[told](ctx, r.store, kv.Told, r.ward, officer)
+	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.ward, officer)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -96,7 +99,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 		t.Day, t.Sent = today, 0
 	}
 	isMorning := t.Day != today
-	items, err := r.itemsOf(ctx, r.As(Identity{District: r.ward, Officer: officer}).In(settings.Language), now, isMorning)
+	items, err := r.itemsOf(ctx, r.recipient(officer, settings.Language), now, isMorning)
 	if err != nil {
 		return nil, err
 	}
@@ -164,16 +167,27 @@ func (r *round) workNotice(to view.Recipient, lang i18n.Lang, now time.Time, t *
 	return n
 }
 
+// recipient is an officer with a client that asks as they would, in their language.
+type recipient struct {
+	*engine.Client
+	id   string
+	lang i18n.Lang
+}
+
+func (r *round) recipient(officer string, lang i18n.Lang) recipient {
+	return recipient{r.Engine.As(engine.Identity{District: r.ward, Officer: officer}).In(lang), officer, lang}
+}
+
 // itemsOf returns all that is true for an officer now, whether or not they have been told. It asks as
 // they would, so it has only what they may see.
-func (r *round) itemsOf(ctx context.Context, officer *Client, now time.Time, isMorning bool) (items []noticeItem, err error) {
-	work, err := r.casesToTell(ctx, officer, Query{Mine: officer.who.Officer})
+func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, isMorning bool) (items []noticeItem, err error) {
+	work, err := r.casesToTell(ctx, officer, engine.Query{Mine: officer.id})
 	if err != nil {
 		return nil, err
 	}
 	for i := range work {
 		c := &work[i]
-		prompts, err := r.promptsIn(ctx, c, officer.who.Officer)
+		prompts, err := r.promptsIn(ctx, c, officer.id)
 		if err != nil {
 			return nil, err
 		}
@@ -193,12 +207,12 @@ func (r *round) itemsOf(ctx context.Context, officer *Client, now time.Time, isM
 			items = append(items, noticeItem{NoticeItem: view.NoticeItem{Topic: view.TopicDigest, Case: &c.Case}})
 		}
 	}
-	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.who.Officer) && len(r.district.Organisation().StandsInFor(officer.who.Officer, now)) == 0 {
+	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.id) && len(r.district.Organisation().StandsInFor(officer.id, now)) == 0 {
 		return items, nil
 	}
-	late, err := r.casesToTell(ctx, officer, Query{Open: true, Overdue: true, Order: ByDue})
+	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByDue})
 	for i := range late {
-		if c := &late[i].Case; r.staysLateUnder(officer.who.Officer, c, now) {
+		if c := &late[i].Case; r.staysLateUnder(officer.id, c, now) {
 			items = append(items, noticeItem{NoticeItem: view.NoticeItem{Topic: view.TopicLate, Case: c}})
 		}
 	}
@@ -207,9 +221,9 @@ func (r *round) itemsOf(ctx context.Context, officer *Client, now time.Time, isM
 
 // casesToTell returns the cases of a query without the confidential ones, and without dossiers that only seem
 // late because no list has come since their due. A post that has none gets none.
-func (r *round) casesToTell(ctx context.Context, officer *Client, q Query) (cases []view.ListedCase, err error) {
+func (r *round) casesToTell(ctx context.Context, officer recipient, q engine.Query) (cases []view.ListedCase, err error) {
 	found, err := officer.Cases(ctx, q)
-	if errors.Is(err, ErrDenied) {
+	if errors.Is(err, errs.ErrDenied) {
 		return nil, nil
 	}
 	for _, c := range found.Cases {
@@ -217,7 +231,7 @@ func (r *round) casesToTell(ctx context.Context, officer *Client, q Query) (case
 			continue
 		}
 		if c.Watched == nil {
-			p, err := r.node.Machines.Find(ctx, c.Procedure, c.Version)
+			p, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
 			if err != nil {
 				return nil, tenant.Wrap(err)
 			}
@@ -237,7 +251,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	}
 	var l node.StoredCase
 	if l.Case = new(casefile.Case); c.Watched == nil {
-		if l, err = r.loadCase(ctx, node.CaseKey(c.District, c.ID)); err != nil {
+		if l, err = r.LoadCase(ctx, node.CaseKey(c.District, c.ID)); err != nil {
 			return nil, err
 		}
 	}
@@ -251,7 +265,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 }
 
 // newsIn returns the news of a case in an officer's hands that nothing has overtaken.
-func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer *Client) (items []noticeItem, err error) {
+func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipient) (items []noticeItem, err error) {
 	for _, n := range r.news {
 		if n.Case != c.ID || !slices.Contains(view.OfficerTopics, n.Topic) {
 			continue
@@ -265,11 +279,11 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer *Client)
 		}
 		e, item := &d.History.Entries[n.Seq-1], noticeItem{view.NoticeItem{Topic: n.Topic, Case: &c.Case}, n.name()}
 		isTrue := !slices.ContainsFunc(d.History.Entries[n.Seq:], func(later history.Entry) bool {
-			isTheirs := later.Actor == officer.who.Officer && later.Kind != casefile.TakenBack
+			isTheirs := later.Actor == officer.id && later.Kind != casefile.TakenBack
 			return isTheirs || later.Kind.ChangesState() || later.Kind == casefile.Forwarded
 		})
 		if n.Topic == view.TopicReturned {
-			isTrue = isTrue && e.Route.IsDetour() && e.Actor != officer.who.Officer
+			isTrue = isTrue && e.Route.IsDetour() && e.Actor != officer.id
 			if e.ByOfficer() {
 				item.Remark = i18n.Textf("%s trả lại", "sent back by %s", d.Names.Officer(e.Actor)).In(officer.lang)
 			}
@@ -289,8 +303,8 @@ func isDueInForce(c *casefile.Case, due time.Time) bool {
 }
 
 // readNow reads a case with its journal and all that has fallen due, but without personal values.
-func (e *Engine) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
-	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
+	ctx, q, err := core.Begin(ctx, nf.Engine.Operator().In(lang), core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}

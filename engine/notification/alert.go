@@ -1,4 +1,4 @@
-package engine
+package notification
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -32,49 +33,45 @@ type alert struct {
 }
 
 // alertNotes returns the note of an alert under a key, or none if nothing reaches its officer.
-func (e *Engine) alertNotes(ctx context.Context, district, key string, a alert) ([]store.Note, error) {
-	choice, _, err := kv.Get[noticeChoice](ctx, e.store, kv.Choice, district, a.To.Officer)
+func (nf *notifier) alertNotes(ctx context.Context, district, key string, a alert) ([]store.Note, error) {
+	choice, _, err := kv.Get[noticeChoice](ctx, nf.Store, kv.Choice, district, a.To.Officer)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	if a.To.Phone = choice.Phone; e.config.Notices.senderTo(a.To) == nil {
+	if a.To.Phone = choice.Phone; nf.config.senderTo(a.To) == nil {
 		return nil, nil
 	}
 	return []store.Note{kv.Alert.JSON(key, a)}, nil
 }
 
 // storedPerson reads an officer's name and address without the cache. It is zero if none is stored.
-func (e *Engine) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
-	p, _, err := kv.Get[organisation.Person](ctx, e.store, kv.Name, district, officer)
+func (nf *notifier) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
+	p, _, err := kv.Get[organisation.Person](ctx, nf.Store, kv.Name, district, officer)
 	return p, tenant.Wrap(err)
 }
 
 // alertOfReset stores the alert of an invitation that can replace a password.
-func (e *Engine) alertOfReset(ctx context.Context, c Credential, by string) error {
-	if !c.IsReset || !e.config.Notices.isOn() {
-		return nil
-	}
-	district := c.For.District
-	p, err := e.storedPerson(ctx, district, c.For.Officer)
+func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, by string) error {
+	p, err := nf.storedPerson(ctx, district, officer)
 	if err != nil {
 		return err
 	}
-	now, err := e.Now(ctx)
+	now, err := nf.Now(ctx)
 	if err != nil {
 		return err
 	}
-	notes, err := e.alertNotes(ctx, district, c.ID, alert{To: view.Recipient{Officer: c.For.Officer, Email: p.Email}, By: by, At: now})
+	notes, err := nf.alertNotes(ctx, district, invitation, alert{To: view.Recipient{Officer: officer, Email: p.Email}, By: by, At: now})
 	if len(notes) == 0 {
 		return err
 	}
-	defer e.rounds.Delete(district)
-	return tenant.Wrap(kv.Write(ctx, e.store, district, notes...))
+	defer nf.rounds.Delete(district)
+	return tenant.Wrap(kv.Write(ctx, nf.Store, district, notes...))
 }
 
 // alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets
 // none. A district that is continued has copies of its ward's names, and leaves the alerts to that.
-func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) (alerts []store.Note, err error) {
-	if !e.config.Notices.isOn() || s.Position == 0 || s.Timeline.Latest().ContinuedBy() != "" {
+func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) (alerts []store.Note, err error) {
+	if s.Position == 0 || s.Timeline.Latest().ContinuedBy() != "" {
 		return nil, nil
 	}
 	staff := s.Timeline.Latest().People()
@@ -83,8 +80,8 @@ func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []s
 			continue
 		}
 		next, _ := kv.Decode[organisation.Person](note) // an erasure has no value
-		old, err := e.storedPerson(ctx, s.District, note.Name)
-		if errors.Is(err, ErrUnavailable) {
+		old, err := nf.storedPerson(ctx, s.District, note.Name)
+		if errors.Is(err, errs.ErrUnavailable) {
 			return nil, err // whereas a name that cannot be read is replaced
 		}
 		login := cmp.Or(old.Login, note.Name)
@@ -92,7 +89,7 @@ func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []s
 			continue
 		}
 		a := alert{To: view.Recipient{Officer: note.Name, Email: old.Email}, Login: login, By: by, At: now}
-		notes, err := e.alertNotes(ctx, s.District, fmt.Sprintf("%d_%d", s.Position, i), a)
+		notes, err := nf.alertNotes(ctx, s.District, fmt.Sprintf("%d_%d", s.Position, i), a)
 		if err != nil {
 			return nil, err
 		}
@@ -103,9 +100,9 @@ func (e *Engine) alertsOfNames(ctx context.Context, s *register.State, names []s
 
 // alertOfPowers stores the alerts for the records that by has added to a register. An administrator may give any
 // post, so nothing is refused. The operator's changes need none.
-func (e *Engine) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
+func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
-	if !e.config.Notices.isOn() || by == register.CommandLine || before.Position == 0 || is == was || is.ContinuedBy() != "" {
+	if by == register.CommandLine || before.Position == 0 || is == was || is.ContinuedBy() != "" {
 		return nil
 	}
 	var alerts []alert
@@ -123,14 +120,14 @@ func (e *Engine) alertOfPowers(ctx context.Context, before, after *register.Stat
 		alerts = append(alerts, alert{To: view.Recipient{Officer: head}, Units: units})
 	}
 	for i, a := range alerts {
-		p, err := e.storedPerson(ctx, after.District, a.To.Officer) // as they were: a file's names are stored after its records
+		p, err := nf.storedPerson(ctx, after.District, a.To.Officer) // as they were: a file's names are stored after its records
 		a.To.Email, a.By, a.At = p.Email, by, after.At
-		notes, notesErr := e.alertNotes(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
+		notes, notesErr := nf.alertNotes(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
 		if err = cmp.Or(err, notesErr); err == nil && len(notes) > 0 {
-			err = tenant.Wrap(kv.Write(ctx, e.store, after.District, notes...))
-			e.rounds.Delete(after.District)
+			err = tenant.Wrap(kv.Write(ctx, nf.Store, after.District, notes...))
+			nf.rounds.Delete(after.District)
 		}
-		if errors.Is(err, ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
+		if errors.Is(err, errs.ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
 			return err
 		}
 	}
@@ -164,18 +161,18 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 
 // sendAlerts sends the alerts of the ward, whatever the hour.
 func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
-	if notes, err := kv.Alert.Items(ctx, r.store, r.ward); len(notes) == 0 {
+	if notes, err := kv.Alert.Items(ctx, r.Store, r.ward); len(notes) == 0 {
 		return tenant.Wrap(err)
 	}
-	isDone, err := r.node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
-		notes, err := kv.Alert.Items(ctx, r.store, r.ward) // another engine may have sent some
+	isDone, err := r.Node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
+		notes, err := kv.Alert.Items(ctx, r.Store, r.ward) // another engine may have sent some
 		for _, note := range notes {
 			err = errors.Join(err, r.sendAlert(ctx, note, now))
 		}
 		return err
 	})
 	if !isDone {
-		r.comeBack(now.Add(r.config.Lease))
+		r.comeBack(now.Add(r.Config.Lease))
 	}
 	return tenant.Wrap(err)
 }
@@ -207,7 +204,7 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 	}
 	n := about.Notice(settings.Language)
 	n.ID, n.To = r.ward+"_account_"+note.Name, a.To
-	if now.Sub(a.At) <= maxNewsAge && r.config.Notices.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
+	if now.Sub(a.At) <= maxNewsAge && r.config.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
 		return nil
 	}
 	return r.saveNotes(ctx, r.ward, kv.Alert.Deletion(note.Name))

@@ -1,4 +1,4 @@
-package engine
+package access
 
 import (
 	"bytes"
@@ -7,18 +7,18 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Notes gives other packages access to the notes of districts, for their own data under
-// their own kinds. Its methods return errors of this package.
+// newNotes returns the items of an engine's store, with methods that return the errors of package errs.
 //
 // frequent are kinds that are read far more often than written; every writer must name them. On a
 // database server Note then keeps a copy for 100 ms, and PutNotes returns only when no engine has one
 // of the old value.
-func (e *Engine) Notes(frequent ...string) store.Notes {
-	n := &notes{store: e.store, linger: e.node.Linger(), copies: map[noteKey]noteCopy{}}
+func newNotes(host *core.Host, frequent ...string) store.Notes {
+	n := &notes{store: host.Store, linger: host.Node.Linger(), copies: map[noteKey]noteCopy{}}
 	if n.linger > 0 {
 		n.frequent = frequent
 	}

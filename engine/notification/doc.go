@@ -1,0 +1,2 @@
+// Package notification tells officers and applicants what they need to know.
+package notification
