@@ -255,7 +255,7 @@ bucket() {
   fi
   postgres
   say "papers in a bucket"
-  MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/paperbucket ./cmd/motcua
+  MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/attachmentbucket ./cmd/motcua
 }
 
 seals() {

@@ -157,7 +157,7 @@ func (b *borough) expect(text string, parts ...string) {
 // work takes a case through loops, requests, apologies and mistakes, and reads all there is to read.
 func (b *borough) work() {
 	ctx := b.Context()
-	b.see(b.op.Answer(ctx, b.open("P1", "2026-06-09T00:30")))
+	b.see(b.op.Describe(ctx, b.open("P1", "2026-06-09T00:30")))
 	why, later := map[string]string{"reason": "Unclear"}, map[string]string{"reason": "Busy", "promised": "2026-09-30"}
 	ask := engine.Command{Actor: "alice", Event: "ask", Values: why, Lacks: []string{"plan"}}
 	supply := engine.Command{Actor: "alice", Event: "supplied", Documents: map[string]string{"plan": engine.OnPaper}}
@@ -166,7 +166,7 @@ func (b *borough) work() {
 		cmd.At = b.at("2026-06-15T10:00").AddDate(0, 0, 7*i)
 		r, err := b.op.Do(ctx, "P1", cmd)
 		b.see(nil, err)
-		b.see(b.op.Answer(ctx, r))
+		b.see(b.op.Describe(ctx, r))
 		b.see(b.op.Options(ctx, "P1", engine.Opening{Command: engine.Command{Actor: cmd.Actor}}))
 	}
 	for _, values := range []map[string]string{{}, {"name": "Jo", "cost": "a lot"}, {"name": "Jo", "cost": "1", "size": "2"}} {
@@ -183,12 +183,12 @@ func (b *borough) work() {
 	b.seeError(err)
 	b.see(nil, b.eng.Advance(ctx, b.at("2026-11-02T10:00")))
 	b.see(b.op.Case(ctx, "P1"))
-	b.see(b.op.Dues(ctx, "P1", ""))
+	b.see(b.op.Deadlines(ctx, "P1", ""))
 	b.see(b.op.Cases(ctx, engine.Query{}))
 	b.see(report.For(b.op).Report(ctx, view.ReportQuery{}))
 	b.see(report.For(b.op).Inspect(ctx, view.InspectionQuery{Finding: "ping-pong"}))
 	b.see(report.For(b.op).Overview(ctx, report.OverviewQuery{}))
-	b.see(report.For(b.op).Products(ctx, "alice", "2026-06"))
+	b.see(report.For(b.op).WorkLog(ctx, "alice", "2026-06"))
 	b.see(b.op.District(ctx))
 	b.see(admin.For(b.op).DistrictHistory(ctx))
 	b.see(b.op.Procedure(ctx, "permit", 1))
@@ -263,13 +263,13 @@ func TestLimitBeyondTheCalendarIsReported(t *testing.T) {
 	}
 	for range 2 { // the second time it is a replay
 		r := b.open("late", "2035-11-15T10:00")
-		doc, err := b.op.Answer(t.Context(), r)
+		doc, err := b.op.Describe(t.Context(), r)
 		b.expect(b.see(doc, err), "the calendar ends on 31/12/2035")
 		if want := []string{"legal"}; !slices.Equal(r.BeyondCalendar, want) || !slices.Equal(doc.BeyondCalendar, want) {
 			t.Errorf("result %v, answer %v", r.BeyondCalendar, doc.BeyondCalendar)
 		}
 	}
-	if b.see(nil, b.eng.Settle(t.Context())); heard["early"] != nil || !slices.Equal(heard["late"], []string{"legal"}) {
+	if b.see(nil, b.eng.RunOnce(t.Context())); heard["early"] != nil || !slices.Equal(heard["late"], []string{"legal"}) {
 		t.Errorf("events: %v", heard)
 	}
 	b.expect(b.log.String(), "ends after the calendar", "limits=[legal]")

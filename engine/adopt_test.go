@@ -154,7 +154,7 @@ func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 	}
 	p.load(commune("d")) // a new ward gets what the others run, not the highest
 	p.expect("a2 b2 c2 d2")
-	must(t, p.Settle(t.Context()))
+	must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Open cases: Letter: 1 under version 1, 2 under version 2")
 	p.checkAudit()
 }
@@ -454,7 +454,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 			t.Errorf("an earlier receipt gives %v", err)
 		}
 	}
-	must(t, p.Settle(t.Context()))
+	must(t, p.RunOnce(t.Context()))
 	c, err := ward.Case(t.Context(), opened.Case)
 	must(t, err)
 	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome != nil || len(p.rows("a")) != 1 {
@@ -526,7 +526,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	if must(t, err); doc.Migrated != 2 {
 		t.Error(render.Text(doc, i18n.EN))
 	}
-	must(t, p.Settle(t.Context()))
+	must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 3")
 	p.checkAudit()
 	p.backup(backup.Options{District: "m"})
@@ -566,7 +566,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			for range cases {
 				must(t, errOf(p.Within("a").OpenCase(t.Context(), engine.Opening{Procedure: "secret", Command: engine.Command{Actor: "an"}})))
 			}
-			must(t, p.Settle(t.Context()))
+			must(t, p.RunOnce(t.Context()))
 		}
 		van := p.As(engine.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
 		note := func(doc any, err error) {
@@ -598,7 +598,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 	if wantText(t, some, "there may be some (confidential)"); none != some {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
-	must(t, p.Settle(t.Context()))
+	must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 1, 2 under version 3")
 }
 

@@ -153,14 +153,14 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 
 // rememberVoided adds the note of a voided case, and removes those that are too old to matter.
 func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
-	notes, err := kv.Voided.Items(ctx, c.store, k.District)
+	items, err := kv.Voided.Items(ctx, c.store, k.District)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
-	changes := []store.Note{kv.Voided.Item(k.Case.String(), []byte(at.Format(time.RFC3339)))}
-	for _, note := range notes {
-		if then, _ := time.Parse(time.RFC3339, string(note.Value)); at.Sub(then) > resubmissionWindow {
-			changes = append(changes, kv.Voided.Deletion(note.Name))
+	changes := []store.Item{kv.Voided.Item(k.Case.String(), []byte(at.Format(time.RFC3339)))}
+	for _, item := range items {
+		if then, _ := time.Parse(time.RFC3339, string(item.Value)); at.Sub(then) > resubmissionWindow {
+			changes = append(changes, kv.Voided.Deletion(item.Name))
 		}
 	}
 	return tenant.Wrap(kv.Write(ctx, c.store, k.District, changes...))
@@ -168,9 +168,9 @@ func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) er
 
 // recentlyVoided returns the cases that rememberVoided has noted.
 func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
-	notes, err := kv.Voided.Items(ctx, c.store, district)
-	for _, note := range notes {
-		keys = append(keys, node.CaseKey(district, note.Name))
+	items, err := kv.Voided.Items(ctx, c.store, district)
+	for _, item := range items {
+		keys = append(keys, node.CaseKey(district, item.Name))
 	}
 	return keys, err
 }

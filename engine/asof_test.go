@@ -143,7 +143,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 						break
 					}
 					district, id = "police", v.Children[len(v.Children)-1].ID
-					if err := lazy.Settle(t.Context()); err != nil { // which opens the child
+					if err := lazy.RunOnce(t.Context()); err != nil { // which opens the child
 						r.Fatal(err)
 					}
 				}
@@ -216,7 +216,7 @@ func (f readOnlyStore) Erase(context.Context, string, uuid.UUID, ...string) (int
 	return 0, f.write("an erasure")
 }
 
-func (f readOnlyStore) PutNotes(context.Context, string, []store.Note) error { return f.write("notes") }
+func (f readOnlyStore) PutItems(context.Context, string, []store.Item) error { return f.write("notes") }
 
 func (f readOnlyStore) SetCursor(context.Context, string, string, int64, int64) error {
 	return f.write("a cursor")

@@ -66,7 +66,7 @@ func TestABackupAmongCommands(t *testing.T) {
 					_, err = c.Do(t.Context(), a.Case, erase)
 				}
 				if err == nil {
-					err = c.Settle(t.Context())
+					err = c.RunOnce(t.Context())
 				}
 				if err != nil {
 					return a, err
@@ -196,9 +196,9 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	if theirs, err := is.store.Secret(t.Context(), "ward"); err != nil || string(ours) == string(theirs) {
 		t.Error("it has the secret", err)
 	}
-	isSeal := func(n store.Note) bool { _, err := seal.Parse(string(n.Value)); return err == nil }
-	if notes, err := is.store.Notes(t.Context(), "", ""); err != nil || len(slices.DeleteFunc(notes, isSeal)) > 0 {
-		t.Errorf("it has notes %v, %v", notes, err)
+	isSeal := func(n store.Item) bool { _, err := seal.Parse(string(n.Value)); return err == nil }
+	if items, err := is.store.Items(t.Context(), "", ""); err != nil || len(slices.DeleteFunc(items, isSeal)) > 0 {
+		t.Errorf("it has notes %v, %v", items, err)
 	}
 	v, err := audit.Store(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
 	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry records its erasure") {
@@ -276,14 +276,14 @@ func TestLeavingAndWorkAcrossWards(t *testing.T) {
 		}
 	}
 	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour)})
-	must(t, errors.Join(err, c.Settle(t.Context()), leave("police")))
+	must(t, errors.Join(err, c.RunOnce(t.Context()), leave("police")))
 	c.do(c.open("").Case, "consult", "an", monday.Add(3*time.Hour))
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	if _, err := c.tryLoad(strings.Replace(police, "Police", "Guard", 1), admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.rows("police")) != 1 {
 		t.Fatalf("a ward that has left is written to: %v", err)
 	}
 	_, err = backup.BeginEpoch(t.Context(), c.Engine, "police")
-	must(t, errors.Join(err, c.Settle(t.Context())))
+	must(t, errors.Join(err, c.RunOnce(t.Context())))
 	if len(c.rows("police")) != 2 {
 		t.Error("the child is not opened after the return")
 	}
@@ -310,12 +310,12 @@ func TestATransactionIsSafeForConcurrentUse(t *testing.T) {
 				for caller := range 8 {
 					callers.Go(func() {
 						for i := range 50 {
-							note := store.Note{Kind: "test", Name: fmt.Sprint(caller), Value: fmt.Append(nil, caller, i)}
-							err := view.PutNotes(ctx, "ward", []store.Note{note})
-							got, getErr := view.Note(ctx, note.Kind, "ward", note.Name)
+							item := store.Item{Kind: "test", Name: fmt.Sprint(caller), Value: fmt.Append(nil, caller, i)}
+							err := view.PutItems(ctx, "ward", []store.Item{item})
+							got, getErr := view.Item(ctx, item.Kind, "ward", item.Name)
 							all, allErr := view.Districts(ctx)
-							if err := errors.Join(err, getErr, allErr); err != nil || !slices.Equal(got, note.Value) || len(all) != 2 {
-								t.Errorf("wrote %q, read %q and %d districts: %v", note.Value, got, len(all), err)
+							if err := errors.Join(err, getErr, allErr); err != nil || !slices.Equal(got, item.Value) || len(all) != 2 {
+								t.Errorf("wrote %q, read %q and %d districts: %v", item.Value, got, len(all), err)
 								return
 							}
 						}

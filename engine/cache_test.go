@@ -39,7 +39,7 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 		do(c, engine.Claim, "an", "Commit", "Register", "Rows", "Commit") // the first commit conflicts
 		do(c, engine.Release, "an", "Rows", "Commit")
 		time.Sleep(time.Minute)
-		do(c, engine.Claim, "an", "Notes", "Rows", "Commit") // planned files are checked from time to time
+		do(c, engine.Claim, "an", "Items", "Rows", "Commit") // planned files are checked from time to time
 		do(c, engine.Release, "an", "Commit")
 	})
 }

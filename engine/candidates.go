@@ -104,9 +104,9 @@ func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun N
 
 // addListed adds the units or officers that the lists of official systems name.
 func (c *call) addListed(ctx context.Context, all *match.Candidates, noun Noun, logs []string) error {
-	dossiers, err := c.visibleDossiers(ctx, func() ([]string, error) { return logs, nil })
-	for i := range dossiers {
-		holder := deref(dossiers[i].Summary().Holder)
+	externalCases, err := c.visibleExternalCases(ctx, func() ([]string, error) { return logs, nil })
+	for i := range externalCases {
+		holder := deref(externalCases[i].Summary().Holder)
 		switch {
 		case noun == NounUnit && holder.Unit != "":
 			all.Add(holder.Unit, false, i18n.Text{})

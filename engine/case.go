@@ -37,9 +37,9 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 	if err != nil {
 		return doc, err
 	}
-	if found.dossier != nil {
-		doc = found.dossier.Detail(q.now)
-		doc.IsReadable, err = q.addListedApplicant(ctx, &doc.Case, found.dossier)
+	if found.externalCase != nil {
+		doc = found.externalCase.Detail(q.now)
+		doc.IsReadable, err = q.addListedApplicant(ctx, &doc.Case, found.externalCase)
 	} else {
 		doc, err = q.caseDetail(ctx, found.Key)
 	}
@@ -69,11 +69,11 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 	if doc.Next, err = c.nextMoves(ctx, d); err != nil {
 		return doc, err
 	}
-	if doc.Documents, err = c.papers(ctx, d); err != nil {
+	if doc.Documents, err = c.documents(ctx, d); err != nil {
 		return doc, err
 	}
 	if isApplicant {
-		doc.Documents = slices.DeleteFunc(doc.Documents, func(p view.CasePaper) bool { return !d.IsApplicantsPaper(p.Name) })
+		doc.Documents = slices.DeleteFunc(doc.Documents, func(p view.CaseDocument) bool { return !d.IsApplicantsDocument(p.Name) })
 		return doc, nil
 	}
 	if len(d.Lacks()) > 0 && !d.File.Ended() {
@@ -83,7 +83,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		}
 		doc.Cycles = d.Lacking(cycles)
 	}
-	if doc.ApplicantNotice, err = c.hooks.Told(ctx, d); err != nil {
+	if doc.ApplicantNotification, err = c.hooks.Told(ctx, d); err != nil {
 		return doc, err
 	}
 	if err := c.addChildren(ctx, &doc, d); err != nil {
@@ -137,7 +137,7 @@ func (c *call) isVacant(ctx context.Context, k store.Key) (bool, error) {
 // addFollowers adds the cases that follow a case, and the numbers of those and of the one that
 // it follows. They may be in any log of the ward.
 func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
-	logs, err := c.registry.WardLogs(ctx, k.District)
+	logs, err := c.registry.LineageLogs(ctx, k.District)
 	if err != nil {
 		return err
 	}
@@ -164,10 +164,10 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 	return err
 }
 
-// Dues proves the dues of a case day by day, the earliest first. clock selects one limit by name
+// Deadlines proves the dues of a case day by day, the earliest first. clock selects one limit by name
 // or title ("visit" for the step). If it is empty, Dues returns all active limits or, for an
 // ended case, the last run of each clock.
-func (c *Client) Dues(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
+func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
 	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err

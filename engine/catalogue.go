@@ -24,14 +24,14 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 }
 
 func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
-	wards := make([]tenant.TitledWard, 1)
+	districts := make([]tenant.TitledDistrict, 1)
 	if c.client.isConfined {
 		var d *describe.District
 		if d, err = c.District(ctx, c.client.district); err == nil {
-			wards[0] = tenant.TitledWard{Outline: d.Register.Outline(), Title: d.Title()}
+			districts[0] = tenant.TitledDistrict{Outline: d.Register.Outline(), Title: d.Title()}
 		}
 	} else {
-		wards, err = c.TitledWards(ctx)
+		districts, err = c.TitledDistricts(ctx)
 	}
 	if err != nil {
 		return doc, err
@@ -40,12 +40,12 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}
-	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.MissingWards()}
+	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.MissingDistricts()}
 	for i := range published {
 		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
 		v.Title, v.Code, v.Districts = p.Title.In(c.client.lang), p.Code, []string{}
-		for j, w := range wards {
+		for j, w := range districts {
 			run := w.Run(p.Name)
 			if run.Version != p.Version {
 				continue
@@ -58,27 +58,27 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 				}
 				a.Tightened = describe.Tightened(m, run.Tightened, c.client.lang)
 			}
-			v.Districts, v.Adoptions = append(v.Districts, w.District), append(slices.Grow(v.Adoptions, len(wards)-j), a)
+			v.Districts, v.Adoptions = append(v.Districts, w.District), append(slices.Grow(v.Adoptions, len(districts)-j), a)
 		}
 	}
 	return doc, nil
 }
 
-// TitledWards returns all wards that answer, sorted by id.
-func (c *call) TitledWards(ctx context.Context) ([]tenant.TitledWard, error) {
+// TitledDistricts returns all wards that answer, sorted by id.
+func (c *call) TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {
 		return nil, err
 	}
-	all, err := c.registry.WardOutlines(ctx, logs)
+	all, err := c.registry.LineageOutlines(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
-	wards, title := make([]tenant.TitledWard, len(all)), c.client.engine.registry.TitlesOfWards(ctx, len(all))
+	districts, title := make([]tenant.TitledDistrict, len(all)), c.client.engine.registry.TitleLookup(ctx, len(all))
 	for i, o := range all {
-		wards[i] = tenant.TitledWard{Outline: o, Title: title(o.District).In(c.client.lang)}
+		districts[i] = tenant.TitledDistrict{Outline: o, Title: title(o.District).In(c.client.lang)}
 	}
-	return wards, nil
+	return districts, nil
 }
 
 // Procedure returns a published version of a procedure in its latest wording, with its file, or

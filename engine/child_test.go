@@ -20,7 +20,7 @@ func (c *city) consult(at time.Time) (parent, child string) {
 	c.t.Helper()
 	parent = c.open("").Case
 	c.do(parent, "consult", "an", at)
-	if err := c.Settle(c.t.Context()); err != nil {
+	if err := c.RunOnce(c.t.Context()); err != nil {
 		c.t.Fatal(err)
 	}
 	children := c.row("ward", parent).Children
@@ -64,7 +64,7 @@ func openedAndJoined(t *testing.T, s store.Store) {
 	}
 	for range 3 { // delivering again changes nothing, also after a restart
 		c = reopen(t, c.store, nil)
-		if err := c.Settle(t.Context()); err != nil {
+		if err := c.RunOnce(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -109,7 +109,7 @@ func TestAnEndedParentTellsItsChildren(t *testing.T) {
 	c := virtualCity(t)
 	parent, child := c.consult(monday.Add(time.Hour))
 	c.do(parent, "withdraw", "applicant", monday.Add(2*time.Hour))
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if v := c.row("police", child); v.State != "stopped" || v.Outcome != "withdrawn" {
@@ -151,7 +151,7 @@ func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 	if _, err := c.Within("county").Do(t.Context(), v.Children[0].ID, cmd); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if v := c.row("ward", parent); v.State != "sign" {
@@ -174,7 +174,7 @@ func TestAStuckMessageHoldsNothingBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := e.Settle(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
+		if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
 			t.Fatalf("settle: %v", err)
 		}
 	}
@@ -184,7 +184,7 @@ func TestAStuckMessageHoldsNothingBack(t *testing.T) {
 	if got := kinds(c.journal("ward", stuck)); got != "opened moved" {
 		t.Errorf("the stuck one: %s", got)
 	}
-	if err := reopen(t, c.store, nil).Settle(t.Context()); err != nil {
+	if err := reopen(t, c.store, nil).RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if got := kinds(c.journal("ward", stuck)); got != "opened moved child_ended moved" {
@@ -202,11 +202,11 @@ func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 	c.do(parent, "consult", "an", monday.Add(time.Hour))
 	for _, op := range []string{"Private", "Log"} { // opening the child, then the retry
 		s.Inject(storetest.Fault{Op: op, Call: 1})
-		if err := c.Settle(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+		if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
 			t.Fatalf("%s fails: %v", op, err)
 		}
 	}
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	c.row("police", c.row("ward", parent).Children[0].ID)

@@ -298,7 +298,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	} else {
 		all, err = c.store.Districts(ctx, district)
 	}
-	if doc.Missing = c.MissingWards(); err != nil {
+	if doc.Missing = c.MissingDistricts(); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	for _, d := range all {

@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/notification"
@@ -34,7 +35,6 @@ import (
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/engine/webhook"
 	"github.com/motcua/motcua/procedures"
 )
@@ -44,18 +44,18 @@ import (
 
 // The markers. They are in lower case and without diacritics, so that a folded copy matches too.
 const (
-	markedName      = "zzname"
-	markedApplicant = "zzapplicant"
-	markedPaper     = "zzpaper"
-	markedReason    = "zzreason"
-	markedNote      = "zznote"
-	markedAnswer    = "zzanswer"
-	markedListed    = "zzlisted"
-	markedPhone     = "0977700077"
+	markedName       = "zzname"
+	markedApplicant  = "zzapplicant"
+	markedAttachment = "zzpaper"
+	markedReason     = "zzreason"
+	markedNote       = "zznote"
+	markedAnswer     = "zzanswer"
+	markedListed     = "zzlisted"
+	markedPhone      = "0977700077"
 )
 
 // shownMarkers are those that a reader with the right is shown. Opening.Applicant is never shown.
-var shownMarkers = []string{markedName, markedPaper, markedReason, markedNote, markedAnswer, markedListed, markedPhone}
+var shownMarkers = []string{markedName, markedAttachment, markedReason, markedNote, markedAnswer, markedListed, markedPhone}
 
 func markersIn(text string) []string {
 	text = strings.ToLower(text)
@@ -71,9 +71,9 @@ var probeTime = monday.AddDate(0, 0, 14)
 // probed is a city to put questions to.
 type probed struct {
 	*city
-	papers     *memory.Papers
-	file       string // of the ward
-	procedures func(name string) ([]byte, error)
+	attachments *memory.Attachments
+	file        string // of the ward
+	procedures  func(name string) ([]byte, error)
 	// id and number are those of a case of the ward that has all markers. refs are all the ways to
 	// name it, its child and a dossier, and some that come near.
 	id, number string
@@ -88,7 +88,7 @@ func newProbed(t *testing.T, binh string, withCases bool) *probed {
 
 // probedWith is newProbed for any file of the ward and any procedures. more may plant something else.
 func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, error), withCases bool, more ...func(*probed)) *probed {
-	p := &probed{papers: &memory.Papers{}, file: ward, procedures: procedures}
+	p := &probed{attachments: &memory.Attachments{}, file: ward, procedures: procedures}
 	p.reopen(t, memory.New(memory.Config{Virtual: true}), 1)
 	must(t, p.Advance(t.Context(), monday.Add(-time.Hour)))
 	for _, text := range []string{inspectorate, police, otherWard, replaced(p.file, "an: [desk],", "an: [desk], khanh: [desk],")} {
@@ -103,14 +103,14 @@ func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, erro
 	must(t, p.Advance(t.Context(), probeTime.Add(-time.Hour)))
 	p.load(p.file)
 	must(t, p.Advance(t.Context(), probeTime))
-	must(t, p.Settle(t.Context()))
+	must(t, p.RunOnce(t.Context()))
 	p.reopen(t, p.store, 2) // so that new ids do not depend on what was planted
 	return p
 }
 
 func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
 	p.city = openCity(t, engine.Config{
-		Store: s, Papers: p.papers, Procedures: p.procedures, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
+		Store: s, Attachments: p.attachments, Procedures: p.procedures, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
 	})
 }
 
@@ -118,7 +118,7 @@ func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
 func (p *probed) plant() {
 	t := p.t
 	o := opening("")
-	o.Actor, o.Applicant, o.Values["name"], o.Documents["form"] = "khanh", markedApplicant, markedName, p.receive("%PDF-"+markedPaper).ID
+	o.Actor, o.Applicant, o.Values["name"], o.Documents["form"] = "khanh", markedApplicant, markedName, p.receive("%PDF-"+markedAttachment).ID
 	opened, err := p.OpenCase(t.Context(), o)
 	must(t, err)
 	p.id, p.number = opened.Case, opened.Number
@@ -135,10 +135,10 @@ func (p *probed) plant() {
 	must(t, p.Advance(t.Context(), monday.AddDate(0, 0, 10)))
 	do(engine.Command{Event: engine.AnswerFinding, Actor: "an"}, markedAnswer, 10)
 
-	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, p.receive(markedPaper).ID
+	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, p.receive(markedAttachment).ID
 	_, err = p.OpenCase(t.Context(), o)
 	must(t, err)
-	_, err = external.For(p.Client).Watch(t.Context(), "", listOf(monday.AddDate(0, 0, 10), "a.csv", watch.Dossier{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
+	_, err = external.For(p.Client).Load(t.Context(), "", listOf(monday.AddDate(0, 0, 10), "a.csv", externallist.Case{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
 	must(t, err)
 
 	number := p.number
@@ -151,10 +151,10 @@ func (p *probed) plant() {
 const listedCode = "H47.2-260227-0009"
 
 // listOf returns a list of one day with listedCode as its only dossier.
-func listOf(day time.Time, name string, d watch.Dossier) []watch.List {
+func listOf(day time.Time, name string, d externallist.Case) []externallist.List {
 	d.Code, d.Status = listedCode, "Đang xử lý"
-	d.Condition = watch.ConditionOf(d.Status, watch.Moment{})
-	return []watch.List{{Day: calendar.DateOf(day.Date()), File: name, Dossiers: []watch.Dossier{d}}}
+	d.Condition = externallist.ConditionOf(d.Status, externallist.Moment{})
+	return []externallist.List{{Day: calendar.DateOf(day.Date()), File: name, Cases: []externallist.Case{d}}}
 }
 
 // written describes all that is stored for some districts, and all published procedures.
@@ -166,9 +166,9 @@ func (p *probed) written(districts ...string) string {
 	must(p.t, err)
 	parts := []any{len(definitions), slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(districts, d.Name) })}
 	for _, district := range districts {
-		notes, err := p.store.Notes(ctx, "", district)
+		items, err := p.store.Items(ctx, "", district)
 		must(p.t, err)
-		parts = append(parts, notes)
+		parts = append(parts, items)
 	}
 	return fmt.Sprint(parts...)
 }
@@ -177,9 +177,9 @@ func (p *probed) written(districts ...string) string {
 func (p *probed) everything() string {
 	now, _, err := p.store.Now(p.t.Context())
 	must(p.t, err)
-	papers, err := p.papers.Unattached(p.t.Context(), time.Now().Add(time.Hour))
+	attachments, err := p.attachments.Unattached(p.t.Context(), time.Now().Add(time.Hour))
 	must(p.t, err)
-	return fmt.Sprint(now, len(papers), p.written("ward", "police", "province", "other"))
+	return fmt.Sprint(now, len(attachments), p.written("ward", "police", "province", "other"))
 }
 
 // question is one way to call a method of Client.
@@ -218,7 +218,7 @@ func (p *probed) questions() []question {
 			return found, err
 		}
 	}
-	doc := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
+	reportOn := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Report(ctx, q) }
 	}
 	resolve := func(noun engine.Noun, in engine.Scope, typed string) func(ctx, client, string) (any, error) {
@@ -244,7 +244,7 @@ func (p *probed) questions() []question {
 		if err != nil {
 			return r, err
 		}
-		doc, err := c.Answer(ctx, r)
+		doc, err := c.Describe(ctx, r)
 		return []any{r, doc}, err
 	}
 	do := func(cmd engine.Command) func(ctx, client, string) (any, error) {
@@ -256,8 +256,8 @@ func (p *probed) questions() []question {
 	open := func(ctx ctx, c client, follows string) (any, error) {
 		o := opening("")
 		o.Actor, o.At, o.Follows, o.Applicant = "", time.Time{}, follows, markedApplicant
-		if paper, err := c.Receive(ctx, strings.NewReader("form")); err == nil {
-			o.Documents["form"] = paper.ID
+		if attachment, err := c.Upload(ctx, strings.NewReader("form")); err == nil {
+			o.Documents["form"] = attachment.ID
 		}
 		r, err := c.OpenCase(ctx, o)
 		return answered(ctx, c, r, err)
@@ -267,9 +267,9 @@ func (p *probed) questions() []question {
 			return admin.For(c).LoadDistrict(ctx, districtFile(text), o)
 		}
 	}
-	list := func(day time.Time, name string, d watch.Dossier) func(ctx, client, string) (any, error) {
+	list := func(day time.Time, name string, d externallist.Case) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) {
-			return external.For(c).Watch(ctx, "", listOf(day, name, d))
+			return external.For(c).Load(ctx, "", listOf(day, name, d))
 		}
 	}
 	why := map[string]string{engine.Reason: "so"}
@@ -278,11 +278,11 @@ func (p *probed) questions() []question {
 	national.Text, _ = procedures.Load("certified-copy") // Publish fails without it
 	listDay := monday.AddDate(0, 0, 10)
 	return []question{
-		{"Answer, of a forged result", ofCase, func(ctx ctx, c client, ref string) (any, error) {
-			return c.Answer(ctx, engine.Result{District: "ward", Case: ref, Replayed: true, Entry: casefile.Entry{Seq: 2, Kind: casefile.Noted}})
+		{"Describe, of a forged result", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			return c.Describe(ctx, engine.Result{District: "ward", Case: ref, Replayed: true, Entry: casefile.Entry{Seq: 2, Kind: casefile.Noted}})
 		}},
-		{"Answer, of a result that names another district", ofCase | refused, func(ctx ctx, c client, ref string) (any, error) {
-			return c.Answer(ctx, engine.Result{District: "other", Case: ref, Entry: casefile.Entry{Seq: 1}})
+		{"Describe, of a result that names another district", ofCase | refused, func(ctx ctx, c client, ref string) (any, error) {
+			return c.Describe(ctx, engine.Result{District: "other", Case: ref, Entry: casefile.Entry{Seq: 1}})
 		}},
 		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return audit.For(c).Audit(ctx, "") }},
 		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) {
@@ -324,7 +324,7 @@ func (p *probed) questions() []question {
 		{"Duplicates", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Duplicates(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": markedName}}})
 		}},
-		{"Dues", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Dues(ctx, ref, "") }},
+		{"Deadlines", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Deadlines(ctx, ref, "") }},
 		{"Feed", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Feed(ctx, view.FeedID{}, 100) }},
 		{"FeedStart", 0, func(ctx ctx, c client, _ string) (any, error) { return c.FeedStart(ctx, nil) }},
 		{"Journal", ofCase, func(ctx ctx, c client, ref string) (any, error) {
@@ -349,21 +349,21 @@ func (p *probed) questions() []question {
 		{"Overview", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return report.For(c).Overview(ctx, report.OverviewQuery{})
 		}},
-		{"Paper", ofCase, func(ctx ctx, c client, ref string) (any, error) {
-			paper, err := c.Paper(ctx, ref, "form")
+		{"Attachment", ofCase, func(ctx ctx, c client, ref string) (any, error) {
+			attachment, err := c.Attachment(ctx, ref, "form")
 			if err != nil {
-				return paper, err
+				return attachment, err
 			}
-			defer paper.Close()
-			return io.ReadAll(paper)
+			defer attachment.Close()
+			return io.ReadAll(attachment)
 		}},
 		{"Procedure", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedure(ctx, "permit", 0) }},
 		{"Procedures", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Procedures(ctx) }},
-		{"Products", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Products(ctx, "", "2026-03") }},
-		{"Products, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Products(ctx, "chi", "2026-03") }},
+		{"WorkLog", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).WorkLog(ctx, "", "2026-03") }},
+		{"WorkLog, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).WorkLog(ctx, "chi", "2026-03") }},
 		{"ReceiptCode", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.ReceiptCode(ctx, ref) }},
-		{"Report", 0, doc(view.ReportQuery{Network: true, All: true})},
-		{"Report, of an owner", 0, doc(view.ReportQuery{Owner: "an", Unit: "desk"})},
+		{"Report", 0, reportOn(view.ReportQuery{Network: true, All: true})},
+		{"Report, of an owner", 0, reportOn(view.ReportQuery{Owner: "an", Unit: "desk"})},
 		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Resolve(ctx, engine.NounCase, engine.Scope{}, ref)
 		}},
@@ -403,17 +403,19 @@ func (p *probed) questions() []question {
 			return nil, c.SaveDraft(ctx, ref, "consult", map[string][]string{"reason": {"so"}})
 		}},
 		{"Draft", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Draft(ctx, ref, "consult") }},
-		{"List", refused, func(ctx ctx, c client, _ string) (any, error) { return external.For(c).List(ctx, "000000000000") }},
-		{"Receive", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Receive(ctx, strings.NewReader("form")) }},
-		{"Watch, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"Watch, a list of the same day that names Hoa", changing, list(listDay, "0.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"Watch, the last list of that day", changing, list(listDay, "z.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
-		{"CheckLists", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return external.For(c).CheckLists(ctx, "", listOf(listDay, "a.csv", watch.Dossier{Unit: "Một cửa"}))
+		{"ExternalList", refused, func(ctx ctx, c client, _ string) (any, error) {
+			return external.For(c).ExternalList(ctx, "000000000000")
 		}},
-		{"Morning", 0, func(ctx ctx, c client, _ string) (any, error) { return external.For(c).Morning(ctx) }},
+		{"Upload", changing, func(ctx ctx, c client, _ string) (any, error) { return c.Upload(ctx, strings.NewReader("form")) }},
+		{"Load, an earlier list that names the archive", changing, list(listDay.AddDate(0, 0, -1), "b.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"Load, a list of the same day that names Hoa", changing, list(listDay, "0.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"Load, the last list of that day", changing, list(listDay, "z.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"CheckLists", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return external.For(c).CheckLists(ctx, "", listOf(listDay, "a.csv", externallist.Case{Unit: "Một cửa"}))
+		}},
+		{"DailyReport", 0, func(ctx ctx, c client, _ string) (any, error) { return external.For(c).DailyReport(ctx) }},
 		{"Slip, the apology", ofCase | refused, slip(view.SlipApology)},
-		{"Watch, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", watch.Dossier{Unit: "Lưu trữ", Officer: "hoa"})},
+		{"Load, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"LoadDistrict", changing, load(p.file, admin.LoadOptions{})},
 		{"LoadDistrict, a dry run", changing, load(replaced(p.file, "calendar: vietnam", "calendar: weekdays"), admin.LoadOptions{DryRun: true})},
 		{"DistrictFile", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).DistrictFile(ctx) }},
@@ -425,18 +427,18 @@ func (p *probed) questions() []question {
 		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: april})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", admin.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).ConfirmClock(ctx, probeTime, nil) }},
-		{"NoticeSettings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
-		{"NoticeSettings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
-		{"SetNoticeSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return notification.For(c).SetSettings(ctx, view.NoticeSettings{Topics: view.OfficerTopics})
+		{"Settings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
+		{"Settings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
+		{"SetSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
+			return notification.For(c).SetSettings(ctx, view.NotificationSettings{Topics: view.OfficerTopics})
 		}},
-		{"Webhooks", 0, func(ctx ctx, c client, _ string) (any, error) { return webhook.For(c).List(ctx) }},
-		{"AddWebhook", changing, func(ctx ctx, c client, _ string) (any, error) {
+		{"List", 0, func(ctx ctx, c client, _ string) (any, error) { return webhook.For(c).List(ctx) }},
+		{"Add", changing, func(ctx ctx, c client, _ string) (any, error) {
 			_, err := webhook.For(c).Add(ctx, webhook.Endpoint{URL: "https://portal.example"}) // its id and secret are random
 			return nil, err
 		}},
-		{"RemoveWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Remove(ctx, "none") }},
-		{"RetryWebhook", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Retry(ctx, "none") }},
+		{"Remove", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Remove(ctx, "none") }},
+		{"Retry", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Retry(ctx, "none") }},
 		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).ForgetOfficer(ctx, "binh") }},
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit"})
@@ -554,7 +556,7 @@ func always(*question) bool    { return true }
 func reading(q *question) bool { return !q.is(changing) }
 func writing(q *question) bool { return q.is(changing) }
 
-// A new method of Client fails this test until it has a question, or a copy.
+// A new method of Client, or of the client of a feature, fails this test until it has a question, or a copy.
 func TestEveryMethodIsProbed(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, true)
 	names := slices.Collect(maps.Keys(p.copies(p.Client)))
@@ -562,9 +564,11 @@ func TestEveryMethodIsProbed(t *testing.T) {
 		names = append(names, q.name)
 	}
 	names = append(names, "Core") // the methods of the features probe it
-	for method := range reflect.TypeFor[*engine.Client]().Methods() {
-		if !slices.ContainsFunc(names, func(name string) bool { return name == method.Name || strings.HasPrefix(name, method.Name+", ") }) {
-			t.Errorf("Client.%s is not probed", method.Name)
+	for _, client := range []any{p.Client, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
+		for method := range reflect.TypeOf(client).Methods() {
+			if !slices.ContainsFunc(names, func(name string) bool { return name == method.Name || strings.HasPrefix(name, method.Name+", ") }) {
+				t.Errorf("%T.%s is not probed", client, method.Name)
+			}
 		}
 	}
 }
@@ -677,7 +681,7 @@ func TestAnAdministratorSeesNoCase(t *testing.T) {
 	empty := probedWith(t, full.file, file, false, func(p *probed) {
 		day := monday.AddDate(0, 0, 10)
 		must(t, p.Advance(t.Context(), day))
-		_, err := external.For(p.Client).Watch(t.Context(), "", listOf(day, "a.csv", watch.Dossier{Unit: "Một cửa"}))
+		_, err := external.For(p.Client).Load(t.Context(), "", listOf(day, "a.csv", externallist.Case{Unit: "Một cửa"}))
 		must(t, err)
 	})
 	if _, err := full.as("ward", "gam").Case(t.Context(), listedCode); !errors.Is(err, engine.ErrNotFound) {
@@ -740,7 +744,7 @@ func TestAClientForAnotherInstantChangesNothing(t *testing.T) {
 	}
 	before := p.everything()
 	for _, r := range p.probe(clients, []string{p.id}, writing) {
-		if !errors.Is(r.err, engine.ErrInvalid) && r.name != "Receive" { // whose id serves Options
+		if !errors.Is(r.err, engine.ErrInvalid) && r.name != "Upload" { // whose id serves Options
 			t.Errorf("%s: %v", r.what, r.err)
 		}
 	}

@@ -204,8 +204,8 @@ type Result struct {
 	// the district's calendar does. They have no due, and make nobody late, until it has a longer one.
 	BeyondCalendar []string
 
-	after     *casefile.Case // the case after the decision; nil for a replay
-	machine   *procedure.Machine
-	opening   *request // set if it opened the case
-	isWatched bool     // it erased the applicant of a watched dossier, whose code is Case
+	after      *casefile.Case // the case after the decision; nil for a replay
+	machine    *procedure.Machine
+	opening    *request // set if it opened the case
+	isExternal bool     // it erased the applicant of a watched dossier, whose code is Case
 }

@@ -43,8 +43,8 @@ func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 
 // MayCount reports whether the caller may be told how many cases a procedure has in a ward that they
 // administer. Of a confidential one, even that needs the right to see reports.
-func (c *call) MayCount(ctx context.Context, ward string, isConfidential bool) (bool, error) {
-	reach, err := c.Reach(ctx, OpReport, ward)
+func (c *call) MayCount(ctx context.Context, district string, isConfidential bool) (bool, error) {
+	reach, err := c.Reach(ctx, OpReport, district)
 	return !isConfidential || reach > ReachNothing, err
 }
 

@@ -153,7 +153,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 		}
 	}
 	work, err := p.Within("ward").Cases(t.Context(), engine.Query{Mine: "binh"})
-	if must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.Watched == nil }) {
+	if must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.External == nil }) {
 		t.Errorf("the work of binh: %+v", work.Cases)
 	}
 }

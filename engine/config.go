@@ -52,9 +52,9 @@ type Config struct {
 	Files fs.FS
 	// Definitions are procedures as Go values, which are published like those of Files.
 	Definitions []*procedure.Definition
-	// Papers stores uploaded papers. If it is nil, only the commitments to them are kept,
+	// Attachments stores uploaded papers. If it is nil, only the commitments to them are kept,
 	// which suits simulations.
-	Papers store.Papers
+	Attachments store.Attachments
 	// UploadQuota is how many bytes of one officer's uploads may wait to be handed in; the default is
 	// DefaultUploadQuota. A file counts as at least a 512th of it. Each engine counts what it has received.
 	UploadQuota int64

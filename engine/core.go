@@ -100,8 +100,8 @@ func (r runner) AnnounceSubscriptions(ctx context.Context) error {
 	return r.e.announceSubscriptions(ctx)
 }
 
-func (r runner) Reader(ctx context.Context, s store.Store, papers store.Papers) (*Engine, error) {
-	return openUnguarded(ctx, Config{Store: s, Papers: papers, Now: r.e.config.Now, Log: r.e.config.Log, Skew: -1})
+func (r runner) Reader(ctx context.Context, s store.Store, attachments store.Attachments) (*Engine, error) {
+	return openUnguarded(ctx, Config{Store: s, Attachments: attachments, Now: r.e.config.Now, Log: r.e.config.Log, Skew: -1})
 }
 
 // Sandbox opens an engine for invented cases in a scratch store.

@@ -15,9 +15,9 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	if ref == "" {
 		return nil
 	}
-	inWard := *c
-	inWard.client = c.client.Within(r.key.District)
-	k, err := inWard.FindOwnCase(ctx, ref, OpCaseShow)
+	inDistrict := *c
+	inDistrict.client = c.client.Within(r.key.District)
+	k, err := inDistrict.FindOwnCase(ctx, ref, OpCaseShow)
 	if err != nil {
 		return err
 	}

@@ -54,7 +54,7 @@ func (w *erring) try(district, id string, cmd engine.Command) bool {
 	if _, isRefused := errors.AsType[*engine.RefusedError](err); !isRefused {
 		w.must(err)
 	}
-	w.must(w.Settle(w.r.Context()))
+	w.must(w.RunOnce(w.r.Context()))
 	w.r.Logf("%s %s %s %s %v: %v", w.now.Format(time.DateTime), id, cmd.Actor, cmd.Event, cmd.Values, err)
 	return err == nil
 }

@@ -71,7 +71,7 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	c := licenceCity(t)
 	id := c.licenceOf("Mai Thị Hao", monday)
 	c.do(id, "consult", "chi", march(2, 10))
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	child := c.row("ward", id).Children[0].ID
 	due := c.row("police", child).Visit.Due
 	if got, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, "0001.1"); err != nil || got != child {
@@ -79,7 +79,7 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	}
 	correct := func(name string, hour int) {
 		c.expect("", id, because(engine.Correct, "binh", march(2, hour), "name", name))
-		must(t, c.Settle(t.Context()))
+		must(t, c.RunOnce(t.Context()))
 	}
 	correct("Mai Thị Hoa", 11)
 	correct("Mai Thị Hòa", 14)
@@ -89,7 +89,7 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 
 	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: march(2, 15)})
 	must(t, err)
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	options, err := c.Options(t.Context(), id, engine.Opening{Command: because(engine.Correct, "binh", time.Time{}, "name", "Mai Hòa")})
 	if must(t, err); !strings.Contains(options.Options[0].Preview.String(), c.caseOf("police", child).Number) {
 		t.Errorf("the ended child is not named: %s", options.Options[0].Preview)

@@ -139,7 +139,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 	}
 	notices := func(c *nation) map[string]int {
 		n := c.newNode(new(outbox))
-		return c.count(func() { must(t, n.Settle(ctx)) })
+		return c.count(func() { must(t, n.RunOnce(ctx)) })
 	}
 	if a, b := notices(few), notices(many); !maps.Equal(a, b) {
 		t.Errorf("the notices of wards without cases: %v among few, %v among many", a, b)
@@ -159,7 +159,7 @@ func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
 	must(t, errOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, opening(""))))
-	old, err := c.Note(ctx, kv.Outline.Kind(), "ward-2", "")
+	old, err := c.Item(ctx, kv.Outline.Kind(), "ward-2", "")
 	must(t, err)
 	c.newNode(nil).load(replaced(replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
 	type answers struct {
@@ -187,7 +187,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		t.Fatalf("%+v", want)
 	}
 	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
-		must(t, c.PutNotes(ctx, "ward-2", []store.Note{{Kind: kv.Outline.Kind(), Value: value}}))
+		must(t, c.PutItems(ctx, "ward-2", []store.Item{{Kind: kv.Outline.Kind(), Value: value}}))
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
@@ -215,7 +215,7 @@ func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T
 
 func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
-	value, err := c.Note(ctx, kv.Outline.Kind(), "ward-1", "")
+	value, err := c.Item(ctx, kv.Outline.Kind(), "ward-1", "")
 	must(t, err)
 	// An audit compares these bytes. If they must change, so must the kind of kv.Outline.
 	const stored = `{"district":"ward-1","position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
@@ -227,7 +227,7 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 		t.Errorf("the outline is %s", value)
 	}
 	for old, altered := range map[string]string{"ward-0:office": "ward-0:desk", "84S/": "AAAA"} { // an auditor, a login
-		must(t, c.PutNotes(ctx, "ward-1", []store.Note{{Kind: kv.Outline.Kind(), Value: []byte(replaced(string(value), old, altered))}}))
+		must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Outline.Kind(), Value: []byte(replaced(string(value), old, altered))}}))
 		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
 			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
 		}
@@ -245,7 +245,7 @@ func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
 	s.Store = earlier.store
 	c.load(changed) // the node has not noticed yet
 	must(t, errOf(backup.BeginEpoch(ctx, earlier.Engine, "ward")))
-	must(t, earlier.Settle(ctx))
+	must(t, earlier.RunOnce(ctx))
 	earlier.checkAudit()
 }
 
@@ -253,7 +253,7 @@ func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
 	must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
 	var o register.Outline
-	if value, _ := c.Note(ctx, kv.Outline.Kind(), "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
+	if value, _ := c.Item(ctx, kv.Outline.Kind(), "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
 		t.Errorf("the outline is %s", value)
 	}
 }
@@ -261,7 +261,7 @@ func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
 func TestAWardThatWasQuietIsToldAsAnyOther(t *testing.T) {
 	c, ctx, mail := newNation(t, 20), t.Context(), new(outbox)
 	n := c.newNode(mail)
-	must(t, n.Settle(ctx))
+	must(t, n.RunOnce(ctx))
 	o := opening("")
 	o.At = time.Time{}
 	must(t, errOf(n.Within("ward-3").OpenCase(ctx, o)))

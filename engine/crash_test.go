@@ -304,7 +304,7 @@ func (h *harness) check() {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	if err := e.Settle(ctx); err != nil {
+	if err := e.RunOnce(ctx); err != nil {
 		h.t.Fatal(err)
 	}
 	for _, v := range c.rows("ward") {

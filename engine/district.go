@@ -27,7 +27,7 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	if err != nil {
 		return view.Districts{}, err
 	}
-	names, err := q.WardsFor(ctx, OpDistrictShow)
+	names, err := q.DistrictsFor(ctx, OpDistrictShow)
 	if err != nil {
 		return view.Districts{}, err
 	}
@@ -214,12 +214,12 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		}
 		return state.LatestCalendar(), nil
 	}
-	wards, err := q.WardsFor(ctx, OpDistrictShow)
+	districts, err := q.DistrictsFor(ctx, OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
-	for _, ward := range wards {
-		d, err := q.District(ctx, ward)
+	for _, district := range districts {
+		d, err := q.District(ctx, district)
 		if err != nil {
 			return nil, err
 		}
@@ -264,11 +264,11 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
-		wards, err := e.registry.AnsweringWards(ctx)
+		lineages, err := e.registry.AnsweringLineages(ctx)
 		if err != nil {
 			return nil, err
 		}
-		districts = tenant.DistrictsOf(wards)
+		districts = tenant.DistrictsOf(lineages)
 	}
 	all = Officers{}
 	for _, name := range districts {
@@ -305,11 +305,11 @@ func (e *Engine) findOfficer(ctx context.Context, district, typed string) (strin
 	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
 }
 
-// Wards returns the titles of all wards that answer, by id, for those who are about to sign in. It
+// DistrictTitles returns the titles of all wards that answer, by id, for those who are about to sign in. It
 // reads no register, so it is quick however many there are. A ward that another engine has loaded
 // shows within ten seconds. The result is shared and must not be changed.
-func (e *Engine) Wards(ctx context.Context) (map[string]i18n.Text, error) {
-	return e.registry.Wards(ctx)
+func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
+	return e.registry.Titles(ctx)
 }
 
 // Zone returns the local time of a district, in which people read and type times. For "" it
@@ -323,13 +323,13 @@ func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, erro
 	return zone, nil
 }
 
-// wardsInScope returns the wards of [call.scope].
-func (c *call) wardsInScope(ctx context.Context) ([]string, error) {
+// districtsInScope returns the wards of [call.scope].
+func (c *call) districtsInScope(ctx context.Context) ([]string, error) {
 	all, err := c.logsInScope(ctx, c.Engine, "")
 	if err != nil {
 		return nil, err
 	}
-	return c.registry.WardsAmong(ctx, all)
+	return c.registry.LineagesAmong(ctx, all)
 }
 
 // OneDistrict returns the district of a call that needs exactly one: the client's, or else the
@@ -338,7 +338,7 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 	if district := cmp.Or(c.client.district, c.client.who.District); district != "" {
 		return district, nil
 	}
-	all, err := c.registry.WardIDs(ctx)
+	all, err := c.registry.Lineages(ctx)
 	switch {
 	case err != nil:
 		return "", err

@@ -61,7 +61,7 @@ leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00
 	}
 	c.load(full)
 	check("with every key")
-	must(t, c.store.PutNotes(t.Context(), "ward", []store.Note{{Kind: "overlay"}}))
+	must(t, c.store.PutItems(t.Context(), "ward", []store.Item{{Kind: "overlay"}}))
 	check("recorded by an older program")
 
 	own := districtFile(replaced(ward, "vietnam", "own"))

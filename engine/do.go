@@ -46,14 +46,14 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		return Result{}, err
 	}
 	if r.key, err = find(q, ctx, ref); err != nil {
-		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeWatched && cmd.Event == Erase {
-			return q.eraseWatched(ctx, ref, r)
+		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal && cmd.Event == Erase {
+			return q.eraseExternal(ctx, ref, r)
 		}
 		return Result{}, err
 	}
 	defer func() { err = q.unlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
-		if err := q.node.SettleFamily(ctx, r.key, r.now); err != nil {
+		if err := q.node.FireFamily(ctx, r.key, r.now); err != nil {
 			return Result{}, tenant.Wrap(err)
 		}
 	}
@@ -100,7 +100,7 @@ func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, e
 
 // execute is the write path of every command: load, prepare, decide, commit, answer.
 func (c *call) execute(ctx context.Context, r *request) (Result, error) {
-	if err := c.checkPapers(ctx, r); err != nil {
+	if err := c.checkAttachments(ctx, r); err != nil {
 		return Result{}, err
 	}
 
@@ -144,7 +144,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	case res.Refusal != nil:
 		return Result{}, c.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal)
 	default:
-		c.node.AttachPapers(ctx, res.Entry)
+		c.node.KeepAttachments(ctx, res.Entry)
 		beyond := res.After.BeyondCalendar()
 		if len(beyond) > 0 { // a worker sees no result
 			c.config.Log.WarnContext(ctx, "a time limit has no due, because it ends after the calendar; load a longer calendar",
@@ -231,9 +231,9 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 
 // follow makes a new case follow the one that its opening names, which must be in the same ward.
 func (c *call) follow(ctx context.Context, r *request) error {
-	inWard := *c
-	inWard.client = c.client.Within(r.key.District)
-	k, err := inWard.FindOwnCase(ctx, r.opening.Follows, OpCaseShow)
+	inDistrict := *c
+	inDistrict.client = c.client.Within(r.key.District)
+	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -263,17 +263,17 @@ func (c *call) follow(ctx context.Context, r *request) error {
 	return tenant.Wrap(err)
 }
 
-// Answer returns the document of a result: its entry, and the case as it was after that entry
+// Describe returns the document of a result: its entry, and the case as it was after that entry
 // and those that the engine added at once. It is apart from [Client.Do], so that a program
 // which shows nothing pays nothing. It reads no case unless the result is a replay, is overdue, or
 // is an opening, whose notice names likely duplicates.
-func (c *Client) Answer(ctx context.Context, r Result) (doc view.Answer, err error) {
+func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err != nil {
 		return doc, err
 	}
-	if r.isWatched {
-		return q.watchedAnswer(ctx, &r)
+	if r.isExternal {
+		return q.externalAnswer(ctx, &r)
 	}
 	q.actAs(r.Entry.Actor)
 	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number}

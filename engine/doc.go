@@ -49,7 +49,7 @@
 //   - Tell people: Config.Notices, [Client.Settings], [Client.SetSettings]. An applicant looks a
 //     case up with [Engine.Receipt], and sends what it lacks with [Engine.Supply].
 //   - Turn what people type into ids: [Client.Resolve]. Read the times that they type in [Engine.Zone].
-//   - Operate: [Engine.Run] or [Engine.Settle], [Engine.Health], [Engine.Backup], [Engine.Restore].
+//   - Operate: [Engine.Run] or [Engine.RunOnce], [Engine.Health], [Engine.Backup], [Engine.Restore].
 //   - Audit: [Client.Audit], [Store], [Engine.Seal], [Sealed], [Client.Prove], [VerifyProof].
 //
 // To see how a command reaches the disk, read execute in do.go.

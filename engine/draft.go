@@ -57,8 +57,8 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err := c.checkIsNext(ctx, k, event); err != nil {
 		return err
 	}
-	note := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
-	if len(note.Value) > maxDraftBytes {
+	item := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
+	if len(item.Value) > maxDraftBytes {
 		return errs.New(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
 			WithHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or hand in the long text as a file")
 	}
@@ -66,7 +66,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	return tenant.Wrap(kv.Write(ctx, q.store, k.District, append(expired, note)...))
+	return tenant.Wrap(kv.Write(ctx, q.store, k.District, append(expired, item)...))
 }
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
@@ -88,7 +88,7 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 
 // makeRoomForDraft checks that the caller may keep a draft under a name. It returns the notes that
 // delete the district's expired drafts.
-func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Note, err error) {
+func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
 	all, err := kv.Draft.Items(ctx, c.store, district)
 	own := 0
 	for _, n := range all {

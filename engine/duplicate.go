@@ -99,7 +99,7 @@ func (r *request) likenesses(field string) (wanted []store.PrivateValue) {
 		}
 	}
 	for name, ids := range r.cmd.Documents {
-		files, _ := parsePaper(ids) // the opening itself reports a malformed one
+		files, _ := parseAttachment(ids) // the opening itself reports a malformed one
 		wanted = append(wanted, record.ScanSearchValues(name, files)...)
 	}
 	return wanted

@@ -30,7 +30,7 @@ func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
 
 	second, err := c.OpenCase(t.Context(), with("Lê Na", "", "her scan"))
 	must(t, err)
-	if answer, err := c.Answer(t.Context(), second); err != nil || !strings.Contains(deref(answer.Notice), first.Number) {
+	if answer, err := c.Describe(t.Context(), second); err != nil || !strings.Contains(deref(answer.Notice), first.Number) {
 		t.Errorf("the notice is %q: %v", deref(answer.Notice), err)
 	}
 	_, err = c.Do(t.Context(), first.Case, erasure("form"))

@@ -37,7 +37,7 @@ type Engine struct {
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open
-// only while [Engine.Run] runs or when [Engine.Settle] is called. It writes nothing but what
+// only while [Engine.Run] runs or when [Engine.RunOnce] is called. It writes nothing but what
 // Config.Files, Config.Definitions and Config.Notices add, unless the store has gone back in time; see [Engine.BeginEpoch].
 // A faulty file gives an ErrInvalid that carries its faults, as a *source.Error.
 func Open(ctx context.Context, config Config) (*Engine, error) {
@@ -71,11 +71,11 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	if config.Papers != nil {
-		config.Papers = &attachment.Marked{Papers: config.Papers, Items: config.Store}
+	if config.Attachments != nil {
+		config.Attachments = &attachment.Marked{Attachments: config.Attachments, Items: config.Store}
 	}
 	n := node.New(node.Config{
-		Store: config.Store, Papers: config.Papers, Log: config.Log,
+		Store: config.Store, Attachments: config.Attachments, Log: config.Log,
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
 	e := &Engine{config: config, store: config.Store, node: n, caches: newCaches(&n.Caches), uploads: new(uploadLedger)}

@@ -247,9 +247,9 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 // unreadableNames is a store whose notes, which hold people's names, cannot be read.
 type unreadableNames struct{ store.Store }
 
-func (s unreadableNames) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
+func (s unreadableNames) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
 	if kind != "name" {
-		return s.Store.Notes(ctx, kind, district)
+		return s.Store.Items(ctx, kind, district)
 	}
 	return nil, errors.New("connection lost")
 }
@@ -258,7 +258,7 @@ func (s unreadableNames) Notes(ctx context.Context, kind, district string) ([]st
 func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
 	c := reopen(t, unreadableNames{virtualCity(t).store}, nil)
 	opened := c.open("")
-	if doc, err := c.Answer(t.Context(), opened); err != nil || doc.Entry.By != "an" {
+	if doc, err := c.Describe(t.Context(), opened); err != nil || doc.Entry.By != "an" {
 		t.Errorf("by %q, want the officer's id: %v", doc.Entry.By, err)
 	}
 	if _, err := c.Case(t.Context(), opened.Case); !errors.Is(err, engine.ErrUnavailable) {

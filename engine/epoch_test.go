@@ -127,7 +127,7 @@ func TestANodeNoticesAShorterHistory(t *testing.T) {
 			if a := c.open(""); !markedNumber.MatchString(a.Number) {
 				t.Errorf("number %s", a.Number)
 			}
-			must(t, c.Settle(t.Context()))
+			must(t, c.RunOnce(t.Context()))
 			c.checkAudit()
 		})
 	}

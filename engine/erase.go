@@ -47,16 +47,16 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 	return result, tenant.Wrap(c.node.Erase(ctx, r.key, &result.Entry))
 }
 
-// eraseWatched erases the applicant's name and telephone number from all lists of a watched dossier,
+// eraseExternal erases the applicant's name and telephone number from all lists of a watched dossier,
 // also from those that are loaded later. It has no journal, so the register records that. Whoever may
 // read the values may erase them.
-func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result, error) {
+func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Result, error) {
 	found, err := c.findCase(ctx, ref, OpCaseDo)
 	if err != nil {
 		return Result{}, err
 	}
-	d, erasable := found.dossier, match.Candidates{}
-	if may, err := c.mayReadDossier(ctx, d); err != nil || !may {
+	d, erasable := found.externalCase, match.Candidates{}
+	if may, err := c.mayReadExternalCase(ctx, d); err != nil || !may {
 		return Result{}, cmp.Or(err, c.Denied(OpCasePersonal))
 	}
 	erasable.Add(Applicant, false, i18n.T("Người nộp", "Applicant"))
@@ -72,7 +72,7 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	if err != nil {
 		return Result{}, err
 	}
-	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isWatched: true}
+	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
 	result.Entry = casefile.Entry{Kind: casefile.Erased, At: r.now, Actor: r.cmd.Actor}
 	err = c.registry.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
 		if _, erased := s.Lists(); erased[d.Code()] {
@@ -87,8 +87,8 @@ func (c *call) eraseWatched(ctx context.Context, ref string, r *request) (Result
 	return result, err
 }
 
-// watchedAnswer is [Client.Answer] for the result of eraseWatched.
-func (c *call) watchedAnswer(ctx context.Context, r *Result) (view.Answer, error) {
+// externalAnswer is [Client.Answer] for the result of eraseExternal.
+func (c *call) externalAnswer(ctx context.Context, r *Result) (view.Answer, error) {
 	found, err := c.findCase(ctx, r.Case, OpCaseShow)
 	if err != nil {
 		return view.Answer{}, err
@@ -96,7 +96,7 @@ func (c *call) watchedAnswer(ctx context.Context, r *Result) (view.Answer, error
 	notice := i18n.T("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
 		"The name and telephone number are erased from all lists here; the official system keeps its own").In(c.client.lang)
 	return view.Answer{
-		Case: found.dossier.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: &notice,
+		Case: found.externalCase.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: &notice,
 		Entry: view.Entry{Kind: r.Entry.Kind, At: r.Entry.At},
 	}, nil
 }

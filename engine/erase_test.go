@@ -30,7 +30,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	}
 	// Delivery repeats the erasure, with no effect.
 	before := len(c.journal("police", child))
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if after := len(c.journal("police", child)); after != before {

@@ -14,18 +14,18 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // listDue returns Monday's list, whose only dossier is due on a day of February or March.
-func listDue(month time.Month, day int) []watch.List {
-	return listOf(monday, "a.csv", watch.Dossier{
-		Unit: "Một cửa", Due: watch.Moment{Date: calendar.DateOf(2026, month, day)}, Applicant: markedListed, Phone: markedPhone,
+func listDue(month time.Month, day int) []externallist.List {
+	return listOf(monday, "a.csv", externallist.Case{
+		Unit: "Một cửa", Due: externallist.Moment{Date: calendar.DateOf(2026, month, day)}, Applicant: markedListed, Phone: markedPhone,
 	})
 }
 
@@ -34,7 +34,7 @@ func keptCity(t *testing.T) *city {
 	c := staffedCity(t)
 	c.load(replaced(staffedWard, "binh: [desk]", "binh: [desk, list_keeper]"))
 	must(t, c.Advance(t.Context(), monday.Add(10*time.Hour)))
-	_, err := external.For(c.as("ward", "binh")).Watch(t.Context(), "", listDue(time.February, 27))
+	_, err := external.For(c.as("ward", "binh")).Load(t.Context(), "", listDue(time.February, 27))
 	must(t, err)
 	return c
 }
@@ -46,26 +46,26 @@ func (c *city) recorded(kind string) []view.RegisterChange {
 }
 
 // storedLists returns the notes of the ward's lists, and whether any has the applicant.
-func (c *city) storedLists() (notes []store.Note, hasApplicant bool) {
-	notes, err := c.store.Notes(c.t.Context(), kv.List.Kind(), "ward")
+func (c *city) storedLists() (items []store.Item, hasApplicant bool) {
+	items, err := c.store.Items(c.t.Context(), kv.List.Kind(), "ward")
 	must(c.t, err)
-	for _, n := range notes {
+	for _, n := range items {
 		list, err := register.UnpackList(n.Value)
 		must(c.t, err)
 		hasApplicant = hasApplicant || len(markersIn(string(list.Public)+string(list.Personal))) > 0
 	}
-	return notes, hasApplicant
+	return items, hasApplicant
 }
 
 func TestAListCannotBeReplacedSilently(t *testing.T) {
 	c, ctx := keptCity(t), t.Context()
 	for _, officer := range []string{"an", "chi"} {
-		if _, err := external.For(c.as("ward", officer)).Watch(ctx, "", listDue(time.March, 20)); !errors.Is(err, engine.ErrDenied) {
+		if _, err := external.For(c.as("ward", officer)).Load(ctx, "", listDue(time.March, 20)); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("loaded by %s: %v", officer, err)
 		}
 	}
 	for range 2 { // the second time changes nothing
-		_, err := external.For(c.as("ward", "binh")).Watch(ctx, "", listDue(time.March, 20))
+		_, err := external.For(c.as("ward", "binh")).Load(ctx, "", listDue(time.March, 20))
 		must(t, err)
 	}
 	if late := c.cases("ward", engine.Query{Overdue: true}); len(late) != 0 {
@@ -81,11 +81,11 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 	}
 
 	copied := c.backup(backup.Options{ForAudit: true})
-	if notes, hasApplicant := copied.storedLists(); len(notes) != 2 || hasApplicant {
-		t.Errorf("the audit copy has %d lists; with the applicant: %t", len(notes), hasApplicant)
+	if items, hasApplicant := copied.storedLists(); len(items) != 2 || hasApplicant {
+		t.Errorf("the audit copy has %d lists; with the applicant: %t", len(items), hasApplicant)
 	}
-	old, err := external.For(copied.Within("ward")).List(ctx, digest)
-	if err != nil || old.List.Dossiers[0].Due.Date != calendar.DateOf(2026, time.February, 27) {
+	old, err := external.For(copied.Within("ward")).ExternalList(ctx, digest)
+	if err != nil || old.List.Cases[0].Due.Date != calendar.DateOf(2026, time.February, 27) {
 		t.Errorf("the replaced list is %+v, %v", old, err)
 	}
 	v, err := audit.Store(ctx, c.store, nil)
@@ -94,7 +94,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 		t.Errorf("the audit says %+v", v)
 	}
 
-	_, err = external.For(c.as("ward", "binh")).Watch(ctx, "A", listDue(time.March, 27))
+	_, err = external.For(c.as("ward", "binh")).Load(ctx, "A", listDue(time.March, 27))
 	must(t, err)
 	v, err = audit.Store(ctx, c.store, nil)
 	if must(t, err); !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, `the system "A"`) }) {
@@ -111,18 +111,18 @@ func TestTheAuditCatchesAnAlteredList(t *testing.T) {
 		},
 	} {
 		c := keptCity(t)
-		notes, _ := c.storedLists()
-		list, err := register.UnpackList(notes[0].Value)
+		items, _ := c.storedLists()
+		list, err := register.UnpackList(items[0].Value)
 		must(t, err)
-		notes[0].Value = alter(list)
-		must(t, c.store.PutNotes(t.Context(), "ward", notes))
+		items[0].Value = alter(list)
+		must(t, c.store.PutItems(t.Context(), "ward", items))
 		if v, err := audit.Store(t.Context(), c.store, nil); err != nil || v.OK || v.FirstDiscrepancy.Check != view.CheckLists {
 			t.Errorf("%s: %+v, %v", name, v, err)
 		}
 	}
 }
 
-func TestErasureReachesAWatchedDossier(t *testing.T) {
+func TestErasureReachesAExternalExternalCase(t *testing.T) {
 	c, ctx := keptCity(t), t.Context()
 	erase := engine.Command{Event: engine.Erase, Field: engine.Applicant, Values: map[string]string{engine.Reason: "asked"}}
 	if _, err := c.as("ward", "hoa").Do(ctx, listedCode, erase); !errors.Is(err, engine.ErrDenied) {
@@ -133,9 +133,9 @@ func TestErasureReachesAWatchedDossier(t *testing.T) {
 	}
 	_, err := c.as("ward", "an").Do(ctx, listedCode, erase)
 	must(t, err)
-	_, err = external.For(c.Within("ward")).Watch(ctx, "", listOf(monday, "later.csv", watch.Dossier{Applicant: markedListed}))
+	_, err = external.For(c.Within("ward")).Load(ctx, "", listOf(monday, "later.csv", externallist.Case{Applicant: markedListed}))
 	must(t, err)
-	if _, hasApplicant := c.storedLists(); hasApplicant || c.caseOf("ward", listedCode).Watched.Applicant != "" {
+	if _, hasApplicant := c.storedLists(); hasApplicant || c.caseOf("ward", listedCode).External.Applicant != "" {
 		t.Error("the applicant is still there")
 	}
 	if records := c.recorded(register.ListErasureKind); len(records) != 1 || records[0].By != "an" {
@@ -155,6 +155,6 @@ func TestEvidenceConcernsNoCase(t *testing.T) {
 		t.Errorf("the next command is entry %d at %s, not %s", claimed.Entry.Seq, claimed.Entry.At, before)
 	}
 	c.do(opened.Case, "consult", "an", before.Add(time.Minute))
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	c.checkAudit()
 }

@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/paperfolder"
+	"github.com/motcua/motcua/adapters/attachmentfolder"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -24,7 +24,7 @@ func ExampleClient_Do() {
 	defer db.Close()
 	defer stop()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: db, Papers: paperfolder.New("papers"), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Store: db, Attachments: attachmentfolder.New("papers"), Procedures: procedures.Load, Calendars: procedures.Calendar,
 	})
 	check(err)
 	go eng.Run(ctx) // until ctx ends
@@ -34,14 +34,14 @@ func ExampleClient_Do() {
 	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
 	check(err)
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"}).In(i18n.EN)
-	papers := map[string]string{}
+	attachments := map[string]string{}
 	for _, name := range []string{"original", "copy"} {
-		scan, err := diep.Receive(ctx, strings.NewReader("a scan"))
+		scan, err := diep.Upload(ctx, strings.NewReader("a scan"))
 		check(err)
-		papers[name] = scan.ID
+		attachments[name] = scan.ID
 	}
 	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{
-		Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: papers,
+		Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: attachments,
 	}})
 	check(err)
 	c, err := diep.Case(ctx, opened.Number)

@@ -36,9 +36,9 @@ func Example() {
 	check(eng.Advance(ctx, monday))
 
 	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
-	original, err := diep.Receive(ctx, strings.NewReader("a scan")) // an open file, as a rule
+	original, err := diep.Upload(ctx, strings.NewReader("a scan")) // an open file, as a rule
 	check(err)
-	photocopy, err := diep.Receive(ctx, strings.NewReader("another scan"))
+	photocopy, err := diep.Upload(ctx, strings.NewReader("another scan"))
 	check(err)
 	opened, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Command: engine.Command{
 		Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},

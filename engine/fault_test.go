@@ -71,7 +71,7 @@ func operations() []operation {
 			}
 			return err
 		}},
-		{name: "a child opened", before: consulted, police: "opened", do: func(ctx context.Context, c *city, _ string) error { return c.Settle(ctx) }},
+		{name: "a child opened", before: consulted, police: "opened", do: func(ctx context.Context, c *city, _ string) error { return c.RunOnce(ctx) }},
 		{name: "a child joined", before: consulted, ward: "child_ended moved", police: "opened expired moved",
 			do: func(ctx context.Context, c *city, _ string) error { return c.Advance(ctx, monday.AddDate(0, 0, 3)) }},
 		{name: "timers", before: opened, ward: "expired", do: func(ctx context.Context, c *city, _ string) error {
@@ -103,7 +103,7 @@ func (c *city) state() (ward, police string) {
 }
 
 // writes are the methods that change the store.
-var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutNotes", "Summarise", "Lease", "SetSecret", "Advance"}
+var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutItems", "Summarise", "Lease", "SetSecret", "Advance"}
 
 // faultsOf returns the ways in which a call can go wrong: it fails or hangs, and a write
 // does so before or after its effect.

@@ -153,11 +153,11 @@ func TestAnEditWaitsForItsRevision(t *testing.T) {
 // nameless is a store that fails to keep names.
 type nameless struct{ store.Store }
 
-func (s nameless) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	if notes[0].Kind == "name" {
+func (s nameless) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if items[0].Kind == "name" {
 		return store.ErrUnavailable
 	}
-	return s.Store.PutNotes(ctx, district, notes)
+	return s.Store.PutItems(ctx, district, items)
 }
 
 func TestAnInterruptedStartIsCompleted(t *testing.T) {

@@ -24,7 +24,7 @@ import (
 // foundCase is one of our cases, or a watched dossier. A dossier has no id, only a district.
 type foundCase struct {
 	store.Key
-	dossier *describe.Dossier
+	externalCase *describe.ExternalCase
 }
 
 // findCase returns the case that ref names, and checks the right to perform op on it. It is
@@ -36,7 +36,7 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 	if !c.client.isConfined {
 		scopes = slices.Compact(append(scopes, ""))
 	}
-	finders := []caseFinder{firstOf(c.casesByID, c.casesByNumber, c.casesByTypedKey), c.childrenByNumber, c.dossiersByCode}
+	finders := []caseFinder{firstOf(c.casesByID, c.casesByNumber, c.casesByTypedKey), c.childrenByNumber, c.externalCasesByCode}
 	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing ward
 	finders = append(finders, c.casesByAbbreviation)
 	if c.client.isOperator && c.isTyped() {
@@ -85,12 +85,12 @@ func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() 
 // refuses a watched dossier, which only its official system can change.
 func (c *call) FindOwnCase(ctx context.Context, ref string, op Operation) (store.Key, error) {
 	found, err := c.findCase(ctx, ref, op)
-	if err != nil || found.dossier == nil {
+	if err != nil || found.externalCase == nil {
 		return found.Key, err
 	}
-	system := found.dossier.System
-	return store.Key{}, c.refused(found.District, found.dossier.Code(), &casefile.Refusal{
-		Code: casefile.CodeWatched, Names: []string{system},
+	system := found.externalCase.System
+	return store.Key{}, c.refused(found.District, found.externalCase.Code(), &casefile.Refusal{
+		Code: casefile.CodeExternal, Names: []string{system},
 		Reason: i18n.T("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
 			"this dossier belongs to the official system "+system+" and is only watched here; process it in that system"),
 	})
@@ -112,8 +112,8 @@ func firstOf(finders ...caseFinder) caseFinder {
 }
 
 // visibleMatches returns what a finder finds in a ward, or in all for "", and the caller may see.
-func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward string) (visible []foundCase, err error) {
-	matches, err := find(ctx, ref, func() ([]string, error) { return c.logsInScope(ctx, c.today(), ward) })
+func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, district string) (visible []foundCase, err error) {
+	matches, err := find(ctx, ref, func() ([]string, error) { return c.logsInScope(ctx, c.today(), district) })
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, ward st
 			return nil, err
 		}
 		isHidden := reach == ReachNothing
-		if !isHidden && m.dossier == nil {
+		if !isHidden && m.externalCase == nil {
 			if isHidden, err = c.Hides(ctx, m.Key); err != nil {
 				return nil, err
 			}
@@ -259,33 +259,33 @@ func (e *Engine) nthChildren(ctx context.Context, parents []foundCase, nth int) 
 	return found, err
 }
 
-func (c *call) dossiersByCode(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
-	all, err := c.visibleDossiers(ctx, logs)
+func (c *call) externalCasesByCode(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
+	all, err := c.visibleExternalCases(ctx, logs)
 	for _, fits := range []func(code string) bool{
 		func(code string) bool { return code == ref },
 		func(code string) bool { return i18n.Fold(code) == i18n.Fold(ref) },
 	} {
 		for i := range all {
 			if d := &all[i]; fits(d.Code()) { // the same code in a second district is the same dossier
-				return []foundCase{{Key: store.Key{District: d.Register.District}, dossier: d}}, nil
+				return []foundCase{{Key: store.Key{District: d.Register.District}, externalCase: d}}, nil
 			}
 		}
 	}
 	return nil, err
 }
 
-// visibleDossiers returns the watched dossiers of those logs whose cases the caller may see.
-func (c *call) visibleDossiers(ctx context.Context, logs func() ([]string, error)) (all []describe.Dossier, err error) {
+// visibleExternalCases returns the watched dossiers of those logs whose cases the caller may see.
+func (c *call) visibleExternalCases(ctx context.Context, logs func() ([]string, error)) (all []describe.ExternalCase, err error) {
 	if c.client.who.Service != nil {
 		return nil, nil
 	}
 	names, err := c.visibleLogs(ctx, logs)
 	for _, name := range names {
-		dossiers, err := c.dossiers(ctx, name)
+		externalCases, err := c.externalCases(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, dossiers...)
+		all = append(all, externalCases...)
 	}
 	return all, err
 }
@@ -374,13 +374,13 @@ func (c *call) unknownCase(ctx context.Context, ref string) error {
 	if err := c.checkServing(ctx); err != nil {
 		return err
 	}
-	dossiers, err := c.visibleDossiers(ctx, func() ([]string, error) { return c.logsInScope(ctx, c.Engine, c.client.district) })
+	externalCases, err := c.visibleExternalCases(ctx, func() ([]string, error) { return c.logsInScope(ctx, c.Engine, c.client.district) })
 	if err != nil {
 		return err
 	}
 	var codes match.Candidates
-	for i := range dossiers {
-		if code := dossiers[i].Code(); i18n.IsNear(i18n.Fold(ref), i18n.Fold(code)) {
+	for i := range externalCases {
+		if code := externalCases[i].Code(); i18n.IsNear(i18n.Fold(ref), i18n.Fold(code)) {
 			codes.Add(code, false, i18n.Text{})
 		}
 	}

@@ -157,7 +157,7 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	id := c.licence()
 	check := func(want bool) {
 		t.Helper()
-		must(t, c.Engine.Settle(t.Context()))
+		must(t, c.Engine.RunOnce(t.Context()))
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		must(t, err)
 		listed, err := c.Cases(t.Context(), engine.Query{Mine: "em", Ended: true})

@@ -21,7 +21,7 @@ var base64Value = regexp.MustCompile(`"[A-Za-z0-9+/]{16,}={0,2}"`)
 // kindsHolding returns the kinds of the stored items that contain one of the texts, sorted.
 func (c *city) kindsHolding(texts ...string) (kinds []string) {
 	c.t.Helper()
-	items, err := c.store.Notes(c.t.Context(), "", "")
+	items, err := c.store.Items(c.t.Context(), "", "")
 	must(c.t, err)
 	for _, item := range items {
 		content := item.Name + " " + string(item.Value)
@@ -63,7 +63,7 @@ func (c *city) fileAfterThursday(district string) string {
 func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	ctx, c := t.Context(), newToldCity(t, files["permit"], new(outbox))
 	c.load(wardWithLogin)
-	_, err := notification.For(c.Client).SetSettings(ctx, view.NoticeSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
+	_, err := notification.For(c.Client).SetSettings(ctx, view.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
 	must(t, err)
 	id := c.file(citizen)
 	c.act(id, "pass", "binh")
@@ -71,7 +71,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	c.schedule(strings.NewReplacer(
 		"Lê Bình", "Lê Thị Bình", "Bình một cửa", "Bình một cửa; Lê Bình", "head: an,", "head: binh,", "Phạm Chi", "Phạm Thị Chi", "units:", "# Lê Bình is promoted.\nunits:",
 	).Replace(wardWithLogin))
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	if got := c.kindsHolding(aboutBinh...); !slices.Equal(got, []string{"name", "notice-choice", "plan"}) {
 		t.Fatalf("before the erasure, the search finds %v", got)
 	}
@@ -80,7 +80,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	if got := c.kindsHolding("Bình"); len(got) > 0 {
 		t.Errorf("the name is left in %v", got)
 	}
-	must(t, c.Settle(ctx)) // sends the alert that tells the old address of the erasure
+	must(t, c.RunOnce(ctx)) // sends the alert that tells the old address of the erasure
 	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
 		t.Errorf("personal values are left in %v", got)
 	}

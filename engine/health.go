@@ -25,8 +25,8 @@ type Health struct {
 	OldestTimer time.Time
 	// Failures counts the failures of the background work of Run.
 	Failures int64
-	// FailedNotices counts this engine's attempts to send a notice that have failed.
-	FailedNotices int64
+	// FailedNotifications counts this engine's attempts to send a notice that have failed.
+	FailedNotifications int64
 	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is what they
 	// have taken in all.
 	Commits    int64
@@ -46,7 +46,7 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
-	h.FailedNotices = e.hooks.Failed()
+	h.FailedNotifications = e.hooks.Failed()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}

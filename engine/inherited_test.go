@@ -25,7 +25,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 
 	result, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "binh", At: late})
 	must(t, err)
-	answer, err := c.Answer(t.Context(), result)
+	answer, err := c.Describe(t.Context(), result)
 	must(t, err)
 	list, err := c.Cases(t.Context(), engine.Query{Overdue: true})
 	must(t, err)

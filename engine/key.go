@@ -62,8 +62,8 @@ func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]s
 }
 
 // usesKeys reports whether a case of a ward has a key.
-func (e *Engine) usesKeys(ctx context.Context, ward string) (bool, error) {
-	logs, err := e.registry.WardLogs(ctx, ward)
+func (e *Engine) usesKeys(ctx context.Context, district string) (bool, error) {
+	logs, err := e.registry.LineageLogs(ctx, district)
 	for _, log := range logs {
 		if hasKeys, err := kv.Keys.Has(ctx, e.store, log, ""); hasKeys || err != nil {
 			return hasKeys, tenant.Wrap(err)

@@ -55,7 +55,7 @@ func newLed(t *testing.T) *led {
 	l.id = l.open("").Case
 	l.do(l.id, engine.Claim, "an", monday)
 	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	must(t, l.Settle(t.Context()))
+	must(t, l.RunOnce(t.Context()))
 	return l
 }
 
@@ -91,7 +91,7 @@ func (l *led) seenBy(officer string) view.CaseDetail {
 func (l *led) work(officer string) []view.ListedCase {
 	l.t.Helper()
 	before := l.cases("ward", engine.Query{Mine: officer})
-	must(l.t, l.Settle(l.t.Context()))
+	must(l.t, l.RunOnce(l.t.Context()))
 	if after := l.cases("ward", engine.Query{Mine: officer, Limit: 10}); len(after) != len(before) {
 		l.t.Errorf("%s has %d cases, and %d by the summaries", officer, len(before), len(after))
 	}

@@ -24,13 +24,13 @@ import (
 // listPosition is the sort key of a case in a list.
 type listPosition struct {
 	at  time.Time // the instant to sort by; zero comes last
-	log string    // the case's district; see watchedSuffix
+	log string    // the case's district; see externalSuffix
 	id  string
 }
 
-// watchedSuffix is appended to the district of a watched dossier, so that dossiers sort as
+// externalSuffix is appended to the district of a watched dossier, so that dossiers sort as
 // a log of their own.
-const watchedSuffix = "~"
+const externalSuffix = "~"
 
 func (p listPosition) compare(o listPosition) int {
 	return cmp.Or(describe.CompareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
@@ -68,7 +68,7 @@ type listItem struct {
 	view *view.ListedCase
 	// One of own and dossier is what view was made of.
 	own            *describe.Case
-	dossier        *describe.Dossier
+	externalCase   *describe.ExternalCase
 	workload       *workload // if set, the case is listed only if it is part of this workload
 	needsTextCheck bool      // the private values must still be compared with Query.Text
 }
@@ -194,19 +194,19 @@ func (l *lister) follows(a, b listPosition) bool { return l.compare(a, b) < 0 }
 
 func (l *lister) positionOf(c *view.ListedCase) listPosition {
 	p := listPosition{log: c.District, id: c.ID}
-	if c.Watched != nil {
-		p.log += watchedSuffix
+	if c.External != nil {
+		p.log += externalSuffix
 	}
 	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: deref(c.Due), store.ByChange: c.At}[l.order]
 	return p
 }
 
-// collectDossiers collects the watched dossiers of a district that match.
-func (l *lister) collectDossiers(ctx context.Context, district string, match func(*describe.Dossier) bool) error {
-	all, err := l.dossiers(ctx, district)
+// collectExternalCases collects the watched dossiers of a district that match.
+func (l *lister) collectExternalCases(ctx context.Context, district string, match func(*describe.ExternalCase) bool) error {
+	all, err := l.externalCases(ctx, district)
 	for i := range all {
 		if d := &all[i]; match(d) {
-			l.add(listItem{view: &view.ListedCase{Case: d.Summary()}, dossier: d})
+			l.add(listItem{view: &view.ListedCase{Case: d.Summary()}, externalCase: d})
 		}
 	}
 	return err
@@ -221,7 +221,7 @@ func (l *lister) collectNamed(ctx context.Context, district string) error {
 		}
 	}
 	if len(ids) < len(l.q.IDs) {
-		if err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return slices.Contains(l.q.IDs, d.Code()) }); err != nil {
+		if err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return slices.Contains(l.q.IDs, d.Code()) }); err != nil {
 			return err
 		}
 	}
@@ -241,8 +241,8 @@ func (l *lister) collectProjected(ctx context.Context, district string, ids []uu
 // collectAll collects the watched dossiers and the own cases of a district.
 func (l *lister) collectAll(ctx context.Context, district string) error {
 	if !l.q.Own {
-		err := l.collectDossiers(ctx, district, func(*describe.Dossier) bool { return true })
-		if err != nil || l.q.Watched {
+		err := l.collectExternalCases(ctx, district, func(*describe.ExternalCase) bool { return true })
+		if err != nil || l.q.External {
 			return err
 		}
 	}
@@ -505,11 +505,11 @@ const pageSize = 500
 
 // Each visits the cases of a ward that match a query, up to its limit, and until visit returns false.
 // Exactly one of visit's arguments is not nil.
-func (c *call) Each(ctx context.Context, ward string, q Query, visit func(*describe.Case, *describe.Dossier) bool) error {
+func (c *call) Each(ctx context.Context, district string, q Query, visit func(*describe.Case, *describe.ExternalCase) bool) error {
 	l, visited := lister{call: c, q: &q}, 0
-	return l.list(ctx, ward, func(item listItem) bool {
+	return l.list(ctx, district, func(item listItem) bool {
 		visited++
-		return visit(item.own, item.dossier) && visited != q.Limit
+		return visit(item.own, item.externalCase) && visited != q.Limit
 	})
 }
 

@@ -52,7 +52,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	if err != nil {
 		return view.Migration{}, err
 	}
-	wards, err := q.WardsFor(ctx, OpCaseMigrate)
+	districts, err := q.DistrictsFor(ctx, OpCaseMigrate)
 	if err != nil {
 		return view.Migration{}, err
 	}
@@ -60,25 +60,25 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	if err := x.prepare(ctx); err != nil {
 		return view.Migration{}, err
 	}
-	if c.isOperator && len(wards) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each ward may have another of that name
+	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each ward may have another of that name
 		return view.Migration{}, &Error{
 			Kind: ErrInvalid, Noun: NounDistrict, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
 			Hint: i18n.T("nêu địa phương, hoặc viết địa-phương:mã cho người quản trị nhiều nơi", "name the district, or write district:id for somebody who administers several"),
 		}
 	}
-	authors := make([]string, len(wards))
-	for i, ward := range wards { // before anything is written
-		if authors[i], err = x.author(ctx, ward); err != nil {
+	authors := make([]string, len(districts))
+	for i, district := range districts { // before anything is written
+		if authors[i], err = x.author(ctx, district); err != nil {
 			return view.Migration{}, err
 		}
 	}
-	for i, ward := range wards {
-		if err := x.migrateWard(ctx, ward, authors[i]); err != nil {
+	for i, district := range districts {
+		if err := x.migrateDistrict(ctx, district, authors[i]); err != nil {
 			return view.Migration{}, err
 		}
 	}
 	describe.SortMigration(&x.doc)
-	x.doc.DryRun, x.doc.Missing = !m.Apply, q.MissingWards()
+	x.doc.DryRun, x.doc.Missing = !m.Apply, q.MissingDistricts()
 	return x.doc, nil
 }
 
@@ -117,17 +117,17 @@ func (x *migrator) prepare(ctx context.Context) error {
 }
 
 // author returns whom the entries of a ward name.
-func (x *migrator) author(ctx context.Context, ward string) (_ string, err error) {
+func (x *migrator) author(ctx context.Context, district string) (_ string, err error) {
 	client := x.client
 	switch {
 	case !client.isOperator && x.By != "" && x.By != client.who.Officer:
 		return "", tenant.ImpersonationError()
 	case !client.isOperator:
-		return x.AuthorIn(ctx, ward)
+		return x.AuthorIn(ctx, district)
 	case x.By == "":
 		return "", nil
 	}
-	who := Identity{District: ward, Officer: x.By}
+	who := Identity{District: district, Officer: x.By}
 	if home, officer, ok := strings.Cut(x.By, ":"); ok {
 		who = Identity{District: home, Officer: officer}
 	}
@@ -136,25 +136,25 @@ func (x *migrator) author(ctx context.Context, ward string) (_ string, err error
 	}
 	_, named, err := client.engine.As(who).begin(ctx)
 	if err == nil {
-		err = named.Check(ctx, OpCaseMigrate, ward, "")
+		err = named.Check(ctx, OpCaseMigrate, district, "")
 	}
 	if err != nil {
 		return "", err
 	}
-	return named.AuthorIn(ctx, ward)
+	return named.AuthorIn(ctx, district)
 }
 
-// migrateWard takes the open cases in the logs of a ward one by one.
-func (x *migrator) migrateWard(ctx context.Context, ward, by string) error {
-	logs, err := x.registry.Logs(ctx, ward)
+// migrateDistrict takes the open cases in the logs of a ward one by one.
+func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
+	logs, err := x.registry.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
-	reach, err := x.Reach(ctx, OpCaseList, ward)
+	reach, err := x.Reach(ctx, OpCaseList, district)
 	if err != nil {
 		return err
 	}
-	isCounted, err := x.MayCount(ctx, ward, x.from.Confidential)
+	isCounted, err := x.MayCount(ctx, district, x.from.Confidential)
 	if err != nil {
 		return err
 	}

@@ -290,11 +290,11 @@ func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
 
 func (c *city) checkEverythingReads() {
 	t, ctx := c.t, c.t.Context()
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	c.checkAudit()
 	c.report(view.ReportQuery{Designed: true, Network: true})
 	lookBack(t.(*testing.T), c.Client, files["permit"])
-	_, err := report.For(c.Client).Products(ctx, "chi", "2026-03")
+	_, err := report.For(c.Client).WorkLog(ctx, "chi", "2026-03")
 	must(t, err)
 	_, err = c.Feed(ctx, view.FeedID{}, 10_000)
 	must(t, err)

@@ -182,9 +182,9 @@ func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.U
 // collectListed adds the watched dossiers whose lists name the officer, or only a unit of theirs.
 func (l *lister) collectListed(ctx context.Context, district string) error {
 	before := len(l.loaded)
-	err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return d.IsListedFor(l.q.Mine) || d.IsUnclaimedFor(l.q.Mine) })
+	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return d.IsListedFor(l.q.Mine) || d.IsUnclaimedFor(l.q.Mine) })
 	for _, item := range l.loaded[before:] {
-		if item.view.Why = new(view.WhyListed); item.dossier.Last().Officer == "" {
+		if item.view.Why = new(view.WhyListed); item.externalCase.Last().Officer == "" {
 			item.view.Why = new(view.WhyUnclaimed)
 		}
 	}

@@ -49,7 +49,7 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 // the missing wards in which they had no post when those were last read.
 func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	e := c.client.engine
-	home, org, err := e.registry.WardOf(ctx, c.client.who.District)
+	home, org, err := e.registry.LineageOf(ctx, c.client.who.District)
 	if err != nil {
 		return nil, err
 	}
@@ -65,11 +65,11 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 		return last != nil && !hasPost(last)
 	})
 	all, err := e.registry.Outlines(ctx, logs)
-	wards, wardOf := map[string]bool{}, map[string]string{}
+	districts, lineageOf := map[string]bool{}, map[string]string{}
 	for _, o := range all {
-		wards[o.District], wardOf[o.District] = hasPost(o), cmp.Or(o.ContinuedBy, o.District)
+		districts[o.District], lineageOf[o.District] = hasPost(o), cmp.Or(o.ContinuedBy, o.District)
 	}
-	return slices.DeleteFunc(logs, func(d store.District) bool { return !wards[wardOf[d.Name]] }), err
+	return slices.DeleteFunc(logs, func(d store.District) bool { return !districts[lineageOf[d.Name]] }), err
 }
 
 // answeringLogs returns the logs of all wards that answer, sorted, and notes the others as missing.
@@ -122,8 +122,8 @@ func (c *call) noteMissing(districts ...string) {
 	}
 }
 
-// MissingWards returns the wards that the answer lacks.
-func (c *call) MissingWards() (doc view.Missing) {
+// MissingDistricts returns the wards that the answer lacks.
+func (c *call) MissingDistricts() (doc view.Missing) {
 	e := c.client.engine
 	if c.projector != nil {
 		c.noteMissing(c.projector.Missing()...)
@@ -142,7 +142,7 @@ func (c *call) MissingWards() (doc view.Missing) {
 // unlessMissing returns an error if the call has left out a district.
 func (c *call) unlessMissing() error {
 	var names []string
-	for _, m := range c.MissingWards() {
+	for _, m := range c.MissingDistricts() {
 		names = append(names, m.District)
 	}
 	if len(names) == 0 {
@@ -153,7 +153,7 @@ func (c *call) unlessMissing() error {
 
 // onlyLogsOf returns the logs of an officer's ward, or nil if they may have a post in others too.
 func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
-	home, org, err := e.registry.WardOf(ctx, who.District)
+	home, org, err := e.registry.LineageOf(ctx, who.District)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return []string{who.District}, nil

@@ -49,7 +49,7 @@ func pileUp(t *testing.T, c *city, wards []string) (stop func()) {
 					o.At = time.Time{}
 					_, _ = c.Within(district).OpenCase(ctx, o)
 				case 1:
-					_ = c.store.PutNotes(ctx, district, []store.Note{{Kind: "test", Name: "n", Value: []byte("v")}})
+					_ = c.store.PutItems(ctx, district, []store.Item{{Kind: "test", Name: "n", Value: []byte("v")}})
 				default:
 					_, _ = c.Within(district).Cases(ctx, engine.Query{Limit: 1})
 				}

@@ -104,7 +104,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					ctx := t.Context()
 					answered, waiting := now(c), now(c)
 					_, err := c.Do(ctx, answered, engine.Command{Event: "consult", Actor: "an"})
-					must(t, errors.Join(err, c.Settle(ctx)))
+					must(t, errors.Join(err, c.RunOnce(ctx)))
 					early := clerkWorks(t, c.Engine, "west")
 					due := c.row("west", early).Visit.Due
 					time.Sleep(time.Until(due) - time.Minute)
@@ -141,7 +141,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 						t.Errorf("work in the other wards waited for %s", took)
 					}
 
-					if titles, err := c.Wards(ctx); err != nil || len(titles) != 3 {
+					if titles, err := c.DistrictTitles(ctx); err != nil || len(titles) != 3 {
 						t.Errorf("the wards to sign in to: %v, %v", titles, err)
 					}
 					namesWhatItLacks(t, c.Operator())
@@ -252,7 +252,7 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		asked, err := c.Do(t.Context(), now(c), engine.Command{Event: "consult", Actor: "an"})
-		must(t, errors.Join(err, c.Settle(t.Context())))
+		must(t, errors.Join(err, c.RunOnce(t.Context())))
 		s.Inject(storetest.Fault{District: "ward"})
 		expert := c.As(engine.Identity{District: "police", Officer: "dung"})
 		if doc, err := expert.Case(t.Context(), asked.Number+".1"); err != nil || len(doc.AsOf.Missing) != 1 {

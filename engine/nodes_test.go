@@ -151,7 +151,7 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 		if got := kinds(c.journal("ward", id)); got != "opened" {
 			t.Errorf("under a lost lease: %s", got)
 		}
-		if err := c.Settle(t.Context()); err != nil { // which needs no lease
+		if err := c.RunOnce(t.Context()); err != nil { // which needs no lease
 			t.Fatal(err)
 		}
 		if got := kinds(c.journal("ward", id)); got != "opened expired" {

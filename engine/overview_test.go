@@ -121,7 +121,7 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	if want := (view.DistrictCount{Cases: 4, Open: 3, Circulating: 1, Withdrawn: 1, Punctuality: view.Punctuality{Settled: 1, OnTime: 1}}); first != want {
 		t.Errorf("got %+v, want %+v", first, want)
 	}
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	checkFigures(t, "up to date", an)
 	c.do(ids.early, "give", "an", monday.Add(3*time.Hour))
 	c.do(ids.idle, "pass", "an", monday.Add(3*time.Hour))
@@ -133,12 +133,12 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	if got := checkFigures(t, "with timers that nobody has fired", an); got.Other != 1 {
 		t.Errorf("the late result was never collected: %+v", got)
 	}
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	checkFigures(t, "settled again", an)
 	if then := checkFigures(t, "in the past", an.At(monday.Add(2*time.Hour))); then != first {
 		t.Errorf("in the past %+v, at the time %+v", then, first)
 	}
-	_, err := external.For(c.Client).Watch(t.Context(), "", officialLists())
+	_, err := external.For(c.Client).Load(t.Context(), "", officialLists())
 	must(t, err)
 	if got := checkFigures(t, "with watched dossiers", an); got.Overdue < 2 {
 		t.Errorf("no dossier is overdue: %+v", got)
@@ -224,7 +224,7 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	c.do(slow, "pass", "an", monday.AddDate(0, 0, 7)) // the desk overran its step, but the time runs out at the office
 	c.do(slow, "sign", "chi", monday.AddDate(0, 0, 8))
 	c.do(slowest, "sign", "chi", monday.AddDate(0, 0, 30))
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	an := c.as("ward", "an")
 	for period, want := range map[view.Period]string{
 		"2026-03": "[{desk Desk {1 0}} {office Office {1 1}}], praised [office], trend until {2026-03 {2 1}}",
@@ -250,7 +250,7 @@ func TestAnOverviewHasNoCensus(t *testing.T) {
 	c := overviewCity(t)
 	ids := c.fillForOverview()
 	c.do(ids.idle, "consult", "an", monday.Add(2*time.Hour))
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	doc := overviewOf(t, c.as("ward", "an"))
 	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 1 going in circles.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
@@ -276,7 +276,7 @@ func TestOverviewOfALongLog(t *testing.T) {
 		c.open("")
 	}
 	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 3)))
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	late := opening("")
 	late.At = monday.AddDate(0, 0, 3)
 	_, err := c.OpenCase(t.Context(), late)

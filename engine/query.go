@@ -52,8 +52,8 @@ type Query struct {
 	// for each case of the page.
 	Circulating bool
 	Between     [2]string
-	// Watched selects the dossiers of official systems, and Own selects our own cases.
-	Watched, Own bool
+	// External selects the dossiers of official systems, and Own selects our own cases.
+	External, Own bool
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed Span
 
@@ -134,7 +134,7 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 	if district = c.client.district; q.Mine != "" {
 		district, q.Mine, err = c.OfficerFor(ctx, OpWorkList, q.Mine)
 		c.actAs(q.Mine)
-	} else if _, err = c.WardsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
+	} else if _, err = c.DistrictsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
 		err = errs.AsInvalid(err)
 	}
@@ -164,7 +164,7 @@ func (c *call) page(ctx context.Context, district string, q *Query) (page []list
 // complete adds to a listed case what needs a right or another read.
 func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	doc := item.view
-	if d := item.dossier; d != nil {
+	if d := item.externalCase; d != nil {
 		doc.Calendar = d.Calendar()
 		_, err := l.addListedApplicant(ctx, &doc.Case, d)
 		return err
@@ -255,7 +255,7 @@ func (q *Query) matches(c *view.Case) bool {
 	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, deref(c.Outcome)) &&
 		is(q.Unit, holder.Unit) && is(q.Officer, deref(holder.Officer)) &&
 		is(string(q.WaitsFor), deref(c.WaitsFor)) && is(q.Task, c.Task) && (q.Open == q.Ended || q.Ended == (c.Outcome != nil)) &&
-		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.Watched || c.Watched != nil) && (!q.Own || c.Watched == nil) &&
+		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.External || c.External != nil) && (!q.Own || c.External == nil) &&
 		q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }
 

@@ -15,14 +15,14 @@ import (
 func TestUploadsHaveAQuota(t *testing.T) {
 	var ahead time.Duration
 	c := openCity(t, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Papers: &memory.Papers{}, Procedures: file, Calendars: procedures.Calendar,
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}, Procedures: file, Calendars: procedures.Calendar,
 		UploadQuota: 1 << 20, Now: func() time.Time { return time.Now().Add(ahead) },
 	})
 	c.load(ward)
 	c.load(police)
-	upload := func(officer string, size int, want error) engine.Paper {
+	upload := func(officer string, size int, want error) engine.Attachment {
 		t.Helper()
-		p, err := c.as("ward", officer).Receive(t.Context(), strings.NewReader(strings.Repeat("x", size)))
+		p, err := c.as("ward", officer).Upload(t.Context(), strings.NewReader(strings.Repeat("x", size)))
 		if !errors.Is(err, want) {
 			t.Fatalf("%d bytes by %s: %v, want %v", size, officer, err, want)
 		}

@@ -98,7 +98,7 @@ func TestManyCallersOnFewCases(t *testing.T) {
 					return engine.Result{}, err
 				}
 			}
-			if err := engines[i%2].Settle(t.Context()); err != nil {
+			if err := engines[i%2].RunOnce(t.Context()); err != nil {
 				return engine.Result{}, err
 			}
 		}

@@ -18,6 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// A case is read in up to four steps, each of which costs more than the last: loadCase reads
+// the row, describe adds the names, AddJournal the history, and AddPrivate the personal values.
+
 // loadCase reads the row of a case, as of the engine's instant.
 func (e *Engine) loadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
 	if err := e.project(ctx, k); err != nil {

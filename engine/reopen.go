@@ -22,7 +22,7 @@ import (
 
 // isFollowed reports whether a case of the ward follows the given one and was not voided.
 func (c *call) isFollowed(ctx context.Context, k store.Key) (bool, error) {
-	logs, err := c.registry.WardLogs(ctx, k.District)
+	logs, err := c.registry.LineageLogs(ctx, k.District)
 	if err != nil {
 		return false, err
 	}

@@ -234,11 +234,11 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		cmd.Inputs = append(cmd.Inputs, g)
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
-		paper, err := r.paper(name)
+		attachment, err := r.document(name)
 		if err != nil {
 			return nil, err
 		}
-		cmd.Documents = append(cmd.Documents, paper)
+		cmd.Documents = append(cmd.Documents, attachment)
 	}
 	if err := r.addItems(cmd, c.Items); err != nil {
 		return nil, err
@@ -342,7 +342,7 @@ func (r *request) contentHash() [32]byte {
 		w.Item(10, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Documents)) {
-		files, _ := parsePaper(c.Documents[name])
+		files, _ := parseAttachment(c.Documents[name])
 		m := w.Begin(11)
 		w.Item(1, name)
 		for _, f := range files {

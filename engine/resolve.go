@@ -53,10 +53,10 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 		if err != nil {
 			return "", err
 		}
-		if found.dossier == nil {
+		if found.externalCase == nil {
 			return found.Case.String(), nil
 		}
-		return found.dossier.Code(), nil
+		return found.externalCase.Code(), nil
 	case noun == NounMove || noun == NounFinding:
 		return q.resolveInCase(ctx, noun, in.Case, typed)
 	case !slices.Contains([]Noun{NounUnit, NounOfficer, NounProcedure, NounState}, noun):
@@ -109,7 +109,7 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	if err != nil {
 		return "", err
 	}
-	title := c.client.engine.registry.TitlesOfWards(ctx, len(outlines))
+	title := c.client.engine.registry.TitleLookup(ctx, len(outlines))
 	for _, o := range outlines {
 		all.Add(o.District, o.ContinuedBy != "", title(o.District))
 	}
@@ -210,25 +210,25 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 		officer, err = c.resolve(ctx, NounOfficer, district, "", typed)
 		return district, officer, err
 	}
-	wards, err := c.registry.WardIDs(ctx)
+	districts, err := c.registry.Lineages(ctx)
 	if err != nil {
 		return "", "", err
 	}
 	var matches match.Candidates // wards, each named after its matching officer
-	for _, ward := range wards {
-		id, err := c.resolve(ctx, NounOfficer, ward, "", typed)
+	for _, lineage := range districts {
+		id, err := c.resolve(ctx, NounOfficer, lineage, "", typed)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return "", "", err
 		}
-		names, err := c.registry.DisplayNames(ctx, ward)
+		names, err := c.registry.DisplayNames(ctx, lineage)
 		if err != nil {
 			return "", "", err
 		}
-		district, officer = ward, id
-		matches.Add(ward, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
+		district, officer = lineage, id
+		matches.Add(lineage, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -16,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // Operation is something that a caller may or may not do.
@@ -24,39 +24,39 @@ type Operation string
 
 // The operations.
 const (
-	OpProcedureShow    Operation = "procedure.show"
-	OpProcedureLint    Operation = "procedure.lint"
-	OpProcedurePublish Operation = "procedure.publish"
-	OpProcedureAdopt   Operation = "procedure.adopt"
-	OpDistrictList     Operation = "district.list"
-	OpDistrictShow     Operation = "district.show"
-	OpDistrictHistory  Operation = "district.history"
-	OpDistrictLoad     Operation = "district.load"
-	OpDistrictErase    Operation = "district.erase"
-	OpClockConfirm     Operation = "clock.confirm"
-	OpCaseList         Operation = "case.list"
-	OpCaseShow         Operation = "case.show"
-	OpCasePersonal     Operation = "case.personal"
-	OpCaseOpen         Operation = "case.open"
-	OpCaseDo           Operation = "case.do"
-	OpCaseMigrate      Operation = "case.migrate"
-	OpCaseWatch        Operation = "case.watch"
-	OpFeed             Operation = "feed"
-	OpReport           Operation = "report"
-	OpAudit            Operation = "audit"
-	OpAuditExport      Operation = "audit.export"
-	OpWorkList         Operation = "work.list"
-	OpWorkProducts     Operation = "work.products"
-	OpTokenNew         Operation = "token.new"
-	OpTokenService     Operation = "token.service"
-	OpTokenList        Operation = "token.list"
-	OpTokenRevoke      Operation = "token.revoke"
-	OpTokenApprove     Operation = "token.approve"
-	OpPasswordChange   Operation = "password.change"
-	OpPasswordReset    Operation = "password.reset"
-	OpWebhookList      Operation = "webhook.list"
-	OpWebhookChange    Operation = "webhook.change"
-	OpNoticeChoose     Operation = "notice.choose"
+	OpProcedureShow      Operation = "procedure.show"
+	OpProcedureLint      Operation = "procedure.lint"
+	OpProcedurePublish   Operation = "procedure.publish"
+	OpProcedureAdopt     Operation = "procedure.adopt"
+	OpDistrictList       Operation = "district.list"
+	OpDistrictShow       Operation = "district.show"
+	OpDistrictHistory    Operation = "district.history"
+	OpDistrictLoad       Operation = "district.load"
+	OpDistrictErase      Operation = "district.erase"
+	OpClockConfirm       Operation = "clock.confirm"
+	OpCaseList           Operation = "case.list"
+	OpCaseShow           Operation = "case.show"
+	OpCasePersonal       Operation = "case.personal"
+	OpCaseOpen           Operation = "case.open"
+	OpCaseDo             Operation = "case.do"
+	OpCaseMigrate        Operation = "case.migrate"
+	OpCaseExternal       Operation = "case.watch"
+	OpFeed               Operation = "feed"
+	OpReport             Operation = "report"
+	OpAudit              Operation = "audit"
+	OpAuditExport        Operation = "audit.export"
+	OpWorkList           Operation = "work.list"
+	OpWorkLog            Operation = "work.products"
+	OpTokenNew           Operation = "token.new"
+	OpTokenService       Operation = "token.service"
+	OpTokenList          Operation = "token.list"
+	OpTokenRevoke        Operation = "token.revoke"
+	OpTokenApprove       Operation = "token.approve"
+	OpPasswordChange     Operation = "password.change"
+	OpPasswordReset      Operation = "password.reset"
+	OpWebhookList        Operation = "webhook.list"
+	OpWebhookChange      Operation = "webhook.change"
+	OpNotificationChoose Operation = "notice.choose"
 )
 
 // Reach is the extent of a right. Reaches are ordered from the narrowest to the widest.
@@ -93,7 +93,7 @@ type Right struct {
 
 // Rights is the complete table of permissions. In a district where they have no post, an
 // officer may perform only the operations with ReachEverywhere. One right also goes with a role of
-// its own: OpCaseWatch with [organisation.ListKeeper]. A [Service] has only a part of these rights.
+// its own: OpCaseExternal with [organisation.ListKeeper]. A [Service] has only a part of these rights.
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
@@ -111,13 +111,13 @@ var Rights = []Right{
 	{OpCaseOpen, i18n.T("Tiếp nhận hồ sơ", "Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseDo, i18n.T("Xử lý hồ sơ", "Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseMigrate, i18n.T("Chuyển hồ sơ sang phiên bản khác của thủ tục", "Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpCaseWatch, i18n.T("Nạp danh sách chính thức (cả vai trò list_keeper)", "Load official lists (so may the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpCaseExternal, i18n.T("Nạp danh sách chính thức (cả vai trò list_keeper)", "Load official lists (so may the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpFeed, i18n.T("Theo dõi nhật ký của địa phương", "Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpReport, i18n.T("Xem báo cáo", "See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpAudit, i18n.T("Kiểm tra lại nhật ký", "Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpAuditExport, i18n.T("Xem và tải toàn bộ nhật ký, kể cả của hồ sơ bảo mật", "See and download all journals, confidential ones included"), ReachNothing, ReachNothing, ReachDistrict, ReachNothing},
 	{OpWorkList, i18n.T("Xem việc đang chờ một người", "See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
-	{OpWorkProducts, i18n.T("Xem việc một người đã làm", "See a person's completed work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpWorkLog, i18n.T("Xem việc một người đã làm", "See a person's completed work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
 	{OpTokenNew, i18n.T("Tạo khóa truy cập cho chương trình", "Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpTokenService, i18n.T("Cấp, xem, thu hồi khóa truy cập của dịch vụ", "Issue, list and revoke the tokens of services"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpTokenList, i18n.T("Xem khóa truy cập", "List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
@@ -125,7 +125,7 @@ var Rights = []Right{
 	{OpTokenApprove, i18n.T("Duyệt lại khóa truy cập sau khi khôi phục dữ liệu", "Approve a token again after a restore"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpPasswordChange, i18n.T("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpPasswordReset, i18n.T("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpNoticeChoose, i18n.T("Xem, chọn các thông báo muốn nhận", "See and choose which notices to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpNotificationChoose, i18n.T("Xem, chọn các thông báo muốn nhận", "See and choose which notices to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpWebhookList, i18n.T("Xem các webhook", "List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
 	{OpWebhookChange, i18n.T("Thêm, xóa webhook, và gửi lại", "Add, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }
@@ -256,13 +256,13 @@ func (c *call) allowed(ctx context.Context, op Operation, districts []string) (a
 	return allowed, nil
 }
 
-// WardsFor returns the wards that a call is about, if the caller may perform op there: the
+// DistrictsFor returns the wards that a call is about, if the caller may perform op there: the
 // client's district or, if it has none, all in which they may.
-func (c *call) WardsFor(ctx context.Context, op Operation) ([]string, error) {
+func (c *call) DistrictsFor(ctx context.Context, op Operation) ([]string, error) {
 	if district := c.client.district; district != "" {
 		return []string{district}, c.Check(ctx, op, district, "")
 	}
-	all, err := c.wardsInScope(ctx)
+	all, err := c.districtsInScope(ctx)
 	if err == nil {
 		all, err = c.allowed(ctx, op, all)
 	}
@@ -334,17 +334,17 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 	return casefile.AccessOf(m, reg.Timeline, f, officer, calendar.Later(now, f.At)), nil
 }
 
-// mayReadDossier is MayRead for a watched dossier. Lists name the units that held it and the
+// mayReadExternalCase is MayRead for a watched dossier. Lists name the units that held it and the
 // officer who holds it. Its keeper may write anything in a list, so a list grants access only if it
 // contains the very values that would be shown.
-func (c *call) mayReadDossier(ctx context.Context, d *describe.Dossier) (bool, error) {
+func (c *call) mayReadExternalCase(ctx context.Context, d *describe.ExternalCase) (bool, error) {
 	district, officer, last := d.Register.District, c.client.who.Officer, d.Last()
 	if reach, err := c.Reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {
 		return reach >= ReachDistrict, err
 	}
 	p, err := c.post(ctx, district)
 	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.Organisation.Units(), func(u organisation.Unit) bool {
-		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s watch.Snapshot) bool {
+		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s externallist.Snapshot) bool {
 			return describe.HasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})
 	})), err
@@ -382,7 +382,7 @@ func (p *post) reach(r *Right) Reach {
 	if p.only != nil && !slices.Contains(p.only, r.Operation) {
 		return ReachNothing
 	}
-	if p.KeepsLists && r.Operation == OpCaseWatch {
+	if p.KeepsLists && r.Operation == OpCaseExternal {
 		return ReachDistrict
 	}
 	reach := ReachNothing
@@ -418,19 +418,19 @@ func (p *post) leads(officer string) bool {
 	})
 }
 
-// WardsToReport is WardsFor for a report. As of a date before the client's district existed, it
+// DistrictsToReport is DistrictsFor for a report. As of a date before the client's district existed, it
 // returns the districts that it has continued since.
-func (c *call) WardsToReport(ctx context.Context) ([]string, error) {
-	wards, err := c.WardsFor(ctx, OpReport)
+func (c *call) DistrictsToReport(ctx context.Context) ([]string, error) {
+	districts, err := c.DistrictsFor(ctx, OpReport)
 	if err != nil || c.client.district == "" {
-		return wards, err
+		return districts, err
 	}
 	logs, err := c.registry.Logs(ctx, c.client.district)
 	if err != nil || logs[0] == c.client.district {
-		return wards, err
+		return districts, err
 	}
 	slices.Sort(logs)
-	return c.registry.WardsAmong(ctx, logs)
+	return c.registry.LineagesAmong(ctx, logs)
 }
 
 // AuthorIn returns the caller as the register of a district names them.

@@ -29,21 +29,21 @@ func (e *Engine) Run(ctx context.Context) error {
 	return nil
 }
 
-// Settle does the work of [Engine.Run] once, until nothing is left. Whether and when it is
+// RunOnce does the work of [Engine.Run] once, until nothing is left. Whether and when it is
 // called affects only when entries are written, never the dues that they state. It
 // continues after an error and returns all errors together.
-func (e *Engine) Settle(ctx context.Context) error {
+func (e *Engine) RunOnce(ctx context.Context) error {
 	if _, err := e.node.Now(ctx); err != nil {
 		return tenant.Wrap(err)
 	}
-	return e.settle(ctx, 0)
+	return e.runOnce(ctx, 0)
 }
 
-// settle works until nothing is left. Summaries may be left as old as summaryLag. A failure that several
+// runOnce works until nothing is left. Summaries may be left as old as summaryLag. A failure that several
 // steps meet, such as a district that does not answer, is reported once.
-func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
+func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 	var errs []error
-	for _, err := range e.node.Settle(ctx, summaryLag) {
+	for _, err := range e.node.RunOnce(ctx, summaryLag) {
 		err = tenant.Wrap(err)
 		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
 			errs = append(errs, err)
@@ -64,7 +64,7 @@ func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
 // It leaves summaries to Settle or Run; until then, queries compute what the summaries
 // lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	err := e.settleSubscriptions(ctx)
+	err := e.runSubscriptions(ctx)
 	if err == nil && e.registry.IsVirtual {
 		err = e.advanceThroughStops(ctx, to)
 	}
@@ -116,7 +116,7 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 	for _, s := range e.node.Subscriptions() {
 		if !s.IgnoresTimers {
-			_ = e.settle(ctx, math.MaxInt64) // the last jump meets the error again
+			_ = e.runOnce(ctx, math.MaxInt64) // the last jump meets the error again
 			next, err := e.node.NextTimer(ctx)
 			return next, tenant.Wrap(err)
 		}
@@ -130,5 +130,5 @@ func (e *Engine) jump(ctx context.Context, to time.Time) error {
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return tenant.Wrap(err)
 	}
-	return errors.Join(planErr, e.settle(ctx, math.MaxInt64))
+	return errors.Join(planErr, e.runOnce(ctx, math.MaxInt64))
 }

@@ -102,7 +102,7 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 3)); err != nil {
 		t.Fatal(err)
 	}
-	if err := e.Settle(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
+	if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
 		t.Errorf("settle: %v", err)
 	}
 	if got := kinds(c.journal("ward", sound)); got != "opened expired" {

@@ -67,7 +67,7 @@ func (c *call) checkSample(q *Query) error {
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
 		return errs.New(ErrInvalid, "chọn mẫu thì cần số hồ sơ và chuỗi gieo", "a sample needs a size and a seed")
-	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.Watched:
+	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.External:
 		return errs.New(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
 			"a sample has its own order and no pages, and is not drawn from a search or from watched dossiers")
 	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:

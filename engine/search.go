@@ -26,7 +26,7 @@ const minNameLength = 2
 // Personal values are searched where they are stored, outside the journal. So an erased
 // value finds nothing, and a caller who may not read a value cannot learn it by trying.
 func (l *lister) collectByText(ctx context.Context, district string) error {
-	err := l.collectDossiers(ctx, district, func(d *describe.Dossier) bool { return l.matchesCode(d.Code()) || matchesListed(&l.search, d) })
+	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return l.matchesCode(d.Code()) || matchesListed(&l.search, d) })
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func parseSearch(text string) (terms store.SearchTerms) {
 
 // matchesListed reports whether a search finds a dossier by its applicant's name or telephone
 // number, as it would find one of our cases.
-func matchesListed(terms *store.SearchTerms, d *describe.Dossier) bool {
+func matchesListed(terms *store.SearchTerms, d *describe.ExternalCase) bool {
 	last := d.Last()
 	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), terms.Matches)
 }
@@ -92,7 +92,7 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 
 // matchesNumber reports whether the text finds a case by its number, key, code or id, which are public.
 func (l *lister) matchesNumber(c *view.ListedCase) bool {
-	if c.Watched != nil {
+	if c.External != nil {
 		return l.matchesCode(c.ID)
 	}
 	text := strings.TrimSpace(l.q.Text)
@@ -117,8 +117,8 @@ func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) 
 	if l.search == (store.SearchTerms{}) || l.matchesNumber(item.view) {
 		return true, nil
 	}
-	if item.dossier != nil {
-		return l.mayReadDossier(ctx, item.dossier)
+	if item.externalCase != nil {
+		return l.mayReadExternalCase(ctx, item.externalCase)
 	}
 	if may, err := l.MayRead(ctx, item.own.Machine, item.own.File); err != nil || !may || !item.needsTextCheck {
 		return may, err

@@ -55,7 +55,7 @@ func BenchmarkFind(b *testing.B) {
 			o.At = time.Time{}
 			one, err := c.OpenCase(b.Context(), o)
 			if err == nil {
-				err = c.Settle(b.Context())
+				err = c.RunOnce(b.Context())
 			}
 			if err != nil {
 				b.Fatal(err)

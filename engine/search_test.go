@@ -29,7 +29,7 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 	}
 	open(520, "Nguyễn Văn An", monday)
 	open(20, "Lê Thị Út", monday)
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	before := len(ids)

@@ -165,7 +165,7 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 
 // servicePost is PostOf for a service.
 func (e *Engine) servicePost(ctx context.Context, who Identity, district string) (post, error) {
-	home, org, err := e.registry.WardOf(ctx, who.District)
+	home, org, err := e.registry.LineageOf(ctx, who.District)
 	switch {
 	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
 		return post{}, err

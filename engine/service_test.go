@@ -32,8 +32,8 @@ func (c *city) through(s engine.Service, whom string) *engine.Client {
 func apply(t *testing.T, client *engine.Client, id string) (engine.Result, error) {
 	o := opening(id)
 	o.Actor, o.At, o.Applicant = "", time.Time{}, ""
-	if paper, err := client.Receive(t.Context(), strings.NewReader("form")); err == nil {
-		o.Documents["form"] = paper.ID
+	if attachment, err := client.Upload(t.Context(), strings.NewReader("form")); err == nil {
+		o.Documents["form"] = attachment.ID
 	}
 	return client.OpenCase(t.Context(), o)
 }
@@ -88,7 +88,7 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	for _, cmd := range []engine.Command{
 		{Event: engine.Claim},
 		{Event: engine.Note, Values: map[string]string{engine.Reason: markedNote}},
-		{Event: engine.Correct, Values: map[string]string{"name": markedName, engine.Reason: markedReason}, Documents: map[string]string{"form": p.receive(markedPaper).ID}},
+		{Event: engine.Correct, Values: map[string]string{"name": markedName, engine.Reason: markedReason}, Documents: map[string]string{"form": p.receive(markedAttachment).ID}},
 	} {
 		_, err := binh.Do(t.Context(), opened.Case, cmd)
 		must(t, err)
@@ -110,7 +110,7 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 			answered[method] = true
 		}
 	}
-	for _, method := range []string{"Case", "Cases", "Do", "Options", "Procedure", "ReceiptCode", "Receive"} {
+	for _, method := range []string{"Case", "Cases", "Do", "Options", "Procedure", "ReceiptCode", "Upload"} {
 		if !answered[method] {
 			t.Errorf("%s never succeeds", method)
 		}
@@ -141,9 +141,9 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 	if e := opened.Entry; e.Actor != engine.Applicant || e.Service != "portal" || e.Channel != casefile.ChannelService {
 		t.Errorf("the entry: %+v", e)
 	}
-	paper, err := pat.Paper(t.Context(), opened.Case, "form")
+	attachment, err := pat.Attachment(t.Context(), opened.Case, "form")
 	must(t, err)
-	must(t, paper.Close())
+	must(t, attachment.Close())
 	for name, other := range map[string]*engine.Client{
 		"another applicant": p.through(portal, "applicant:sam"), "one who is spelt alike": p.through(portal, "applicant:Pat"),
 		"the same id at another service": p.through(rival, "applicant:pat"),
@@ -188,10 +188,10 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 	rival.Name = "rival"
 	pat, binh := p.through(portal, "applicant:pat"), p.as("ward", "binh")
 	for _, c := range []struct{ uploader, owner *engine.Client }{{pat, pat}, {binh, p.through(portal, "binh")}} {
-		paper, err := c.uploader.Receive(t.Context(), strings.NewReader("a passport"))
+		attachment, err := c.uploader.Upload(t.Context(), strings.NewReader("a passport"))
 		must(t, err)
 		o := opening("")
-		o.Actor, o.At, o.Applicant, o.Documents["form"] = "", time.Time{}, "", paper.Named("passport.pdf").ID
+		o.Actor, o.At, o.Applicant, o.Documents["form"] = "", time.Time{}, "", attachment.Named("passport.pdf").ID
 		for i, thief := range []*engine.Client{p.through(portal, "applicant:sam"), p.through(rival, "applicant:pat"), p.as("ward", "an"), p.as("police", "binh")} {
 			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "not uploaded by") {
 				t.Errorf("thief %d: %v", i, err)
@@ -218,7 +218,7 @@ var withDecision = strings.NewReplacer(
 
 func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 	ctx := t.Context()
-	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Papers: &memory.Papers{}}, withDecision.Replace(files["permit"]))
+	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, withDecision.Replace(files["permit"]))
 	must(t, c.Advance(ctx, monday))
 	pat, binh := c.through(portal, "applicant:pat"), c.as("ward", "binh")
 	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for …"} {
@@ -228,9 +228,9 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 			t.Helper()
 			cmd := engine.Command{Event: event, Values: map[string]string{engine.Reason: reason}}
 			if document != "" {
-				paper, err := binh.Receive(ctx, strings.NewReader(document))
+				attachment, err := binh.Upload(ctx, strings.NewReader(document))
 				must(t, err)
-				cmd.Documents = map[string]string{document: paper.ID}
+				cmd.Documents = map[string]string{document: attachment.ID}
 			}
 			_, err := binh.Do(ctx, opened.Case, cmd)
 			must(t, err)
@@ -250,10 +250,10 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 		if text := render.Text(doc, i18n.EN); !strings.Contains(text, why) || strings.Contains(text, "between us") {
 			t.Errorf("%s, in words:\n%s", decision, text)
 		}
-		letter, err := pat.Paper(ctx, opened.Case, "letter")
+		letter, err := pat.Attachment(ctx, opened.Case, "letter")
 		must(t, err)
 		must(t, letter.Close())
-		if _, err := pat.Paper(ctx, opened.Case, "report"); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := pat.Attachment(ctx, opened.Case, "report"); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("%s: the office's report: %v", decision, err)
 		}
 		if _, err := binh.Do(ctx, opened.Case, engine.Command{Event: engine.TakeBack}); err == nil || !strings.Contains(err.Error(), "reopen") {

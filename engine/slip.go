@@ -60,11 +60,11 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	if err != nil {
 		return s, err
 	}
-	if found.dossier != nil {
+	if found.externalCase != nil {
 		if sq.Kind != view.SlipApology {
 			return s, noSlip
 		}
-		s, ok, err := q.listedSlip(ctx, found.dossier)
+		s, ok, err := q.listedSlip(ctx, found.externalCase)
 		if err == nil && !ok {
 			return s, noSlip
 		}

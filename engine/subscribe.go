@@ -39,7 +39,7 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 //
 // The name, of up to 64 letters, digits, dots, hyphens and underscores, is the subscription's place in
 // the store. A new name starts with the next commit. A known name goes on where it stopped, so nothing
-// is missed while the program is down. Handlers are called by [Engine.Run], [Engine.Settle] and
+// is missed while the program is down. Handlers are called by [Engine.Run], [Engine.RunOnce] and
 // [Engine.Advance], and must call none of them. Engines that share a store divide the districts of a
 // name among those that have subscribed to it.
 //
@@ -193,7 +193,7 @@ func (e *Engine) Retry(ctx context.Context, name string) error {
 	if err := e.requestRetries(ctx, all); err != nil || e.node.IsRunning() {
 		return err
 	}
-	return e.settleSubscriptions(ctx)
+	return e.runSubscriptions(ctx)
 }
 
 // requestRetries makes parked cases due, and with them all others of their subscription and district.
@@ -213,8 +213,8 @@ func (e *Engine) requestRetries(ctx context.Context, all []node.Parked) error {
 // parked returns the parked cases of a district, or of all for "", sorted by district and subscription.
 // Its errors are those of Items.
 func (e *Engine) parked(ctx context.Context, district string) ([]node.Parked, error) {
-	notes, readErr := e.registry.Items(ctx, kv.Parked, district)
-	all, err := node.DecodeParked(notes)
+	items, readErr := e.registry.Items(ctx, kv.Parked, district)
+	all, err := node.DecodeParked(items)
 	return all, cmp.Or(err, readErr)
 }
 
@@ -289,12 +289,12 @@ func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	return cmp.Or(hookErr, err)
 }
 
-// settleSubscriptions calls the handlers until they have nothing left to do.
-func (e *Engine) settleSubscriptions(ctx context.Context) error {
+// runSubscriptions calls the handlers until they have nothing left to do.
+func (e *Engine) runSubscriptions(ctx context.Context) error {
 	if !e.hasSubscriptions() {
 		return nil
 	}
 	scanErr := e.scanSubscriptions(ctx)
-	_, err := e.node.SettleSubscriptions(ctx)
+	_, err := e.node.RunSubscriptions(ctx)
 	return tenant.Wrap(errors.Join(scanErr, err))
 }

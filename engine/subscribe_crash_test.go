@@ -127,7 +127,7 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 			must(t, err)
 			c := cityOf(t, e, s)
 			for try := 0; try == 0 || try < 5 && (err != nil || len(c.parked()) > 0); try++ { // on a busy machine a handler or a claim may run out of time
-				err = errors.Join(e.Retry(ctx, "mail"), e.Retry(ctx, "registry"), e.Settle(ctx))
+				err = errors.Join(e.Retry(ctx, "mail"), e.Retry(ctx, "registry"), e.RunOnce(ctx))
 			}
 			must(t, err)
 			lengths := map[string]int64{}

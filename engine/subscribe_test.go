@@ -96,7 +96,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	b := c.subscribe("mail", nil)
 	c.do(id, "pass", "an", monday)
 	c.do(id, engine.TakeBack, "an", monday)
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	events := b.want(t, id, "moved taken_back")
 	if e := events[1]; e.Entry.TakesBack != events[0].Entry.Seq || e.Number != "ward-260302-0001" || e.ID == events[0].ID {
 		t.Errorf("the take-back is %+v", e)
@@ -136,7 +136,7 @@ func TestAnEventNamesTheLoopThatItCloses(t *testing.T) {
 		_, err := c.Do(t.Context(), id, engine.Command{Event: "back", Actor: "chi", At: monday.Add(time.Duration(2*i+2) * 20 * time.Minute), Values: map[string]string{engine.Reason: "no"}})
 		must(t, err)
 	}
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	var named []string
 	for _, e := range b.want(t, id, "opened moved moved moved moved moved moved") {
 		for _, f := range e.Findings {
@@ -169,7 +169,7 @@ func TestAFailingCaseIsParkedAndHoldsUpNoOther(t *testing.T) {
 		c.do(id, "pass", "an", monday)
 		c.do(id, "sign", "chi", monday)
 	}
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	b.want(t, good, "opened moved moved")
 	b.want(t, bad, "opened")
 
@@ -187,7 +187,7 @@ func TestAFailingCaseIsParkedAndHoldsUpNoOther(t *testing.T) {
 		must(t, c.Advance(ctx, p[0].NextTry))
 	}
 	c.do(bad, "give", "an", time.Time{})
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	b.want(t, bad, "")
 
 	isMended = true
@@ -211,15 +211,15 @@ func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 	})
 	id := c.open("").Case
 	stuck = c.open("").Case
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	restored := c.backup(backup.Options{})
 	c.do(id, "pass", "an", monday)
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	lost := b.want(t, id, "opened moved")[1]
 
 	b = restored.subscribe("mail", nil)
 	restored.do(id, "pass", "binh", monday.Add(time.Minute))
-	must(t, restored.Settle(ctx))
+	must(t, restored.RunOnce(ctx))
 	b.want(t, stuck, "opened")
 	if e := b.want(t, id, "moved")[0]; e.Entry.Seq != lost.Entry.Seq || e.ID == lost.ID {
 		t.Errorf("%s after %s", e.ID, lost.ID)
@@ -234,14 +234,14 @@ func TestASubscriptionNoticesAShorterHistory(t *testing.T) {
 	b := c.subscribe("mail", nil)
 	c.open("")
 	c.open("")
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	earlier := virtualCity(t)
 	secret, err := s.Secret(ctx, "ward")
 	must(t, errors.Join(err, earlier.store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, monday)))
 	s.Store = earlier.store
 	id := c.open("").Case
 	c.wantEpochs("shrunk")
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	b.want(t, id, "opened")
 }
 
@@ -253,7 +253,7 @@ func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
 	uncached := &inbox{}
 	deliverUncached := func() {
 		fresh := reopen(t, c.store, nil)
-		must(t, errors.Join(fresh.On(t.Context(), "uncached", uncached.handle), fresh.Settle(t.Context())))
+		must(t, errors.Join(fresh.On(t.Context(), "uncached", uncached.handle), fresh.RunOnce(t.Context())))
 	}
 	deliverUncached()
 	id := c.open("").Case
@@ -266,7 +266,7 @@ func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
 	deliverUncached()
 	c = reopen(t, c.store, nil)
 	late := c.subscribe("late", nil)
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	all := kinds(c.journal("ward", id))
 	for _, b := range []*inbox{first, second, late} {
 		if got, want := b.want(t, id, all), uncached.want(t, id, all); !reflect.DeepEqual(got, want) {
@@ -285,7 +285,7 @@ func TestASubscriptionFollowsAMergedWard(t *testing.T) {
 	o := opening("")
 	o.At = time.Time{}
 	fresh, err := c.OpenCase(t.Context(), o)
-	must(t, errors.Join(err, c.Settle(t.Context())))
+	must(t, errors.Join(err, c.RunOnce(t.Context())))
 	b.want(t, old, kinds(c.journal("ward", old)))
 	b.want(t, fresh.Case, "opened")
 }
@@ -444,13 +444,13 @@ func TestNoEventIsLostBetweenTwoEngines(t *testing.T) {
 	id := first.open("").Case
 	first.do(id, "pass", "an", monday)
 	s.isFailing = true
-	if err := first.Settle(ctx); !errors.Is(err, engine.ErrUnavailable) {
+	if err := first.RunOnce(ctx); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
 	isDown, s.isFailing = false, false
 	must(t, second.Retry(ctx, "mail"))
 	first.do(id, "sign", "chi", monday)
-	must(t, first.Settle(ctx))
+	must(t, first.RunOnce(ctx))
 	var lines strings.Builder
 	for _, e := range b.events {
 		fmt.Fprintln(&lines, e.Case, e.Entry.Seq, e.ID)
@@ -458,24 +458,24 @@ func TestNoEventIsLostBetweenTwoEngines(t *testing.T) {
 	must(t, checkReceipts(lines.String(), map[string]int64{id: 3}))
 }
 
-// lateNotes is a store that reports a write of notes as failed while isSlow is set, and carries it out later.
-type lateNotes struct {
+// lateItems is a store that reports a write of notes as failed while isSlow is set, and carries it out later.
+type lateItems struct {
 	store.Store
 	isSlow bool
 	arrive func() error
 }
 
-func (s *lateNotes) PutNotes(ctx context.Context, district string, notes []store.Note) error {
+func (s *lateItems) PutItems(ctx context.Context, district string, items []store.Item) error {
 	if !s.isSlow {
-		return s.Store.PutNotes(ctx, district, notes)
+		return s.Store.PutItems(ctx, district, items)
 	}
-	s.arrive = func() error { return s.Store.PutNotes(context.WithoutCancel(ctx), district, notes) }
+	s.arrive = func() error { return s.Store.PutItems(context.WithoutCancel(ctx), district, items) }
 	return store.ErrUnavailable
 }
 
 // One engine ends a parking, but its write arrives only after another has passed a new entry of the case.
 func TestNoEventIsLostToALateWrite(t *testing.T) {
-	ctx, s := t.Context(), &lateNotes{Store: virtualCity(t).store}
+	ctx, s := t.Context(), &lateItems{Store: virtualCity(t).store}
 	isDown := true
 	b := &inbox{accept: func(context.Context, view.Event) error {
 		if isDown {
@@ -486,14 +486,14 @@ func TestNoEventIsLostToALateWrite(t *testing.T) {
 	first, second := reopen(t, s, nil), reopen(t, s.Store, nil)
 	must(t, errors.Join(first.On(ctx, "mail", b.handle), second.On(ctx, "mail", b.handle)))
 	id := first.open("").Case
-	must(t, errors.Join(first.Settle(ctx), reopen(t, s.Store, nil).Retry(ctx, "mail")))
+	must(t, errors.Join(first.RunOnce(ctx), reopen(t, s.Store, nil).Retry(ctx, "mail")))
 	isDown, s.isSlow = false, true
-	if err := first.Settle(ctx); !errors.Is(err, engine.ErrUnavailable) {
+	if err := first.RunOnce(ctx); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
 	isDown = true
 	second.do(id, "pass", "an", monday)
-	must(t, errors.Join(second.Settle(ctx), s.arrive()))
+	must(t, errors.Join(second.RunOnce(ctx), s.arrive()))
 	isDown = false
 	must(t, second.Retry(ctx, "mail"))
 	b.want(t, id, "opened opened moved")
@@ -526,11 +526,11 @@ type requestCounter struct {
 	calls atomic.Int64
 }
 
-func (s *requestCounter) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+func (s *requestCounter) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	if kind == "parked" {
 		s.calls.Add(1)
 	}
-	return s.Store.Note(ctx, kind, district, name)
+	return s.Store.Item(ctx, kind, district, name)
 }
 
 func TestManyParkedCasesAreSearchedOnce(t *testing.T) {
@@ -546,7 +546,7 @@ func TestManyParkedCasesAreSearchedOnce(t *testing.T) {
 	for range cases {
 		c.open("")
 	}
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	isDown = false
 	must(t, c.Retry(t.Context(), "mail"))
 	if len(b.events) != cases || s.calls.Load() > 2 {

@@ -64,7 +64,7 @@ func sortNaively(o engine.Order, cases []view.Case) (ids []string) {
 		if at.IsZero() {
 			at = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
-		return at.Format("2006-01-02T15:04:05.000000 ") + fmt.Sprint(c.Watched != nil) + c.ID
+		return at.Format("2006-01-02T15:04:05.000000 ") + fmt.Sprint(c.External != nil) + c.ID
 	}
 	cases = slices.Clone(cases)
 	slices.SortFunc(cases, func(a, b view.Case) int { return strings.Compare(key(a), key(b)) })
@@ -109,7 +109,7 @@ func (c *city) checkLists(when string) {
 		"changed":           {engine.Query{Changed: later}, func(v view.Case) bool { return later.Contains(v.At) }},
 		"opened":            {engine.Query{Opened: later}, func(v view.Case) bool { return later.Contains(v.Opened) }},
 		"for somebody":      {engine.Query{WaitsFor: "applicant"}, func(v view.Case) bool { return deref(v.WaitsFor) == "applicant" }},
-		"watched":           {engine.Query{Watched: true}, func(v view.Case) bool { return v.Watched != nil }},
+		"watched":           {engine.Query{External: true}, func(v view.Case) bool { return v.External != nil }},
 	} {
 		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
 		for i, o := range engine.Orders {
@@ -161,7 +161,7 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 		}
 		ids = append(ids, a.Case)
 	}
-	if _, err := external.For(c.Client).Watch(t.Context(), "", officialLists()); err != nil {
+	if _, err := external.For(c.Client).Load(t.Context(), "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
 	c.checkLists("before any summary")
@@ -170,7 +170,7 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 	}
 	settle := func() {
 		t.Helper()
-		if err := c.Settle(t.Context()); err != nil {
+		if err := c.RunOnce(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if o, n, _ := c.summaries(); n != 9 || o.Behind != 0 {
@@ -235,7 +235,7 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 		}
 	}
 	same("before any summary", 7, 8, 0)
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	same("up to date", 7, 8, 0)
@@ -258,7 +258,7 @@ func TestSummariesCountAsAReportDoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.do(late, "withdraw", "applicant", after.Add(time.Hour))
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	var sum store.Count
@@ -293,7 +293,7 @@ func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 41)); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if got, _, _ := c.summaries(); !cmp.Equal(got, want) {
@@ -319,7 +319,7 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	next := func(when string, want ...string) {
 		t.Helper()
 		l := registerSpy{c.store, map[string]bool{}}
-		if err := reopen(t, l, nil).Settle(t.Context()); err != nil {
+		if err := reopen(t, l, nil).RunOnce(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if got := slices.Sorted(maps.Keys(l.into)); !slices.Equal(got, want) {
@@ -384,7 +384,7 @@ func BenchmarkSummaries(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	if err := c.Settle(b.Context()); err != nil {
+	if err := c.RunOnce(b.Context()); err != nil {
 		b.Fatal(err)
 	}
 	model, like := c.journal("ward", id), c.row("ward", id)
@@ -404,7 +404,7 @@ func BenchmarkSummaries(b *testing.B) {
 	}
 	b.ResetTimer()
 	began := time.Now()
-	if err := c.Settle(b.Context()); err != nil {
+	if err := c.RunOnce(b.Context()); err != nil {
 		b.Fatal(err)
 	}
 	took := time.Since(began)
@@ -449,10 +449,10 @@ func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 	c := newCity(t, s, nil)
 	c.open("")
 	s.Inject(storetest.Fault{Op: "Journal", Call: 1})
-	if err := c.Settle(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
-	if err := c.Settle(t.Context()); err != nil {
+	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if o, n, _ := c.summaries(); n != 1 || o.Behind != 0 {
@@ -492,7 +492,7 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 		if err := s.Advance(t.Context(), late.Add(after)); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.Settle(t.Context()); !errors.Is(err, wantErr) {
+		if err := c.RunOnce(t.Context()); !errors.Is(err, wantErr) {
 			t.Errorf("after %s: %v, want %v", after, err, wantErr)
 		}
 		o, cases, _ := c.summaries()

@@ -57,16 +57,16 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 		if !slices.ContainsFunc(wanted, func(c view.Choice) bool { return c.Value == file.Document }) {
 			return doc, errs.New(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that paper")
 		}
-		paper, err := e.receiveScan(ctx, sender, file)
+		attachment, err := e.receiveScan(ctx, sender, file)
 		if err != nil {
 			return doc, err
 		}
-		documents[file.Document] = strings.TrimPrefix(documents[file.Document]+","+paper.ID, ",")
+		documents[file.Document] = strings.TrimPrefix(documents[file.Document]+","+attachment.ID, ",")
 	}
-	for _, paper := range wanted {
-		if documents[paper.Value] == "" {
-			return doc, errs.New(ErrInvalid, "chưa có tệp nào cho «"+paper.Title+"»; các giấy tờ phải gửi cùng một lần",
-				"there is no file for «"+paper.Title+"»; all papers must be sent together")
+	for _, attachment := range wanted {
+		if documents[attachment.Value] == "" {
+			return doc, errs.New(ErrInvalid, "chưa có tệp nào cho «"+attachment.Title+"»; các giấy tờ phải gửi cùng một lần",
+				"there is no file for «"+attachment.Title+"»; all papers must be sent together")
 		}
 	}
 	applicant := e.Operator().Within(d.File.District).In(lang)
@@ -79,7 +79,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 }
 
 // receiveScan stores a file of [Engine.Supply]. Its kind is told from its first bytes, before any is stored.
-func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p Paper, err error) {
+func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p Attachment, err error) {
 	name, content := cleanFileName(file.Name), &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1}
 	var head fileHead
 	r := bufio.NewReader(content)

@@ -25,10 +25,10 @@ func uploads(content string, documents ...string) iter.Seq2[engine.Upload, error
 	}
 }
 
-func TestAnApplicantSendsPapersWithTheCodeOnTheSlip(t *testing.T) {
+func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	const pdf = "%PDF-1.7 a scan"
-	ctx, papers := t.Context(), &memory.Papers{}
-	c := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Papers: papers}, withSupplement.Replace(files["permit"]))}
+	ctx, attachments := t.Context(), &memory.Attachments{}
+	c := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments}, withSupplement.Replace(files["permit"]))}
 	var ids, numbers, codes [2]string
 	for i := range ids {
 		o := opening("")
@@ -52,7 +52,7 @@ func TestAnApplicantSendsPapersWithTheCodeOnTheSlip(t *testing.T) {
 	refused("an empty file", engine.ErrInvalid, numbers[0], uploads("", "plan", "item-1"))
 	refused("a paper that the case has", engine.ErrInvalid, numbers[0], uploads(pdf, "form", "plan", "item-1"))
 	refused("a large file", engine.ErrInvalid, numbers[0], uploads(pdf+strings.Repeat(" ", engine.MaxSupplyFileSize-len(pdf)+1), "plan", "item-1"))
-	if stored, err := papers.Unattached(ctx, time.Now().Add(time.Hour)); err != nil || len(stored) > 0 {
+	if stored, err := attachments.Unattached(ctx, time.Now().Add(time.Hour)); err != nil || len(stored) > 0 {
 		t.Errorf("%d files were stored: %v", len(stored), err)
 	}
 	refused("only some", engine.ErrInvalid, numbers[0], uploads(pdf, "plan"))
@@ -62,7 +62,7 @@ func TestAnApplicantSendsPapersWithTheCodeOnTheSlip(t *testing.T) {
 	progress, err := c.Supply(ctx, numbers[0], codes[0], uploads(pdf, "plan", "item-1", "plan"), i18n.EN)
 	must(t, err)
 	last := c.caseOf("ward", ids[0]).Journal[2]
-	if progress.State != "check" || c.readPaper("ward", ids[0], "plan.2") != pdf || !strings.Contains(last.Message, "from the look-up page") {
+	if progress.State != "check" || c.readAttachment("ward", ids[0], "plan.2") != pdf || !strings.Contains(last.Message, "from the look-up page") {
 		t.Errorf("%s: %s", progress.State, last.Message)
 	}
 	refused("again", engine.ErrInvalid, numbers[0], uploads(pdf, "plan", "item-1"))
@@ -80,7 +80,7 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
 	for moves, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
 		permit := strings.NewReplacer(strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1), moves).Replace(withSupplement.Replace(files["permit"]))
-		c, ctx := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Papers: &memory.Papers{}}, permit)}, t.Context()
+		c, ctx := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, permit)}, t.Context()
 		o := opening("")
 		o.Documents["form"] = engine.OnPaper
 		a, err := c.OpenCase(ctx, o)
@@ -96,7 +96,7 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 			continue
 		}
 		must(t, err)
-		must(t, c.Settle(ctx))
+		must(t, c.RunOnce(ctx))
 		_, err = c.Do(ctx, a.Case, engine.Command{Event: "hand_back", Actor: "an", Lacks: []string{"plan"}, Values: map[string]string{engine.Reason: "mờ"}})
 		must(t, err)
 		again, err := c.Receipt(ctx, a.Number, slip.Code, i18n.EN)

@@ -17,8 +17,8 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	if v := c.caseOf("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
 		t.Errorf("%+v", v)
 	}
-	done, err := report.For(c.Client).Products(t.Context(), "an", "2026-03")
-	if err != nil || len(done.Products) != 1 || done.Products[0].Entry != 1 {
+	done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
+	if err != nil || len(done.Items) != 1 || done.Items[0].Entry != 1 {
 		t.Errorf("%+v, %v", done, err)
 	}
 	if parts := c.caseOf("ward", id).Holders; len(parts) != 1 || parts[0].Unit != "desk" {

@@ -12,7 +12,7 @@ func TestTotalsLeaveOutADistrictThatIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		now(c)
-		must(t, c.Settle(t.Context()))
+		must(t, c.RunOnce(t.Context()))
 		want := func(districts int, open int64) {
 			t.Helper()
 			if got, err := report.Totals(t.Context(), c.Engine); err != nil || got.Districts != districts || got.Open != open || got.DecidedUntil.IsZero() {

@@ -82,27 +82,27 @@ type upload struct {
 }
 
 // receiveWithinQuota is receive for a sender who may have quota bytes waiting.
-func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader, uploader string) (Paper, error) {
-	if e.config.Papers == nil {
+func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader, uploader string) (Attachment, error) {
+	if e.config.Attachments == nil {
 		return receive(ctx, r, nil, e.config.Random, uploader)
 	}
 	own := e.uploads.of(sender)
 	if err := e.releaseUploads(ctx, own, quota); err != nil {
-		return Paper{}, err
+		return Attachment{}, err
 	}
 	u := &upload{began: e.config.Now()}
 	own.mu.Lock()
 	own.all = append(own.all, u)
 	own.mu.Unlock()
-	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.config.Papers, e.config.Random, uploader)
+	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.config.Attachments, e.config.Random, uploader)
 	if err != nil {
 		own.release(func(other *upload) bool { return other == u })
 		return p, err
 	}
-	files, _ := parsePaper(p.ID)
+	files, _ := parseAttachment(p.ID)
 	own.mu.Lock()
 	defer own.mu.Unlock()
-	u.name = node.PaperName(files[0].Commitment())
+	u.name = node.AttachmentName(files[0].Commitment())
 	return p, nil
 }
 
@@ -115,11 +115,11 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 		if u.name != "" && own.used > quota/4 {
 			waiting = append(waiting, u.name)
 		}
-		return u.name != "" && now.Sub(u.began) >= node.PaperLife
+		return u.name != "" && now.Sub(u.began) >= node.AttachmentLife
 	})
 	gone := map[string]bool{}
 	for _, name := range waiting {
-		p, err := e.config.Papers.Open(ctx, name)
+		p, err := e.config.Attachments.Open(ctx, name)
 		if gone[name] = err != nil || p.Attached; err == nil {
 			err = p.Close()
 		}

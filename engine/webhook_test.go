@@ -107,9 +107,9 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		if text := render.Text(history, i18n.EN); strings.Count(text, "portal.example") != 2 {
 			t.Errorf("the history:\n%s", text)
 		}
-		notes, err := cli.store.Notes(ctx, "", "")
+		items, err := cli.store.Items(ctx, "", "")
 		must(t, err)
-		if all := fmt.Sprintf("%+v %+v %s %s", list, history, log, notes); strings.Contains(all, hook.Secret) || strings.Contains(all, "QUERYKEY") || strings.Contains(all, "parked webhook") {
+		if all := fmt.Sprintf("%+v %+v %s %s", list, history, log, items); strings.Contains(all, hook.Secret) || strings.Contains(all, "QUERYKEY") || strings.Contains(all, "parked webhook") {
 			t.Errorf("a secret or a parked case is left in %s", all)
 		}
 		cli.checkAudit()
@@ -124,9 +124,9 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 		return errors.Join(webhook.For(c.Client).Remove(ctx, hook.ID), errors.New("timeout"))
 	}
 	c.open("")
-	must(t, c.Settle(ctx))
-	if notes, err := c.store.Notes(ctx, "parked", ""); err != nil || len(notes) > 0 {
-		t.Errorf("%s, %v", notes, err)
+	must(t, c.RunOnce(ctx))
+	if items, err := c.store.Items(ctx, "parked", ""); err != nil || len(items) > 0 {
+		t.Errorf("%s, %v", items, err)
 	}
 }
 
@@ -138,9 +138,9 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	hook := c.addWebhook("permit")
 	old := c.open("").Case
 	for _, o := range []backup.Options{{ForAudit: true}, {}} {
-		notes, err := c.backup(o).store.Notes(ctx, "", "")
-		if must(t, err); strings.Contains(fmt.Sprintf("%s", notes), hook.Secret) == o.ForAudit {
-			t.Errorf("a copy with %+v has the notes %s", o, notes)
+		items, err := c.backup(o).store.Items(ctx, "", "")
+		if must(t, err); strings.Contains(fmt.Sprintf("%s", items), hook.Secret) == o.ForAudit {
+			t.Errorf("a copy with %+v has the notes %s", o, items)
 		}
 	}
 	for url, kind := range map[string]error{"https://internal": engine.ErrInvalid, "https://a:b@portal.example": engine.ErrInvalid, "portal.example": engine.ErrInvalid} {
@@ -155,7 +155,7 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	c.load(merged)
 	c.Client = c.Within("city-ward")
 	fresh := now(c)
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	box.want(t, old, kinds(c.journal("ward", old)))
 	box.want(t, fresh, "")
 	if list, err := webhook.For(c.Client).List(ctx); err != nil || len(list.Webhooks) != 2 || !list.Webhooks[0].IsPartial {
@@ -171,7 +171,7 @@ func TestAWebhookGetsNoConfidentialCase(t *testing.T) {
 	c.addWebhook()
 	b := c.subscribe("own", nil)
 	id := c.open("").Case
-	must(t, c.Settle(t.Context()))
+	must(t, c.RunOnce(t.Context()))
 	if box.want(t, id, ""); !b.want(t, id, "opened")[0].IsConfidential {
 		t.Error("the event is not marked")
 	}

@@ -70,7 +70,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				seen = append(seen, c.Values["name"])
 				return found, nil
 			}))
-			must(t, c.Settle(ctx))
+			must(t, c.RunOnce(ctx))
 			v := c.caseOf("ward", id)
 			if last := v.Journal[len(v.Journal)-1]; v.State != "sign" || v.Task != "" || v.Values["size"] != "7" || last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
 				t.Errorf("in %s after %+v; the program saw %q", v.State, last, seen)
@@ -94,7 +94,7 @@ func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 	}))
 	id := c.open("").Case
 	c.do(id, "verify", "an", monday)
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	if p := c.parked(); len(p) != 1 || p[0].Subscription != "task:registry" || !strings.Contains(p[0].Error, "Cỡ") {
 		t.Fatalf("parked: %+v", p)
 	}
@@ -175,9 +175,9 @@ func TestAWorkerWithASlowClockLosesNoTask(t *testing.T) {
 	ahead.act(id, "verify", "an")
 	behind := openCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1})
 	must(t, behind.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
-	must(t, behind.Settle(ctx))
+	must(t, behind.RunOnce(ctx))
 	now = now.Add(time.Minute)
-	must(t, behind.Settle(ctx))
+	must(t, behind.RunOnce(ctx))
 	if state := behind.row("ward", id).State; state != "sign" {
 		t.Errorf("the case is in %s", state)
 	}
@@ -199,7 +199,7 @@ func TestAProgramIsOvertaken(t *testing.T) {
 	c.do(noted, "verify", "an", monday)
 	c.do(withdrawn, "verify", "an", monday)
 	c.load(merged) // their log is now that of a ward which another continues
-	must(t, c.Settle(ctx))
+	must(t, c.RunOnce(ctx))
 	if a, b := c.row("ward", noted), c.row("ward", withdrawn); a.State != "sign" || b.State != "withdrawn" || runs[noted] != 2 || runs[withdrawn] != 1 || len(c.parked()) > 0 {
 		t.Errorf("in %s and %s after %v; parked %+v", a.State, b.State, runs, c.parked())
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // maxClosedDays is the longest closure that a form takes. A longer one is a mistyped date.
@@ -57,7 +57,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 	if from == 0 {
 		return nil
 	}
-	m, err := external.For(c.client).Morning(c.ctx())
+	m, err := external.For(c.client).DailyReport(c.ctx())
 	switch {
 	case errors.Is(err, engine.ErrNotFound):
 		return nil
@@ -67,7 +67,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 		return err
 	}
 	for snapshots := range m.All() {
-		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == watch.InProgress && from <= d.Due.Date && d.Due.Date <= to {
+		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == externallist.InProgress && from <= d.Due.Date && d.Due.Date <= to {
 			c.listed = append(c.listed, touchedCase{Number: d.Code, Effects: []string{c.say(
 				"hạn trong danh sách chính thức vẫn là %s: hãy giải quyết trước khi nghỉ, hoặc đổi hạn ở hệ thống đó",
 				"still due %s on the official list: finish it before the closure, or move the due in that system", view.FormatDate(d.Due.Date))}})
@@ -78,11 +78,11 @@ func (c *change) findListed(from, to calendar.Date) error {
 
 // warnOfLists stands in for [change.findListed] if the user sees no dossiers.
 func (c *change) warnOfLists() error {
-	if !c.can(engine.OpCaseWatch, c.district.District) {
+	if !c.can(engine.OpCaseExternal, c.district.District) {
 		return nil
 	}
-	watched, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
-	if len(watched.Systems) > 0 {
+	listed, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
+	if len(listed.Systems) > 0 {
 		c.warnings = append(c.warnings, c.say(
 			"Hạn trong danh sách chính thức không đổi: hồ sơ đến hạn vào ngày nghỉ phải xong trước đó. Các hồ sơ ấy không được tính ở đây.",
 			"Dues on official lists do not move: a dossier that is due on a closed day must be finished before it. Those dossiers are not counted here."))

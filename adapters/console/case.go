@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // casePage shows a case: its status in one sentence, the possible moves, what it contains,
@@ -39,7 +39,7 @@ type casePage struct {
 	Moves, MoreMoves         []moveButton // those in the row of buttons, and those folded away
 	Form                     *moveForm
 	Signs                    []findingNote
-	Papers                   []paperRow
+	Documents                []documentRow
 	WideThread, NarrowThread template.HTML
 	Rows                     []journalRow
 	Dues                     []dueDetail
@@ -59,10 +59,10 @@ type casePage struct {
 	Snapshots                []snapshotRow
 }
 
-// paperRow is a paper of the case, with links to its files or a note on why it has none.
-type paperRow struct {
+// documentRow is a paper of the case, with links to its files or a note on why it has none.
+type documentRow struct {
 	Title, Note string
-	Files       []paperLink
+	Files       []documentLink
 	CorrectURL  string // "" unless the user can replace it
 }
 
@@ -83,7 +83,7 @@ func (req *request) showCase() error {
 		return err
 	}
 	q := req.r.URL.Query()
-	if (q.Has("entry") || q.Has("at")) && c.Watched == nil {
+	if (q.Has("entry") || q.Has("at")) && c.External == nil {
 		return req.showReplay(&c, q)
 	}
 	var form *moveForm
@@ -117,7 +117,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	cal, now, holder := c.Calendar, c.AsOf.At, deref(c.Holder)
 	p := casePage{
-		Name: c.Heading(), Number: watch.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
+		Name: c.Heading(), Number: externallist.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
 		Duty: view.Uncapitalise(deref(c.Duty)), Wait: view.Uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
 		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
@@ -133,12 +133,12 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	case waitsFor != "":
 		p.WaitsFor = "office"
 	}
-	if n := c.ApplicantNotice; n != nil {
+	if n := c.ApplicantNotification; n != nil {
 		p.Told = n.Text(c.Zone).In(req.lang)
 	}
 	p.Signs = signsOf(c)
-	if c.Watched != nil {
-		req.addWatched(&p, c)
+	if c.External != nil {
+		req.addExternal(&p, c)
 		return p
 	}
 	if c.Ended != nil {
@@ -148,7 +148,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
 	}
 	p.addJournal(c, req.lang)
-	p.Papers = req.paperRows(c)
+	p.Documents = req.documentRows(c)
 	p.Dues, p.Holders, p.Relatives = req.dueDetails(c), req.holderTimes(c.Holders), req.relatives(c)
 	return p
 }
@@ -180,10 +180,10 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 	return list
 }
 
-// paperRows returns the papers that the case has now, each with its files by name.
-func (req *request) paperRows(c *view.CaseDetail) (rows []paperRow) {
+// documentRows returns the papers that the case has now, each with its files by name.
+func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 	for _, d := range c.Documents {
-		row := paperRow{Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
+		row := documentRow{Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
 		switch {
 		case d.Erased:
 			row.Note = req.say("Đã xóa", "Erased")
@@ -193,7 +193,7 @@ func (req *request) paperRows(c *view.CaseDetail) (rows []paperRow) {
 		for i, file := range d.Files {
 			if file.Type != nil {
 				name := cmp.Or(deref(file.Name), req.say("tệp %d", "file %d", i+1))
-				row.Files = append(row.Files, paperLink{name, paperURL(c.Number, 0, view.EntryPaper{Document: file.Ref})})
+				row.Files = append(row.Files, documentLink{name, attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})})
 			}
 		}
 		rows = append(rows, row)
@@ -272,7 +272,7 @@ func (req *request) drawThread(p *casePage, t *view.Timeline, cal *calendar.Cale
 
 func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 	add := func(vi, en, number, state string, isVisible bool) {
-		r := relatedCase{Relation: req.say(vi, en), Number: watch.Number(number), State: state}
+		r := relatedCase{Relation: req.say(vi, en), Number: externallist.Number(number), State: state}
 		if isVisible { // else the user sees its number but gets no link
 			r.Case = number
 		}
@@ -307,7 +307,7 @@ func formatReceived(c *view.Case, cal *calendar.Calendar) string {
 	switch at := cal.Local(deref(c.Received)); {
 	case c.Received == nil:
 		return ""
-	case c.Watched != nil && at.Hour() == 0 && at.Minute() == 0:
+	case c.External != nil && at.Hour() == 0 && at.Minute() == 0:
 		return at.Format("02/01/2006")
 	default:
 		return at.Format("15:04 02/01/2006")
@@ -317,17 +317,17 @@ func formatReceived(c *view.Case, cal *calendar.Calendar) string {
 // snapshotRow is what one day's list said about a watched dossier.
 type snapshotRow struct{ Day, Unit, Officer, Status string }
 
-// addWatched fills the case page for a dossier of an official system from its lists.
-func (req *request) addWatched(p *casePage, c *view.CaseDetail) {
-	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
-	p.Duty, p.Applicant, p.Phone = view.Uncapitalise(c.StateTitle), c.Watched.Applicant, c.Watched.Phone
+// addExternal fills the case page for a dossier of an official system from its lists.
+func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
+	p.System, p.SystemURL = c.External.System, req.Systems[c.External.System]
+	p.Duty, p.Applicant, p.Phone = view.Uncapitalise(c.StateTitle), c.External.Applicant, c.External.Phone
 	if c.Due != nil {
 		p.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}
-	if len(c.Watched.Doubts) > 0 {
-		p.Notice = &banner{Text: req.say("Danh sách có chỗ đáng ngờ:", "The list is in doubt:"), Lines: c.Watched.Doubts, IsError: true}
-	} else if c.Watched.Origin != "" {
-		p.Notice = &banner{Text: sentence(c.Watched.Origin)}
+	if len(c.External.Doubts) > 0 {
+		p.Notice = &banner{Text: req.say("Danh sách có chỗ đáng ngờ:", "The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
+	} else if c.External.Origin != "" {
+		p.Notice = &banner{Text: sentence(c.External.Origin)}
 	}
 	for _, s := range slices.Backward(c.Lists) {
 		p.Snapshots = append(p.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})

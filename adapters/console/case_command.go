@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // postCommand executes the form of a move, or saves it as a draft, and then redirects,
@@ -28,7 +28,7 @@ func (req *request) postCommand() error {
 	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for")}
 	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 skips the concurrency check
 	readFields(&cmd, form)
-	readPapers(&cmd, form)
+	readDocuments(&cmd, form)
 	if req.withheld != nil {
 		return req.renderRefusal(ref, req.withheld)
 	}
@@ -83,7 +83,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 
 // newCaseBanner returns a banner whose text is followed by a link to a case.
 func newCaseBanner(c *view.CaseDetail, text string) *banner {
-	return &banner{Text: text, Number: watch.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
+	return &banner{Text: text, Number: externallist.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
 }
 
 // explainRefusal returns the reason for a refusal as a sentence. Missing fields

@@ -11,9 +11,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // correctPage offers the kinds of correction that the user can make to a case. Each says what it
@@ -121,7 +121,7 @@ func oneLine(p *view.Preview) string { return fmt.Sprint(p.Effects) }
 func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Values) (*view.Option, error) {
 	o := engine.Opening{Command: engine.Command{Event: event, For: given.Get("for")}}
 	readFields(&o.Command, given)
-	readPapers(&o.Command, given)
+	readDocuments(&o.Command, given)
 	for name := range o.Documents {
 		o.Documents[name] = engine.OnPaper
 	}
@@ -140,7 +140,7 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner, given url.Values) error {
 	p := correctPage{
 		layout: req.newLayout(req.say("Sửa sai sót", "Correct a mistake"), ""), Notice: notice,
-		Name: c.Title, Number: watch.Number(c.Number), Applicant: c.Applicant, CaseURL: caseURL(c.Number),
+		Name: c.Title, Number: externallist.Number(c.Number), Applicant: c.Applicant, CaseURL: caseURL(c.Number),
 	}
 	for _, kind := range mistakeKinds {
 		option := findOption(c.Next, kind.event)

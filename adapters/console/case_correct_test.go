@@ -48,7 +48,7 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 }
 
 // The preview of a paper does not depend on its files, so it is replaced in one step.
-func TestPaperIsReplacedInOneStep(t *testing.T) {
+func TestAttachmentIsReplacedInOneStep(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "ask")
@@ -74,7 +74,7 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 	for range 2 { // before and after the summary is written
 		p.expect(p.get("an", "/"), http.StatusOK, "Chờ tôi xác nhận sửa sai sót", "Lê Thị Bình: đề nghị hủy", `href="/cases/`+number+`#pending"`)
 		p.expect(p.get("chi", "/"), http.StatusOK, "Không có hồ sơ nào phải xử lý")
-		p.check(p.Settle(t.Context()))
+		p.check(p.RunOnce(t.Context()))
 	}
 	page = p.get("an", "/cases/"+number)
 	if p.expect(page, http.StatusOK, "<q>Nhầm thủ tục</q>", "không tính vào báo cáo"); strings.Count(page.text, `class="act"`) != 1 {
@@ -91,13 +91,13 @@ func TestEndedCaseIsReopened(t *testing.T) {
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "binh", "withdraw")
 	p.correct("binh", p.get("binh", "/cases/"+number+"/correct"), number, engine.Reopen, url.Values{"value.reason": {"Rút nhầm hồ sơ"}})
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	p.expect(p.get("an", "/"), http.StatusOK, "Có <b>1 hồ sơ</b> phải xử lý", ">Xem đề nghị</a>")
 	p.expect(p.press("an", p.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "phải <b>kiểm tra")
 }
 
 // The desk enters a dossier that it took on paper, and the head is asked to confirm the earlier due.
-func TestDossierIsEnteredAfterAnOutage(t *testing.T) {
+func TestExternalCaseIsEnteredAfterAnOutage(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "starts: [sign], ", "", 1))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	form := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Trần Thị Nở"}, "received": {"2026-11-16T15:30"}}

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // journalRow is one entry in the journal table.
@@ -18,17 +18,17 @@ type journalRow struct {
 	Day, Clock    string
 	Actor         string
 	Title, To     string
-	Papers        []paperLink // those handed in, issued or asked for
+	Documents     []documentLink // those handed in, issued or asked for
 	Reason        string
 	Erased        bool
 	Refused, Auto bool
 }
 
-// paperLink is a paper of a case. URL is "" if the user may not see it or it is not
+// documentLink is a paper of a case. URL is "" if the user may not see it or it is not
 // stored here.
-type paperLink struct{ Title, URL string }
+type documentLink struct{ Title, URL string }
 
-// AddJournal adds a row for each entry, the newest first.
+// addJournal adds a row for each entry, the newest first.
 func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 	cal := doc.Calendar
 	p.Rows = make([]journalRow, len(doc.Journal))
@@ -39,7 +39,7 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 			Reason: e.ReasonText, Erased: e.Erased, Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.By == "",
 		}
 		for j := range doc.Children {
-			row.Title = strings.Replace(row.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)
+			row.Title = strings.Replace(row.Title, doc.Children[j].Number, externallist.Number(doc.Children[j].Number), 1)
 		}
 		if row.Auto {
 			row.Actor = say(lang, "tự động", "automatic")
@@ -50,21 +50,21 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 		if e.Service != "" {
 			row.Actor += say(lang, " (qua dịch vụ ", " (via the service ") + e.Service + ")"
 		}
-		for _, paper := range e.Brief.Papers {
-			row.Papers = append(row.Papers, paperLink{paper.Title, paperURL(doc.Number, e.Seq, paper)})
+		for _, attachment := range e.Brief.Documents {
+			row.Documents = append(row.Documents, documentLink{attachment.Title, attachmentURL(doc.Number, e.Seq, attachment)})
 		}
 		p.Rows[i] = row
 	}
 	slices.Reverse(p.Rows)
 }
 
-// paperURL returns the URL of a paper that an entry concerns, or "" if the user may not see it.
-func paperURL(number string, seq int64, paper view.EntryPaper) string {
+// attachmentURL returns the URL of a paper that an entry concerns, or "" if the user may not see it.
+func attachmentURL(number string, seq int64, attachment view.EntryDocument) string {
 	switch {
-	case paper.Document != "":
-		return "/api/v1" + caseURL(number) + "/documents/" + url.PathEscape(paper.Document)
-	case paper.Slip != "":
-		return caseURL(number) + "/" + string(paper.Slip) + "?entry=" + strconv.FormatInt(seq, 10)
+	case attachment.Document != "":
+		return "/api/v1" + caseURL(number) + "/documents/" + url.PathEscape(attachment.Document)
+	case attachment.Slip != "":
+		return caseURL(number) + "/" + string(attachment.Slip) + "?entry=" + strconv.FormatInt(seq, 10)
 	}
 	return ""
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // countingStore counts how often rows, journals and private values are read.
@@ -68,7 +68,7 @@ func newFixtureWithCity(t *testing.T) *fixture {
 	p := newFixture(t)
 	p.load(cityFile)
 	p.load(strings.Replace(wardFile, "roles: {desk", `roles: {auditor: ["thanh-pho:thanh-tra"], administrator: ["thanh-pho:van-phong"], desk`, 1))
-	p.check(p.watch("xa-a", "iGate", []watch.List{{Day: calendar.DateOf(2026, 11, 16), File: "a", Dossiers: []watch.Dossier{
+	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: calendar.DateOf(2026, 11, 16), File: "a", Cases: []externallist.Case{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh", Phone: "0912 345 678"},
 	}}}))
 	return p
@@ -82,7 +82,7 @@ func TestCasePageReadsItsCaseOnce(t *testing.T) {
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "send_back")
 	p.move(number, "an", "claim")
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	for address, words := range map[string]string{
 		"/cases/" + number:                                "Người nộp: Trần Thị Nở.",
 		"/cases/" + p.id(number):                          "<q>Thiếu bản vẽ</q>",
@@ -300,7 +300,7 @@ func BenchmarkCase(b *testing.B) {
 		p.move(number, "chi", "send_back")
 	}
 	p.move(number, "an", "claim")
-	p.check(p.Settle(b.Context()))
+	p.check(p.RunOnce(b.Context()))
 	p.benchmark(b, "an", "/cases/"+number)
 }
 
@@ -308,7 +308,7 @@ func BenchmarkCase(b *testing.B) {
 func BenchmarkSampleCase(b *testing.B) {
 	p := newSampleWard(b)
 	id := p.fileAs("em", "birth-registration", "Trần Thị Nở")
-	p.check(p.Settle(b.Context()))
+	p.check(p.RunOnce(b.Context()))
 	p.benchmark(b, "em", "/cases/"+id)
 }
 

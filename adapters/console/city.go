@@ -12,10 +12,10 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // cityPage is the overview of one ward or of several: the results of a period, whom to follow up
@@ -178,7 +178,7 @@ func (b *cityBuilder) wardRow(district string, n *view.DistrictCount) figureRow 
 	row := b.resultRow(n.Punctuality, district)
 	row.Title, row.Slowest = n.Title, n.Slowest
 	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
-	if row.Overdue = b.figure(n.Overdue, district); b.doc.OmitsWatched {
+	if row.Overdue = b.figure(n.Overdue, district); b.doc.OmitsExternal {
 		row.Overdue = b.figure(n.Overdue, district, "own", "")
 	}
 	return row
@@ -245,12 +245,12 @@ func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lat
 	holder := deref(c.Holder) // a list may name none
 	row := lateRow{
 		When: view.TimeLeft(c.Calendar, c.PassedAt, b.doc.Until).In(b.lang), URL: caseURL(c.Number),
-		Title: c.Heading() + ", " + cmp.Or(details.Applicant, deref(details.Watched).Applicant, watch.Number(c.Number)),
+		Title: c.Heading() + ", " + cmp.Or(details.Applicant, deref(details.External).Applicant, externallist.Number(c.Number)),
 		Where: holder.UnitTitle + ", " + cmp.Or(holder.OfficerName, b.say("chưa phân công", "not claimed")),
 	}
 	switch {
-	case c.Watched != nil:
-		row.Where = b.say("%s, theo danh sách của %s", "%s, according to the lists from %s", cmp.Or(holder.UnitTitle, c.StateTitle), c.Watched.System)
+	case c.External != nil:
+		row.Where = b.say("%s, theo danh sách của %s", "%s, according to the lists from %s", cmp.Or(holder.UnitTitle, c.StateTitle), c.External.System)
 	case c.Inherited != nil:
 		row.Where = cmp.Or(holder.OfficerName, holder.UnitTitle) + " " + c.Inherited.Message
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/watch"
+	"github.com/motcua/motcua/engine/externallist"
 )
 
 var (
@@ -75,7 +75,7 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 		p.move(round, "an", "submit")
 		p.move(round, "chi", "send_back")
 	}
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	return p, overdue
 }
 
@@ -136,7 +136,7 @@ func newTown(t *testing.T, overdue map[string]int) *fixture {
 		}
 	}
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	return p
 }
 
@@ -180,7 +180,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 		for _, name := range townWards {
 			p.workIn(name, "submit", "sign")
 		}
-		p.check(p.Settle(t.Context()))
+		p.check(p.RunOnce(t.Context()))
 		p.expect(p.get("dung", "/city"), 200, "<b>7 đúng hạn</b>", "Biểu dương")
 	}
 	p.expect(p.get("dung", "/city?period=2026-11"), 200, "<b>7 đúng hạn</b>")
@@ -194,8 +194,8 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 	}
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	today := calendar.DateOf(2026, time.November, 20)
-	p.check(p.watch("xa-a", "iGate", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
-		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: watch.Moment{Date: today - 9}},
+	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
+		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: externallist.Moment{Date: today - 9}},
 	}}}))
 	p.expect(p.get("chi", "/city"), 200, "121 hồ sơ đang trễ", "theo danh sách của iGate", "và 111 hồ sơ khác")
 	p.followFigures("chi", "/city", 1)

@@ -46,7 +46,7 @@ func provinceFixture(t *testing.T) *fixture {
 		_, err := admin.For(p.Operator()).Adopt(t.Context(), a)
 		p.check(err)
 	}
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	return p
 }
 

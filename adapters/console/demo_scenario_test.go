@@ -26,7 +26,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	p.expect(p.get("em", "/stories/officer/1"), http.StatusNotFound) // not a demo yet
 
 	p.check(p.Advance(t.Context(), time.Date(2026, 12, 11, 2, 0, 0, 0, time.UTC))) // much is late by now
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	for _, name := range []string{"phuong-xuan-huong", "xa-dong-anh", procedures.CityOffices} {
 		file, err := procedures.District(name)
 		p.check(err)

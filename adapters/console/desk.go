@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // Row limits for the lists of the desk. The most urgent cases come first.
@@ -341,7 +341,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	if c.For != nil {
 		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
 	}
-	if w := c.Watched; w != nil {
+	if w := c.External; w != nil {
 		if w.Listed < b.cal.DateOf(b.now) {
 			r.Remark = b.say("Theo danh sách ngày %s", "From the list of %s", view.ShortDate(w.Listed).In(b.lang))
 		}
@@ -399,10 +399,10 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 // newCaseRow returns the basic row of a case.
 func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	r := caseRow{
-		URL: caseURL(c.Number), Number: watch.Number(c.Number), Anchor: c.Number,
+		URL: caseURL(c.Number), Number: externallist.Number(c.Number), Anchor: c.Number,
 		Applicant: c.Applicant, Title: c.Heading(), Duty: deref(c.Duty), Inherited: view.Capitalise(deref(c.Inherited).Message),
 	}
-	if w := c.Watched; w != nil {
+	if w := c.External; w != nil {
 		r.System, r.SystemURL, r.Applicant, r.Duty = w.System, req.Systems[w.System], w.Applicant, c.StateTitle
 		r.Inherited = view.Capitalise(w.Origin)
 	}

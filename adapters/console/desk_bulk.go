@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // bulkForm is the form that applies one action to several cases of the desk.
@@ -87,7 +87,7 @@ func (req *request) postBulk() error {
 		switch {
 		case isRefusal(err):
 			_, status = web.Classify(err)
-			notice.Lines = append(notice.Lines, watch.Number(number)+": "+view.Uncapitalise(req.explain(err)))
+			notice.Lines = append(notice.Lines, externallist.Number(number)+": "+view.Uncapitalise(req.explain(err)))
 			form.Add("case", picked)
 		case err != nil:
 			return err

@@ -69,7 +69,7 @@ func (req *request) addTable(p *editorPage, table *source.Table) {
 		}
 		t.Rows = slices.Insert(t.Rows, after, stepRow{})
 	}
-	t.Papers = append(t.Papers, source.TableItem{})
+	t.Documents = append(t.Documents, source.TableItem{})
 	t.Fields = append(t.Fields, source.TableItem{Type: string(procedure.String), IsPersonal: true})
 	for _, x := range fieldTypes {
 		t.Types = append(t.Types, view.Choice{Value: string(x.name), Title: x.title.In(req.lang)})
@@ -136,7 +136,7 @@ func (req *request) applyCells(form url.Values) error {
 	t.Name, t.Version, t.Title, t.Total, t.Fee = cell("procedure", 0), cell("version", 0), cell("title", 0), cell("within", 0), cell("fee", 0)
 	t.Codes, t.Online = strings.FieldsFunc(cell("code", 0), func(r rune) bool { return r == ',' || r == ';' }), isTicked("online", 0)
 	t.Basis, t.Unverified = strings.Split(cell("basis", 0), "\n"), strings.Split(cell("unverified", 0), "\n")
-	t.Papers, t.Fields, t.Steps = items("documents"), items("data"), nil
+	t.Documents, t.Fields, t.Steps = items("documents"), items("data"), nil
 	for i, name := range firstN(form[cellPrefix+"steps"], maxFormParts/4) {
 		t.Steps = append(t.Steps, source.TableStep{Name: name, Who: cell("steps.owner", i), Within: cell("steps.within", i), Duty: cell("steps.duty", i)})
 	}

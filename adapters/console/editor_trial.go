@@ -197,11 +197,11 @@ func (t *trialRun) execute(event string, step url.Values) error {
 	readFields(&o.Command, step)
 	for _, name := range slices.Sorted(maps.Keys(step)) { // sorted, because each paper consumes randomness that later ids depend on
 		if field, ok := strings.CutPrefix(name, documentPrefix); ok {
-			paper, err := t.client.Receive(t.ctx(), strings.NewReader(name))
+			attachment, err := t.client.Upload(t.ctx(), strings.NewReader(name))
 			if err != nil {
 				return err
 			}
-			o.Documents[field] = paper.ID
+			o.Documents[field] = attachment.ID
 		}
 	}
 	if t.current.ID == "" {
@@ -211,13 +211,13 @@ func (t *trialRun) execute(event string, step url.Values) error {
 			return err
 		}
 		t.current.Number = opened.Number
-		return t.trial.Settle(t.ctx())
+		return t.trial.RunOnce(t.ctx())
 	}
 	o.Event = event
 	if _, err := t.client.Do(t.ctx(), t.current.ID, o.Command); err != nil {
 		return err
 	}
-	return t.trial.Settle(t.ctx())
+	return t.trial.RunOnce(t.ctx())
 }
 
 // selectCase loads a case of the trial as the current one.
@@ -301,12 +301,12 @@ func (t *trialRun) addCase(p *trialPage) error {
 	p.casePage = t.newCasePage(&t.current)
 	p.Trial = true
 	for _, row := range p.Rows {
-		for i := range row.Papers {
-			row.Papers[i].URL = "" // the cases of a trial have no addresses
+		for i := range row.Documents {
+			row.Documents[i].URL = "" // the cases of a trial have no addresses
 		}
 	}
-	for i := range p.Papers {
-		p.Papers[i].Files, p.Papers[i].CorrectURL = nil, ""
+	for i := range p.Documents {
+		p.Documents[i].Files, p.Documents[i].CorrectURL = nil, ""
 	}
 	for i := range p.Values {
 		p.Values[i].CorrectURL = ""

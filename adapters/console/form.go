@@ -210,8 +210,8 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Items = slices.Collect(strings.Lines(form.Get(itemsField)))
 }
 
-// readPapers copies the papers of a form into a command.
-func readPapers(cmd *engine.Command, form url.Values) {
+// readDocuments copies the papers of a form into a command.
+func readDocuments(cmd *engine.Command, form url.Values) {
 	cmd.Documents = map[string]string{}
 	for name, ids := range form {
 		if field, ok := strings.CutPrefix(name, keptPrefix); ok {

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/annex"
-	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -50,7 +50,7 @@ func (req *request) parseForm() error {
 }
 
 // maxUploadBytes limits a form with lists or an annex.
-const maxUploadBytes = max(dossierlist.MaxFile, annex.MaxFile) + maxTextBytes
+const maxUploadBytes = max(listfile.MaxFile, annex.MaxFile) + maxTextBytes
 
 // parseUpload is parseForm for such a form. Its files stay in memory, because lists name citizens.
 func (req *request) parseUpload() error {
@@ -107,10 +107,10 @@ func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
 // returns "".
 func (req *request) storeFile(part *multipart.Part) string {
 	name := part.FileName()
-	paper, err := req.client.Receive(req.ctx(), http.MaxBytesReader(nil, part, maxFileBytes))
+	attachment, err := req.client.Upload(req.ctx(), http.MaxBytesReader(nil, part, maxFileBytes))
 	switch {
 	case err == nil:
-		return paper.Named(name).ID
+		return attachment.Named(name).ID
 	case errors.Is(err, engine.ErrInvalid) || errors.As(err, new(*http.MaxBytesError)):
 		err = badRequest(nil, "chưa ghi gì: tệp «"+name+"» trống hoặc lớn hơn 64 MB; hãy chọn tệp khác",
 			"nothing was recorded: the file «"+name+"» is empty or larger than 64 MB; choose another")

@@ -20,9 +20,9 @@ type listsPage struct {
 	IsDoubted       bool
 	KeepsApplicants bool
 	// Latest is the date of the latest list, or "". IsStale is set if a working day has begun since.
-	Latest  string
-	IsStale bool
-	Morning *morningPage // nil without a list, or without the right to see it
+	Latest      string
+	IsStale     bool
+	DailyReport *dailyReportPage // nil without a list, or without the right to see it
 	// Unmatched is set for those who load lists, and MayMatch for administrators.
 	Unmatched []view.UnmatchedName
 	MayMatch  bool
@@ -38,7 +38,7 @@ func (req *request) showLists() error {
 
 // postLists stores all the uploaded lists, or none. Lists with warnings must be sent again, and confirmed.
 func (req *request) postLists() error {
-	if err := req.client.Can(req.ctx(), engine.OpCaseWatch, ""); err != nil {
+	if err := req.client.Can(req.ctx(), engine.OpCaseExternal, ""); err != nil {
 		return err
 	}
 	var p listsPage
@@ -65,7 +65,7 @@ func (req *request) loadLists(p *listsPage) error {
 	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l view.CheckedList) bool { return len(l.Warnings) > 0 })
 	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Chưa nạp gì. Hãy xem lại tệp:", "Nothing is loaded. Check the files:")}
 	if !p.IsDoubted {
-		if doc, err = external.For(req.client).Watch(req.ctx(), "", up.Lists); err != nil {
+		if doc, err = external.For(req.client).Load(req.ctx(), "", up.Lists); err != nil {
 			return err
 		}
 		p.Notice.Text = req.say("Đã đọc %d danh sách.", "%d list(s) read.", len(doc.Lists))
@@ -85,7 +85,7 @@ func (req *request) loadLists(p *listsPage) error {
 func (req *request) renderLists(status int, p listsPage) error {
 	p.layout = req.newLayout(req.say("Danh sách chính thức", "Official lists"), "/lists")
 	req.dropSelfLinks(&p.layout)
-	p.MayLoad, p.MayMatch = req.can(engine.OpCaseWatch, req.user.District), req.can(engine.OpDistrictLoad, req.user.District)
+	p.MayLoad, p.MayMatch = req.can(engine.OpCaseExternal, req.user.District), req.can(engine.OpDistrictLoad, req.user.District)
 	var latest calendar.Date
 	if p.MayLoad {
 		doc, err := external.For(req.client).CheckLists(req.ctx(), "", nil)
@@ -97,9 +97,9 @@ func (req *request) renderLists(status int, p listsPage) error {
 		}
 		p.Unmatched = doc.Unmatched
 	}
-	switch m, err := external.For(req.client).Morning(req.ctx()); {
+	switch m, err := external.For(req.client).DailyReport(req.ctx()); {
 	case err == nil:
-		latest, p.Morning = m.Today(), new(newMorningPage(m, req.lang, true))
+		latest, p.DailyReport = m.Today(), new(newDailyReportPage(m, req.lang, true))
 	case !errors.Is(err, engine.ErrNotFound) && !(p.MayLoad && errors.Is(err, engine.ErrDenied)): // an administrator sees no dossiers
 		return err
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // maxApologies is the number of apologies that are printed at once.
@@ -26,7 +26,7 @@ type apologiesPage struct {
 // showApologies prints the apologies for the dossiers of the URL (?case) or, at first, for all that are
 // late. Lists do not show which were sent, so the user unticks those. Nothing is recorded.
 func (req *request) showApologies() error {
-	m, err := external.For(req.client).Morning(req.ctx())
+	m, err := external.For(req.client).DailyReport(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -39,35 +39,35 @@ func (req *request) showApologies() error {
 		date.refuse("Hãy chọn một ngày làm việc chưa qua.", "Choose a working day that has not passed.")
 		due = 0
 	}
-	dossiers := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Hồ sơ", "Dossiers"), Values: q["case"], Notes: map[string]string{}})
+	externalCases := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Hồ sơ", "Dossiers"), Values: q["case"], Notes: map[string]string{}})
 	for _, w := range m.Worklists() {
 		for _, row := range w.Rows {
 			if row.Doubted {
 				continue
 			}
-			dossiers.Choices = append(dossiers.Choices, view.Choice{Value: row.Code, Title: watch.Number(row.Code) + ", " + row.When(m).In(req.lang)})
-			dossiers.Notes[row.Code] = shortTitle(m.Latest(row.Code).Procedure)
+			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: row.Code, Title: externallist.Number(row.Code) + ", " + row.When(m).In(req.lang)})
+			externalCases.Notes[row.Code] = shortTitle(m.Latest(row.Code).Procedure)
 			if row.Urgency == view.Overdue && !q.Has("case") && !q.Has("reason") {
-				dossiers.Values = append(dossiers.Values, row.Code)
+				externalCases.Values = append(externalCases.Values, row.Code)
 			}
 		}
 	}
-	if len(dossiers.Values) > maxApologies {
-		dossiers.Values = dossiers.Values[:maxApologies]
-		dossiers.refuse("Mỗi lần in được %d phiếu; hãy in số còn lại sau.", "%d are printed at a time; print the others afterwards.", maxApologies)
+	if len(externalCases.Values) > maxApologies {
+		externalCases.Values = externalCases.Values[:maxApologies]
+		externalCases.refuse("Mỗi lần in được %d phiếu; hãy in số còn lại sau.", "%d are printed at a time; print the others afterwards.", maxApologies)
 	}
 	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/lists"), Latest: view.FormatDate(m.Today()), Inputs: form.all}
 	p.Help, p.HelpURL = "", ""
-	for _, code := range slices.Compact(slices.Sorted(slices.Values(dossiers.Values))) {
+	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if errors.Is(err, engine.ErrNotFound) || err == nil && slip.Due != "" { // the latter is an own case, whose slip is on record
-			dossiers.refuse("Hồ sơ %s không cần phiếu.", "Dossier %s needs no apology.", code)
+			externalCases.refuse("Hồ sơ %s không cần phiếu.", "Dossier %s needs no apology.", code)
 			continue
 		} else if err != nil {
 			return err
 		}
-		if !dossiers.offers(code) {
-			dossiers.Choices = append(dossiers.Choices, view.Choice{Value: code, Title: watch.Number(code)})
+		if !externalCases.offers(code) {
+			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
 		if slip.Reason = reason.Value(); due != 0 {
 			slip.Due = i18n.Textf("%s ngày %s", "%s %s", i18n.Weekday(due.Weekday()), view.FormatDate(due)).In(slip.Language)

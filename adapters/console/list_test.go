@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
-	"github.com/motcua/motcua/adapters/dossierlist"
+	"github.com/motcua/motcua/adapters/listfile"
 )
 
 const listHeadings = "Mã hồ sơ;Tên thủ tục;Chủ hồ sơ;Phòng ban;Cán bộ xử lý;Trạng thái;Ngày hẹn trả\n"
@@ -68,11 +68,11 @@ func newListed(t *testing.T) *fixture {
 	return act
 }
 
-func TestADroppedListGivesTheMorningDesksAndApologies(t *testing.T) {
+func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act := newListed(t)
-	morning := act.get("chi", "/lists")
-	act.expect(morning, http.StatusOK, "2 hồ sơ trễ", "đã trễ từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`)
-	act.expectNone(morning, "Trần Thị Nở", `type="file"`)
+	dailyReport := act.get("chi", "/lists")
+	act.expect(dailyReport, http.StatusOK, "2 hồ sơ trễ", "đã trễ từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`)
+	act.expectNone(dailyReport, "Trần Thị Nở", `type="file"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã trễ từ khi ở Đất đai", "<b>2 hồ sơ</b> phải xử lý", "Chờ bổ sung: 1")
 
 	letters := act.get("binh", "/lists/apologies")
@@ -98,7 +98,7 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 	for want, parts := range map[string][]string{
 		"Hãy chọn tệp":                  {},
 		"Các cột có: Lĩnh vực, Tổng":    {"ds.csv", changed, "tong.csv", "Lĩnh vực;Tổng\nĐất đai;3\n"},
-		"lớn hơn 32 MB":                 {"ds.csv", strings.Repeat("x", dossierlist.MaxFile+2<<20)},
+		"lớn hơn 32 MB":                 {"ds.csv", strings.Repeat("x", listfile.MaxFile+2<<20)},
 		"chưa đến":                      {"ds-2026-11-17.csv", changed},
 		"đã nạp từ trước":               {"ds (1).csv", mondaysList},
 		"«UBND XÃ AN BÌNH», còn đây là": {"ds.csv", "UBND XÃ AN BÌNH\n" + changed},

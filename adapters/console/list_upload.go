@@ -4,11 +4,11 @@ import (
 	"io"
 	"mime/multipart"
 
-	"github.com/motcua/motcua/adapters/dossierlist"
+	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // Limits on the lists of one form.
@@ -19,8 +19,8 @@ const (
 
 // upload is what the files of a form contain.
 type upload struct {
-	Lists []watch.List // never empty; sorted by day
-	Notes []i18n.Text  // the rows that could not be read
+	Lists []externallist.List // never empty; sorted by day
+	Notes []i18n.Text         // the rows that could not be read
 }
 
 // readUpload parses a posted form and reads the files of its input "lists". A list without a date is
@@ -32,11 +32,11 @@ func (req *request) readUpload(today calendar.Date) (up upload, err error) {
 	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
 		return up, badRequest(nil, "hãy chọn tệp danh sách, dạng Excel hoặc CSV", "choose the file of a list, in Excel or CSV format")
 	}
-	var corrections dossierlist.Corrections
+	var corrections listfile.Corrections
 	if req.r.PostFormValue("applicants") != "" {
-		corrections = dossierlist.KeepApplicants()
+		corrections = listfile.KeepApplicants()
 	}
-	folder := &dossierlist.Folder{}
+	folder := &listfile.Folder{}
 	for i, file := range req.r.MultipartForm.File["lists"] {
 		content, err := readUploaded(file)
 		if err != nil {
@@ -48,13 +48,13 @@ func (req *request) readUpload(today calendar.Date) (up upload, err error) {
 		}
 		rows := 0
 		for _, l := range folder.Lists {
-			rows += len(l.Dossiers)
+			rows += len(l.Cases)
 		}
 		if i >= maxUploadFiles || rows > maxUploadRows {
 			return up, badRequest(nil, "mỗi lần nạp được 100 tệp và 200.000 dòng; hãy gửi ít tệp hơn", "the limit is 100 files and 200,000 rows; send fewer at a time")
 		}
 	}
-	return upload{folder.WatchLists(), folder.Notes(nil)}, nil
+	return upload{folder.ExternalLists(), folder.Notes(nil)}, nil
 }
 
 func readUploaded(file *multipart.FileHeader) ([]byte, error) {

@@ -30,8 +30,8 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -103,13 +103,13 @@ func newSampleWard(t testing.TB) *fixture {
 			p.check(err)
 		}
 	}
-	var lists []watch.List
+	var lists []externallist.List
 	for day := 1; day <= 4; day++ {
-		l := watch.List{Day: calendar.DateOf(2026, 12, day)}
+		l := externallist.List{Day: calendar.DateOf(2026, 12, day)}
 		for i, title := range []string{"Đăng ký thường trú cho trẻ mới sinh", "Cấp thẻ căn cước cho người từ đủ 14 tuổi"} {
-			l.Dossiers = append(l.Dossiers, watch.Dossier{
+			l.Cases = append(l.Cases, externallist.Case{
 				Code: "H26.31-261201-00" + []string{"17", "31"}[i], Unit: []string{"Công an phường", "Trung tâm Phục vụ hành chính công"}[day/3], Officer: []string{"", "Phạm Thị Em"}[day/3],
-				Status: "Đang xử lý", Procedure: title, Due: watch.Moment{Date: calendar.DateOf(2026, 12, 4+5*i)},
+				Status: "Đang xử lý", Procedure: title, Due: externallist.Moment{Date: calendar.DateOf(2026, 12, 4+5*i)},
 			})
 		}
 		lists = append(lists, l)
@@ -137,9 +137,9 @@ func (act *fixture) fileAs(officer, name, applicant string) string {
 		switch {
 		case f.Need == casefile.Optional:
 		case f.Kind == casefile.DocumentField:
-			paper, err := act.Operator().Receive(act.t.Context(), strings.NewReader(f.Name+applicant))
+			attachment, err := act.Operator().Upload(act.t.Context(), strings.NewReader(f.Name+applicant))
 			act.check(err)
-			o.Documents[f.Name] = paper.ID
+			o.Documents[f.Name] = attachment.ID
 		case len(f.Choices) > 0:
 			o.Values[f.Name] = f.Choices[0].Value
 		default:
@@ -163,9 +163,9 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	p.load(strings.ReplaceAll(string(file), "kieu", "em")) // an id that this ward has too
 	o := engine.Opening{Procedure: "certified-copy", Applicant: "Lê Thị Xa", Command: engine.Command{Actor: "em", Values: map[string]string{"requester": "Lê Thị Xa", "copies": "1"}, Documents: map[string]string{}}}
 	for _, name := range []string{"original", "copy"} {
-		paper, err := p.Operator().Receive(t.Context(), strings.NewReader(name))
+		attachment, err := p.Operator().Upload(t.Context(), strings.NewReader(name))
 		p.check(err)
-		o.Documents[name] = paper.ID
+		o.Documents[name] = attachment.ID
 	}
 	a, err := p.in("xa-dong-anh").OpenCase(t.Context(), o)
 	p.check(err)

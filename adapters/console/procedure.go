@@ -72,7 +72,7 @@ type procedurePage struct {
 	Clocks            []clockRule
 	Runs              []districtUse
 	Basis, Unverified []string
-	Papers            []string
+	Documents         []string
 	CanAdopt          bool
 }
 
@@ -103,7 +103,7 @@ func (req *request) showProcedure() error {
 		p.Clocks = append(p.Clocks, clockRule{k.Title.In(req.lang), k.Allowance.In(req.lang)})
 	}
 	for _, f := range doc.Documents {
-		p.Papers = append(p.Papers, f.Title.In(req.lang))
+		p.Documents = append(p.Documents, f.Title.In(req.lang))
 	}
 	all, err := req.client.Procedures(req.ctx())
 	if err != nil {
@@ -265,7 +265,7 @@ func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 // describe says where a move from the given row leads, what it needs and who makes it.
 func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 	r := moveRule{Title: mv.Title.In(d.lang)}
-	var parts, targets, papers, values []string
+	var parts, targets, attachments, values []string
 	add := func(list *[]string, s string) {
 		if s != "" && !slices.Contains(*list, s) {
 			*list = append(*list, s)
@@ -296,7 +296,7 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		if f := d.diagram.m.Field(n.Name); f != nil {
 			title = view.Uncapitalise(f.Title.In(d.lang))
 		} else if i := slices.IndexFunc(d.doc.Documents, func(doc view.ProcedureDocument) bool { return doc.Name == n.Name }); i >= 0 {
-			title, list = view.Uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &papers
+			title, list = view.Uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &attachments
 		}
 		if n.Optional {
 			title += d.say(" nếu có", " if any")
@@ -304,8 +304,8 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		add(list, title)
 	}
 	add(&parts, strings.Join(targets, ", "))
-	if len(papers) > 0 {
-		parts = append(parts, d.say("kèm ", "with ")+strings.Join(papers, ", "))
+	if len(attachments) > 0 {
+		parts = append(parts, d.say("kèm ", "with ")+strings.Join(attachments, ", "))
 	}
 	if len(values) > 0 {
 		parts = append(parts, d.say("ghi rõ ", "stating ")+strings.Join(values, ", "))

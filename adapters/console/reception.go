@@ -131,7 +131,7 @@ func (req *request) postReception() error {
 	form := req.r.PostForm
 	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
 	readFields(&o.Command, form)
-	readPapers(&o.Command, form)
+	readDocuments(&o.Command, form)
 	if req.withheld != nil {
 		return req.renderRefusedOpening(o.Procedure, req.withheld)
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -146,8 +146,8 @@ func (act *fixture) load(text string) {
 }
 
 // watch stores lists of an official system.
-func (act *fixture) watch(district, system string, lists []watch.List) error {
-	_, err := external.For(act.in(district)).Watch(act.t.Context(), system, lists)
+func (act *fixture) watch(district, system string, lists []externallist.List) error {
+	_, err := external.For(act.in(district)).Load(act.t.Context(), system, lists)
 	return err
 }
 
@@ -177,9 +177,9 @@ func (act *fixture) move(number, officer, event string) {
 	case "ask":
 		cmd.Lacks = []string{"drawing"}
 	case "bring":
-		paper, err := act.Operator().Receive(act.t.Context(), strings.NewReader(number))
+		attachment, err := act.Operator().Upload(act.t.Context(), strings.NewReader(number))
 		act.check(err)
-		cmd.Documents = map[string]string{"drawing": paper.ID}
+		cmd.Documents = map[string]string{"drawing": attachment.ID}
 	}
 	_, err := act.in("xa-a").Do(act.t.Context(), number, cmd)
 	act.check(err)
@@ -421,7 +421,7 @@ func TestPagesPutLatenessWhereItArose(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
 	p.check(err)
-	p.check(p.Settle(t.Context()))
+	p.check(p.RunOnce(t.Context()))
 	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases/" + number}, {"an", "/cases"}, {"an", "/city"}} {
 		p.expect(p.get(path[0], path[1]), 200, "hận 20/11/2026 09:00, khi đã trễ tại Một cửa")
 	}
@@ -570,12 +570,12 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 
 // A watched dossier is shown and found by its applicant's name if its list names the
 // user. No date is invented.
-func TestAWatchedDossierIsCalledByItsApplicant(t *testing.T) {
+func TestAExternalExternalCaseIsCalledByItsApplicant(t *testing.T) {
 	p := newFixture(t)
 	today := calendar.DateOf(2026, time.November, 16)
-	p.check(p.watch("xa-a", "", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
+	p.check(p.watch("xa-a", "", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh"},
-		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: watch.Moment{Date: today - 3}},
+		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: externallist.Moment{Date: today - 3}},
 	}}}))
 	p.expect(p.get("binh", "/"), http.StatusOK, "<b>Đỗ Minh</b></a> <small>cấp bản sao")
 	page := p.get("binh", "/cases/H99-1")
@@ -665,7 +665,7 @@ func BenchmarkDesk(b *testing.B) {
 	for i := range 3000 {
 		p.fileCase(fmt.Sprint("Nguyễn ", i))
 	}
-	p.check(p.Settle(b.Context()))
+	p.check(p.RunOnce(b.Context()))
 	for b.Loop() {
 		p.get("an", "/")
 	}

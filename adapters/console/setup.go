@@ -80,7 +80,7 @@ func (req *request) setUp() error {
 	}
 	var refused error
 	if s.isListOnly && req.r.Method == http.MethodPost {
-		if refused = s.watchOnly(); !isRefusal(refused) {
+		if refused = s.externalOnly(); !isRefusal(refused) {
 			return refused
 		}
 	} else if s.inputs, err = req.newInputs(); err != nil {

@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// watchOnly sets up a ward that runs no procedure, from an official list and the name of its first user.
+// externalOnly sets up a ward that runs no procedure, from an official list and the name of its first user.
 // They can make staff of the list's names later. After a refusal the district file is as it was.
-func (s *setup) watchOnly() error {
+func (s *setup) externalOnly() error {
 	cal, err := procedures.Calendar(setupCalendar)
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (s *setup) watchOnly() error {
 		return err
 	}
 	client := s.engine.As(engine.Identity{District: s.file.District, Officer: user.Login})
-	if _, err := external.For(client).Watch(context.WithoutCancel(s.ctx()), "", up.Lists); err != nil { // the next page asks for the list again, and explains
+	if _, err := external.For(client).Load(context.WithoutCancel(s.ctx()), "", up.Lists); err != nil { // the next page asks for the list again, and explains
 		s.Log.WarnContext(s.ctx(), "the list of a set-up was not stored", "error", err)
 	}
 	return s.leadToPassword(invitation)

@@ -186,7 +186,7 @@ func (act *fixture) expectOutsideAnswers() {
 		Event: "verify", Values: map[string]string{"reason": "Từng ở nơi khác", "promised": "2026-11-23"}, Documents: map[string]string{"inquiry": engine.OnPaper},
 	})
 	act.check(err)
-	act.check(act.Settle(ctx))
+	act.check(act.RunOnce(ctx))
 	asked, err := as("lanmt").Cases(ctx, engine.Query{Procedure: "verification-request"})
 	if act.check(err); len(asked.Cases) != 1 || asked.Cases[0].Holder.Unit != "outside" {
 		act.t.Fatalf("the question is %+v", asked.Cases)

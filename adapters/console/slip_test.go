@@ -11,7 +11,7 @@ import (
 
 // Each slip uses the form in force when the case was received, filled in from the
 // journal.
-func TestPapersArePrintedFromTheJournal(t *testing.T) {
+func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
 		"[reason, lacks], to:", "[reason, lacks], issues: supplement_request, to:",

@@ -55,7 +55,7 @@ type walker struct {
 	*fixture
 	definitions []*procedure.Definition
 	now         time.Time
-	papers      int
+	attachments int
 	done        map[string]bool // by procedure
 	taken       map[string]int  // by case, state and event
 }
@@ -97,7 +97,7 @@ func (w *walker) receive(name string) string {
 }
 
 func (w *walker) read(ref string) view.CaseDetail {
-	w.check(w.Settle(w.t.Context()))
+	w.check(w.RunOnce(w.t.Context()))
 	c, err := w.in(starterWard).Case(w.t.Context(), ref)
 	w.check(err)
 	return c
@@ -205,8 +205,8 @@ func (w *walker) send(officer string, form *html.Node) response {
 		case kind == "file":
 			file, err := parts.CreateFormFile(name, "scan.pdf")
 			w.check(err)
-			w.papers++
-			fmt.Fprintf(file, "%%PDF-1.4\n%d\n", w.papers)
+			w.attachments++
+			fmt.Fprintf(file, "%%PDF-1.4\n%d\n", w.attachments)
 		case kind == "checkbox" || kind == "radio" && value == "none":
 		case kind == "hidden" || kind == "radio" || value != "":
 			values[name] = value
@@ -217,9 +217,9 @@ func (w *walker) send(officer string, form *html.Node) response {
 		case strings.HasPrefix(name, "number."):
 			values[name] = "2"
 		case strings.HasSuffix(name, "_number"):
-			values[name] = fmt.Sprintf("001 226 %06d", w.papers)
+			values[name] = fmt.Sprintf("001 226 %06d", w.attachments)
 		case strings.HasPrefix(name, "value."):
-			values[name] = fmt.Sprintf("Lê Văn %d", w.papers)
+			values[name] = fmt.Sprintf("Lê Văn %d", w.attachments)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {

@@ -178,7 +178,7 @@ func (e *Error) at(line, col int) *Error {
 	return e
 }
 
-// New returns an Error without a position.
+// newError returns an Error without a position.
 func newError(vi, en string, args ...any) *Error { return &Error{text: i18n.Textf(vi, en, args...)} }
 
 // wrapError returns an Error without a position that wraps cause.

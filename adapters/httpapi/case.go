@@ -31,7 +31,7 @@ func (c *call) showDues(in *struct {
 	Clock string `query:"clock" maxLength:"64" doc:"Only this time limit; visit is the limit of the current step"`
 }) (doc view.CaseDues, err error) {
 	c.rewind(in.Case, in.Entry)
-	return c.client.Dues(c.ctx(), in.Case, in.Clock)
+	return c.client.Deadlines(c.ctx(), in.Case, in.Clock)
 }
 
 func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
@@ -40,8 +40,8 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 		return doc, err
 	}
 	switch { // in both cases, an empty list would say that there are none
-	case detail.Watched != nil:
-		return doc, newProblem(string(casefile.CodeWatched), c.lang)
+	case detail.External != nil:
+		return doc, newProblem(string(casefile.CodeExternal), c.lang)
 	case !detail.IsReadable:
 		p := newProblem(web.CodeDenied, c.lang)
 		p.Detail = i18n.T("chỉ đơn vị đã tiếp nhận hoặc đã xử lý hồ sơ mới đọc được thông tin cá nhân",
@@ -80,7 +80,7 @@ type ListParams struct {
 	SettledBy    string `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
 	OnTime       bool   `query:"on_time" doc:"With settled: only cases settled on time"`
 	Late         bool   `query:"late" doc:"With settled: only cases settled late"`
-	Watched      bool   `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
+	External     bool   `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
 	DueFrom      string `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil     string `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
 	OpenedFrom   string `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
@@ -96,7 +96,7 @@ type ListParams struct {
 // what to search for; the rest comes from in.
 func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err error) {
 	q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
-	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
+	q.Open, q.Ended, q.Overdue, q.Suspended, q.External = in.Open, in.Ended, in.Overdue, in.Suspended, in.External
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
 	q.Task, q.Circulating = in.Task, in.Circulating
 	q.Settled, q.SettledBy, q.OnTime, q.Late = view.Period(in.Settled), in.SettledBy, in.OnTime, in.Late

@@ -99,7 +99,7 @@ func (c *call) answer(r engine.Result, err error) (doc view.Answer, _ error) {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = c.client.Answer(c.ctx(), r)
+	doc, err = c.client.Describe(c.ctx(), r)
 	c.createdID, c.seq = doc.ID, doc.Seq
 	return doc, err
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 func (c *call) listDistricts(*struct{ AsOfParam }) (view.Districts, error) {
@@ -90,23 +90,23 @@ func (c *call) eraseOfficer(in *struct {
 	return c.within(in.District).Districts(c.ctx())
 }
 
-func (c *call) watchLists(in *struct {
+func (c *call) loadLists(in *struct {
 	DistrictParam
 	DryRun bool `query:"dry_run" doc:"Only tell what each list would do, and why it may be a mistake"`
 	Body   struct {
-		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the dossier codes" example:"Đất đai"`
-		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
+		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the dossier codes" example:"Đất đai"`
+		Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
 	}
-}) (doc view.WatchedDistrict, err error) {
+}) (doc view.ExternalLists, err error) {
 	if in.DryRun {
 		return external.For(c.within(in.District)).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
 	}
-	return external.For(c.within(in.District)).Watch(c.ctx(), in.Body.System, in.Body.Lists)
+	return external.For(c.within(in.District)).Load(c.ctx(), in.Body.System, in.Body.Lists)
 }
 
 func (c *call) showList(in *struct {
 	DistrictParam
 	Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
 }) (doc view.StoredList, err error) {
-	return external.For(c.within(in.District)).List(c.ctx(), in.Digest)
+	return external.For(c.within(in.District)).ExternalList(c.ctx(), in.Digest)
 }

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/attachmentfolder"
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
@@ -86,9 +86,9 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
-		Papers:     paperfolder.New(t.TempDir()),
-		Random:     rand.NewChaCha8([32]byte{}),
-		Procedures: func(string) ([]byte, error) { return []byte(extract), nil },
+		Attachments: attachmentfolder.New(t.TempDir()),
+		Random:      rand.NewChaCha8([32]byte{}),
+		Procedures:  func(string) ([]byte, error) { return []byte(extract), nil },
 	})
 	check(t, err)
 	check(t, eng.Advance(ctx, monday))

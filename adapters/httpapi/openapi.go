@@ -19,11 +19,11 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/watch"
 )
 
-// dateSchema and momentSchema supply the schemas of calendar.Date and watch.Moment, so
+// dateSchema and momentSchema supply the schemas of calendar.Date and externallist.Moment, so
 // that validation reports a malformed date with its place.
 type (
 	dateSchema   struct{}
@@ -44,7 +44,7 @@ func (momentSchema) Schema(huma.Registry) *huma.Schema {
 func (s *server) humaConfig() huma.Config {
 	schemas := huma.NewMapRegistry(schemaPrefix, schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
-	schemas.RegisterTypeAlias(reflect.TypeFor[watch.Moment](), reflect.TypeFor[momentSchema]())
+	schemas.RegisterTypeAlias(reflect.TypeFor[externallist.Moment](), reflect.TypeFor[momentSchema]())
 	return huma.Config{
 		OpenAPI: &huma.OpenAPI{
 			OpenAPI: "3.1.0",
@@ -91,7 +91,17 @@ func schemaName(t reflect.Type, hint string) string {
 	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "view" && pkg != "httpapi" && pkg != "." {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
-	return name
+	return cmp.Or(releasedSchemaNames[name], name)
+}
+
+// releasedSchemaNames keeps the names that version 0.1.0 gave to schemas whose Go types have been renamed
+// since. Generated clients use these names, so they change only together with the routes and the JSON.
+var releasedSchemaNames = map[string]string{
+	"ApplicantNotification": "ApplicantNotice", "NotificationSettings": "NoticeSettings",
+	"CaseDocument": "CasePaper", "UploadedAttachment": "ReceivedPaper",
+	"CompletedWork": "Product", "WorkCount": "ProductCount", "WorkLog": "Products",
+	"ExternalCase": "Watched", "ExternalLists": "WatchedDistrict",
+	"ExternallistCase": "WatchDossier", "ExternallistDoubt": "WatchDoubt", "ExternallistList": "WatchList",
 }
 
 // describe returns the huma form of an operation. huma adds its parameters and schemas.

@@ -64,7 +64,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("NoticeTopic", "A reason for a notice. An officer chooses among the first five.", "view.Topic"),
 		ofType("DeadlineClass", "What an expiry or a warning means.", "casefile.DeadlineClass", "view.DeadlineEvent.Class"),
 		ofType("ListEffect", "What storing a list does.", "view.ListEffect"),
-		ofType("DoubtKind", "What a doubt about a list concerns.", "watch.DoubtKind"),
+		ofType("DoubtKind", "What a doubt about a list concerns.", "externallist.DoubtKind"),
 		ofType("EntryKind", "What an entry of a journal records.", "casefile.Kind"),
 		ofType("FieldKind", "What a field of a form asks for.", "casefile.FieldKind"),
 		ofType("FieldNeed", "Whether a field of a form must be filled in.", "casefile.FieldNeed"),

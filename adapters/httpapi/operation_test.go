@@ -30,7 +30,7 @@ var notServed = map[string]string{
 	"SaveDraft":    "likewise",
 	"Duplicates":   "the notice in the answer to an opening names them",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
-	"Morning":      "it is a page; a program has /cases?watched and /mine",
+	"DailyReport":  "it is a page; a program has /cases?watched and /mine",
 	"Prove":        "a proof rests on a witness's seal, which a server does not have",
 	"Resolve":      "it guesses what people mean, and a program says it",
 	"SetStaff":     "a program sends the district's file",

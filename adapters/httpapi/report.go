@@ -9,13 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func (c *call) showProducts(in *struct {
+func (c *call) showWorkLog(in *struct {
 	AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
-}) (doc view.Products, err error) {
-	return report.For(c.within(in.District)).Products(c.ctx(), in.As, in.Month)
+}) (doc view.WorkLog, err error) {
+	return report.For(c.within(in.District)).WorkLog(c.ctx(), in.As, in.Month)
 }
 
 func (c *call) showOverview(in *struct {

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/engine/webhook"
 )
 
@@ -107,11 +107,11 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	}
 	open := func(district, officer, unit string) string {
 		client := w.As(engine.Identity{District: district, Officer: officer})
-		paper, err := client.Receive(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
+		attachment, err := client.Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
 		a, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Command: engine.Command{
 			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"},
-			Documents: map[string]string{"declaration": paper.ID},
+			Documents: map[string]string{"declaration": attachment.ID},
 		}})
 		check(t, err)
 		return a.Case
@@ -123,7 +123,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", id))
 
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
-	_, err := external.For(w.Operator().Within("xa-c")).Watch(t.Context(), "", []watch.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
+	_, err := external.For(w.Operator().Within("xa-c")).Load(t.Context(), "", []externallist.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
 	check(t, err)
 	digest := w.listDigest(t, "xa-c")
 	receipt := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases/"+elsewhere+"/receipt", "").Body.String()

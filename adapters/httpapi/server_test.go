@@ -70,7 +70,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 
 // The whole district sees a watched dossier, but only the unit in the list sees its
 // applicant.
-func TestAWatchedDossierIsShown(t *testing.T) {
+func TestAExternalExternalCaseIsShown(t *testing.T) {
 	w := newFixture(t)
 	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).expect(http.StatusOK)
@@ -80,8 +80,8 @@ func TestAWatchedDossierIsShown(t *testing.T) {
 	for who, applicant := range map[string]string{"xa-a/binh": "Đỗ Minh", "xa-a/dung": "Đỗ Minh", "xa-a/chi": ""} {
 		var c view.CaseDetail
 		w.send(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012", "").expect(http.StatusOK, &c)
-		if c.Watched == nil || c.Watched.Applicant != applicant {
-			t.Errorf("%s sees %+v", who, c.Watched)
+		if c.External == nil || c.External.Applicant != applicant {
+			t.Errorf("%s sees %+v", who, c.External)
 		}
 		w.send(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012/values", "").expect(http.StatusConflict)
 	}

@@ -61,10 +61,10 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	w.newService(t, "xa-c", engine.Service{Name: "robot", Procedures: []string{"online"}, Tasks: []string{"search"}})
 	check(t, w.people.Operator(i18n.EN).RevokeToken(t.Context(), "xa-c", w.newService(t, "xa-c", engine.Service{Name: "revoked", Procedures: []string{"online"}, ForHeads: true}).ID))
 	open := func(who engine.Identity, procedure, unit string) string {
-		paper, err := w.As(who).Receive(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
+		attachment, err := w.As(who).Upload(t.Context(), strings.NewReader("%PDF-1.7 a scan"))
 		check(t, err)
 		r, err := w.As(who).OpenCase(t.Context(), engine.Opening{Procedure: procedure, Applicant: "pat", Command: engine.Command{
-			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"}, Documents: map[string]string{"declaration": paper.ID},
+			Unit: unit, Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"}, Documents: map[string]string{"declaration": attachment.ID},
 		}})
 		check(t, err)
 		return r.Case

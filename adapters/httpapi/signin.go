@@ -192,7 +192,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 			})
 		}
 	}
-	titles, err := s.engine.Wards(r.Context())
+	titles, err := s.engine.DistrictTitles(r.Context())
 	if err == nil && len(titles) == 0 && s.Pages != nil {
 		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
 	}
@@ -231,7 +231,7 @@ func personas(roster engine.Roster, lang i18n.Lang) (all []unitChoice) {
 	return all
 }
 
-// DisplayNames returns the display names of an officer and their district.
+// displayNames returns the display names of an officer and their district.
 func displayNames(rosters engine.Officers, who engine.Identity, lang i18n.Lang) (name, district string) {
 	roster := rosters[who.District]
 	return cmp.Or(roster.People[who.Officer].Name, who.Officer), roster.Title.In(lang)

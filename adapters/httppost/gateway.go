@@ -23,8 +23,8 @@ func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 	return &Gateway{s, address, secret}, s.Check(address)
 }
 
-// SendNotice posts {type, timestamp, data} once: "notice", the time of this attempt, and the notice.
-func (g *Gateway) SendNotice(ctx context.Context, n view.Notice) error {
+// SendNotification posts {type, timestamp, data} once: "notice", the time of this attempt, and the notice.
+func (g *Gateway) SendNotification(ctx context.Context, n view.Notification) error {
 	body, err := json.Marshal(map[string]any{"type": "notice", "timestamp": time.Now().UTC().Truncate(time.Second), "data": n})
 	if err != nil {
 		return err

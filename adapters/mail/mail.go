@@ -81,9 +81,9 @@ func NewSender(server, from string) (*Sender, error) {
 	return s, nil
 }
 
-// SendNotice sends a notice to its e-mail address, once. Its Message-ID is the same at every attempt. An
+// SendNotification sends a notice to its e-mail address, once. Its Message-ID is the same at every attempt. An
 // error names no recipient: of the server's answer to a message it has only the code.
-func (s *Sender) SendNotice(ctx context.Context, n view.Notice) error {
+func (s *Sender) SendNotification(ctx context.Context, n view.Notification) error {
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
 	if m.To(n.To.Email) != nil {

@@ -17,7 +17,7 @@ func TestANoticeArrivesAsItWasWritten(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return sender.SendNotice(t.Context(), view.Notice{
+		return sender.SendNotification(t.Context(), view.Notification{
 			ID: "xa-a_1", Sender: "Xã A", To: view.Recipient{Email: to}, Language: "vi", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
 		})
 	}

@@ -61,7 +61,7 @@ func TestAnotherMachineGetsNothingWithoutTLS(t *testing.T) {
 		server := mailtest.StartTLS(t, x.scheme, x.config)
 		sender, err := mail.NewSender(strings.Replace(server.URL, "127.0.0.1", remote, 1), "motcua@ward.example")
 		if err == nil {
-			err = sender.SendNotice(t.Context(), view.Notice{ID: "1", To: view.Recipient{Email: "lan@home.example"}, Subject: "a", Text: "b"})
+			err = sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: "lan@home.example"}, Subject: "a", Text: "b"})
 		}
 		signIns, messages := server.SignIns(), len(server.Messages())
 		isSent := err == nil && signIns == 1 && messages == 1

@@ -42,7 +42,7 @@ type Store struct {
 	clock       time.Time // the virtual clock
 	districts   map[string]*district
 	definitions []store.Definition            // in the order they were put
-	notes       map[string]map[noteKey][]byte // by district, which need not exist
+	items       map[string]map[itemKey][]byte // by district, which need not exist
 }
 
 type district struct {
@@ -91,7 +91,7 @@ func New(c Config) *Store {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	return &Store{virtual: c.Virtual, wall: c.Now, districts: map[string]*district{}, notes: map[string]map[noteKey][]byte{}}
+	return &Store{virtual: c.Virtual, wall: c.Now, districts: map[string]*district{}, items: map[string]map[itemKey][]byte{}}
 }
 
 // Close discards all data.
@@ -99,7 +99,7 @@ func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
-	s.districts, s.definitions, s.notes = nil, nil, nil
+	s.districts, s.definitions, s.items = nil, nil, nil
 	return nil
 }
 

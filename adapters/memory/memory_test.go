@@ -13,4 +13,4 @@ func TestStore(t *testing.T) {
 	}, storetest.Capabilities{})
 }
 
-func TestPapers(t *testing.T) { storetest.RunPapers(t, &Papers{}) }
+func TestAttachments(t *testing.T) { storetest.RunAttachments(t, &Attachments{}) }

@@ -95,52 +95,52 @@ func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definit
 	})
 }
 
-type noteKey struct{ kind, name string }
+type itemKey struct{ kind, name string }
 
-// PutNotes implements [store.Notes].
-func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	if err := store.CheckNotes(district, notes); err != nil {
+// PutItems implements [store.Items].
+func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if err := store.CheckItems(district, items); err != nil {
 		return err
 	}
 	return s.write(ctx, func() error {
-		if s.notes[district] == nil {
-			s.notes[district] = map[noteKey][]byte{}
+		if s.items[district] == nil {
+			s.items[district] = map[itemKey][]byte{}
 		}
-		for _, n := range notes {
-			if key := (noteKey{n.Kind, n.Name}); len(n.Value) == 0 {
-				delete(s.notes[district], key)
+		for _, n := range items {
+			if key := (itemKey{n.Kind, n.Name}); len(n.Value) == 0 {
+				delete(s.items[district], key)
 			} else {
-				s.notes[district][key] = bytes.Clone(n.Value)
+				s.items[district][key] = bytes.Clone(n.Value)
 			}
 		}
 		return nil
 	})
 }
 
-// Note implements [store.Notes].
-func (s *Store) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+// Item implements [store.Items].
+func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	return read(ctx, s, func() ([]byte, error) {
-		if value, ok := s.notes[district][noteKey{kind, name}]; ok {
+		if value, ok := s.items[district][itemKey{kind, name}]; ok {
 			return bytes.Clone(value), nil
 		}
 		return nil, store.ErrNotFound
 	})
 }
 
-// Notes implements [store.Notes].
-func (s *Store) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
-	return read(ctx, s, func() (all []store.Note, _ error) {
-		for name, notes := range s.notes {
+// Items implements [store.Items].
+func (s *Store) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	return read(ctx, s, func() (all []store.Item, _ error) {
+		for name, notes := range s.items {
 			if !matches(district, name) {
 				continue
 			}
 			for key, value := range notes {
 				if matches(kind, key.kind) {
-					all = append(all, store.Note{District: name, Kind: key.kind, Name: key.name, Value: bytes.Clone(value)})
+					all = append(all, store.Item{District: name, Kind: key.kind, Name: key.name, Value: bytes.Clone(value)})
 				}
 			}
 		}
-		slices.SortFunc(all, func(a, b store.Note) int {
+		slices.SortFunc(all, func(a, b store.Item) int {
 			return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 		})
 		return all, nil

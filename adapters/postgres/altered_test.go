@@ -69,7 +69,7 @@ func newArchive(t *testing.T) *archive {
 	_, err = admin.For(client).LoadDistrict(ctx, engine.File{Name: ward + ".yaml", Text: []byte(small)}, admin.LoadOptions{})
 	a.must(err)
 	at := time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
-	scan, err := client.Receive(ctx, strings.NewReader("scan"))
+	scan, err := client.Upload(ctx, strings.NewReader("scan"))
 	a.must(err)
 	open := func(follows string) string {
 		opened, err := client.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Follows: follows, Applicant: "Nguyễn Thị C", Command: engine.Command{

@@ -150,7 +150,7 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		{"a cursor", func() error { return s.SetCursor(ctx, d, "r", 0, 1) }},
 		{"summaries", func() error { return s.Summarise(ctx, d, "r", 1, 2, []store.Summary{summary}) }},
 		{"notes", func() error {
-			return s.PutNotes(ctx, d, []store.Note{{Kind: "k", Name: "a", Value: []byte("v")}, {Kind: "k", Name: "b"}})
+			return s.PutItems(ctx, d, []store.Item{{Kind: "k", Name: "a", Value: []byte("v")}, {Kind: "k", Name: "b"}})
 		}},
 		{"a lease", func() error { return failure(s.Lease(ctx, d, uuid.New(), time.Minute)) }},
 		{"an erasure", func() error { return failure(s.Erase(ctx, d, id)) }},
@@ -182,8 +182,8 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		"Search":           func() error { return failure(s.Search(ctx, d, "v", 5)) },
 		"CasesByHandle":    func() error { return failure(s.CasesByHandle(ctx, d, []byte("h"), 5)) },
 		"Secret":           func() error { return failure(s.Secret(ctx, d)) },
-		"Note":             func() error { return failure(s.Note(ctx, "k", d, "a")) },
-		"Notes":            func() error { return failure(s.Notes(ctx, "k", d)) },
+		"Item":             func() error { return failure(s.Item(ctx, "k", d, "a")) },
+		"Items":            func() error { return failure(s.Items(ctx, "k", d)) },
 		"Cursor":           func() error { return failure(s.Cursor(ctx, d, "r")) },
 		"Cursors":          func() error { return failure(s.Cursors(ctx, d)) },
 		"Summaries":        func() error { return failure(s.Summaries(ctx, query)) },

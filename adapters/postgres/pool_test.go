@@ -35,11 +35,11 @@ func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	note := store.Note{Kind: "k", Name: `a "name", {with} \ NULL`, Value: []byte{0, '"', '\\', 0xff}}
-	if err := s.PutNotes(ctx, "ward", []store.Note{note}); err != nil {
+	item := store.Item{Kind: "k", Name: `a "name", {with} \ NULL`, Value: []byte{0, '"', '\\', 0xff}}
+	if err := s.PutItems(ctx, "ward", []store.Item{item}); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := s.Note(ctx, note.Kind, "ward", note.Name); err != nil || string(got) != string(note.Value) {
+	if got, err := s.Item(ctx, item.Kind, "ward", item.Name); err != nil || string(got) != string(item.Value) {
 		t.Errorf("the note came back as %q: %v", got, err)
 	}
 	checks := storetest.Checks()

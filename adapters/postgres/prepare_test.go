@@ -19,7 +19,7 @@ func preparedAfter(t *testing.T, address string, reads int) (*Store, func() int)
 	}
 	t.Cleanup(func() { _ = s.Close() })
 	for range reads {
-		if value, err := s.Note(ctx, "kind", "d1", "name"); err != nil || string(value) != "\x00\\x" {
+		if value, err := s.Item(ctx, "kind", "d1", "name"); err != nil || string(value) != "\x00\\x" {
 			t.Fatalf("%q, %v", value, err)
 		}
 	}
@@ -46,7 +46,7 @@ func driverConn(t *testing.T, s *Store) (c *preparingConn) {
 
 func TestOnlyADirectConnectionPreparesWhatItSendsOften(t *testing.T) {
 	first := fresh(t, false)
-	if err := first.PutNotes(ctx, "d1", []store.Note{{Kind: "kind", Name: "name", Value: []byte("\x00\\x")}}); err != nil {
+	if err := first.PutItems(ctx, "d1", []store.Item{{Kind: "kind", Name: "name", Value: []byte("\x00\\x")}}); err != nil {
 		t.Fatal(err)
 	}
 	own := address(first)
@@ -71,7 +71,7 @@ func TestOnlyADirectConnectionPreparesWhatItSendsOften(t *testing.T) {
 			t.Fatalf("%d statements are prepared, want 1", n)
 		}
 		c.since = c.since.Add(-2 * planLife)
-		if _, err := s.Note(ctx, "kind", "d1", "none"); !errors.Is(err, store.ErrNotFound) || count() != 0 {
+		if _, err := s.Item(ctx, "kind", "d1", "none"); !errors.Is(err, store.ErrNotFound) || count() != 0 {
 			t.Errorf("a plan has outlived its time: %v", err)
 		}
 	})

@@ -136,27 +136,27 @@ func (s *Store) CheckServer(ctx context.Context) error {
 	})
 }
 
-// Note implements [store.Notes]. Tokens and sessions are notes, so it returns none from tables that
+// Item implements [store.Items]. Tokens and sessions are notes, so it returns none from tables that
 // were restored under a node, until that has begun its epochs.
-func (s *Store) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	known := s.gate.tables.Load()
-	note, err := s.readNote(ctx, kind, district, name)
+	note, err := s.readItem(ctx, kind, district, name)
 	if err == nil && known != 0 && note.Tables != known {
 		return nil, s.replaced(ctx)
 	}
 	return note.Value, err
 }
 
-// noteRow is the value of a note, and the result of sqlTables after it was read.
-type noteRow struct {
+// itemRow is the value of a note, and the result of sqlTables after it was read.
+type itemRow struct {
 	Value  []byte
 	Tables int64
 }
 
-func (s *Store) readNote(ctx context.Context, kind, district, name string) (note noteRow, err error) {
+func (s *Store) readItem(ctx context.Context, kind, district, name string) (note itemRow, err error) {
 	if !s.distributed {
 		err = s.get(ctx, &note, sqlNoteAndTables, sqlstore.DistrictID(district), kind, name)
-	} else if note.Value, err = s.Reader.Note(ctx, kind, district, name); err == nil { // a worker has other tables
+	} else if note.Value, err = s.Reader.Item(ctx, kind, district, name); err == nil { // a worker has other tables
 		err = s.get(ctx, &note.Tables, sqlTables)
 	}
 	return note, err

@@ -85,13 +85,13 @@ func cursorError(result int, err error, name, reader string, from int64) error {
 	return nil
 }
 
-// PutNotes implements [store.Notes]. Old values leave the files as described at Erase.
-func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	if err := store.CheckNotes(district, notes); err != nil || len(notes) == 0 {
+// PutItems implements [store.Items]. Old values leave the files as described at Erase.
+func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if err := store.CheckItems(district, items); err != nil || len(items) == 0 {
 		return err
 	}
 	kind, name, value := array{elem: oid.T_text}, array{elem: oid.T_text}, array{elem: oid.T_bytea}
-	for _, n := range notes {
+	for _, n := range items {
 		kind.text(n.Kind)
 		name.text(n.Name)
 		if len(n.Value) == 0 {

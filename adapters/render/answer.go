@@ -12,7 +12,7 @@ func answerText(a view.Answer, lang i18n.Lang) string {
 	if a.Replayed {
 		head = p.Say("Đã ghi từ trước", "Already recorded")
 	}
-	if a.Watched != nil { // it has no journal
+	if a.External != nil { // it has no journal
 		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Notice))
 		return p.String()
 	}
@@ -24,5 +24,5 @@ func answerText(a view.Answer, lang i18n.Lang) string {
 	return p.String()
 }
 
-// receivedPaperText returns only the id.
-func receivedPaperText(r view.ReceivedPaper, _ i18n.Lang) string { return r.Document + "\n" }
+// receivedAttachmentText returns only the id.
+func receivedAttachmentText(r view.UploadedAttachment, _ i18n.Lang) string { return r.Document + "\n" }

@@ -19,7 +19,7 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 	}
 	p.Line("%s: %s.", p.Say("Đã kiểm tra", "Checked"), strings.Join(p.auditTotals(v), ", "))
 	p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
-	if m := v.FirstMissingPaper; m != nil {
+	if m := v.FirstMissingAttachment; m != nil {
 		p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
 			m.Number, m.Seq, m.Message.In(lang))
 	}
@@ -42,7 +42,7 @@ func (p *Printer) auditTotals(v view.Audit) []string {
 		}
 	}
 	add(v.Lists, "danh sách", "list", "lists")
-	add(v.MissingPapers, "giấy tờ không có tệp ở đây", "document with no file here", "documents with no file here")
+	add(v.MissingAttachments, "giấy tờ không có tệp ở đây", "document with no file here", "documents with no file here")
 	add(v.Erased, "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased")
 	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này",
 		"personal value left out of this copy", "personal values left out of this copy")

@@ -41,7 +41,7 @@ func (p *Printer) dueCell(c *view.Case) string {
 		return p.Say("tạm đình chỉ", "suspended") + late
 	case c.DueText != "":
 		return c.DueText + late
-	case c.Watched != nil:
+	case c.External != nil:
 		return deref(c.Wait)
 	}
 	return p.Say("không quy định thời hạn", "no due date") + late
@@ -57,7 +57,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	if c.StateTitle != deref(c.Duty) {
 		row("Bước", "Step", c.StateTitle)
 	}
-	if c.Watched != nil {
+	if c.External != nil {
 		row("Người xử lý", "Holder", holderCell(c))
 	} else {
 		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"

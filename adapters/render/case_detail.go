@@ -23,8 +23,8 @@ func valueRow(v view.Value) []string { return []string{v.Title + ":", v.Value} }
 // caseDetailText starts with the holder, duty and deadline, and ends with the journal.
 func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if v.Watched != nil {
-		p.writeWatched(&v)
+	if v.External != nil {
+		p.writeExternal(&v)
 		return p.String()
 	}
 	p.Line("%s — %s (%s)", v.Number, v.Title, v.DistrictTitle)
@@ -41,8 +41,8 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	rows = append(rows, []string{
 		p.Say("Ngày tiếp nhận:", "Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
 	})
-	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.paperRows(&v), p.familyRows(&v))...)
-	if n := v.ApplicantNotice; n != nil {
+	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.familyRows(&v))...)
+	if n := v.ApplicantNotification; n != nil {
 		p.Line("%s.", n.Text(v.Zone).In(lang))
 	}
 	p.writeFields(&v)
@@ -198,8 +198,8 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 	return rows
 }
 
-// paperRows returns one row that lists the documents, or none.
-func (p *Printer) paperRows(v *view.CaseDetail) (rows [][]string) {
+// documentRows returns one row that lists the documents, or none.
+func (p *Printer) documentRows(v *view.CaseDetail) (rows [][]string) {
 	var names []string
 	for _, d := range v.Documents {
 		about := strings.Join(mapSlice(d.Files, func(f view.CaseFile) string { return f.Ref + textIf(f.Name != nil, ": "+deref(f.Name)) }), ", ")

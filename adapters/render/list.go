@@ -47,8 +47,8 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
-		if c.Watched != nil {
-			state += " [" + c.Watched.System + "]"
+		if c.External != nil {
+			state += " [" + c.External.System + "]"
 		}
 		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), state, holderCell(c) + p.absenceNote(c), p.dueCell(c)})
 		if named {

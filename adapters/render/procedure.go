@@ -70,15 +70,15 @@ func (w *procedurePrinter) writeHeader(p view.Procedure) {
 		w.Line("%s", w.Say("Bảo mật: chỉ người được giao xử lý mới thấy hồ sơ", "Confidential: only those who work on a case can see it"))
 	}
 	w.writeField(0, "Vai trò", "Roles", mapSlice(p.Roles, func(n view.Named) string { return n.Title.In(w.Lang) + " (" + n.Name + ")" })...)
-	var papers []string
+	var attachments []string
 	for _, f := range p.Documents {
 		s := f.Title.In(w.Lang) + " (" + f.Name
 		if len(f.ResultOf) > 0 {
 			s += w.Say(", kết quả của ", ", result of ") + strings.Join(f.ResultOf, w.Say(" hoặc ", " or "))
 		}
-		papers = append(papers, s+")")
+		attachments = append(attachments, s+")")
 	}
-	w.writeField(0, "Giấy tờ", "Documents", papers...)
+	w.writeField(0, "Giấy tờ", "Documents", attachments...)
 	var fields []string
 	for _, f := range p.Data {
 		s := fmt.Sprintf("%s (%s: %s", f.Title.In(w.Lang), f.Name, f.Type)

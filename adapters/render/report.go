@@ -74,10 +74,10 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 	p.items(d)
 	p.corrections(d)
 	p.cases(d)
-	if len(d.Watched) > 0 {
+	if len(d.External) > 0 {
 		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)",
 			"DOSSIERS IN OFFICIAL SYSTEMS (tracked from their lists, not counted above)")
-		p.writeSystems(d.Watched)
+		p.writeSystems(d.External)
 	}
 	if others := selectReadings(*d, false); len(others) > 0 {
 		p.heading("SỐ ĐO KHÁC", "OTHER MEASURES")

@@ -12,7 +12,7 @@ func storedListText(l view.StoredList, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s, %s, %s: %s", l.System, view.FormatDate(l.List.Day), l.List.File, l.Digest)
 	rows := [][]string{{p.Say("HỒ SƠ", "DOSSIER"), p.Say("HẠN", "DUE"), p.Say("TRẠNG THÁI", "STATUS"), p.Say("ĐƠN VỊ", "UNIT"), p.Say("CÔNG CHỨC", "OFFICER")}}
-	for _, d := range l.List.Dossiers {
+	for _, d := range l.List.Cases {
 		due := ""
 		if !d.Due.IsZero() {
 			due = view.FormatDate(d.Due.Date) + textIf(d.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", d.Due.Clock/60, d.Due.Clock%60))

@@ -13,11 +13,11 @@ type Response interface {
 		view.Cases | view.Catalogue | view.City | view.ClockConfirmed | view.ClockHold | view.Coverage |
 		view.Database | view.Demo | view.DistrictFile | view.Districts | view.Due | view.Epoch | view.Epochs |
 		view.Event | view.Export | view.Inspection | view.Invitation | view.Lint | view.LoadResult | view.LookBack |
-		view.Migration | view.Missing | view.Morning | view.NoticeSettings | view.Options | view.PersonalValues |
-		view.Procedure | view.ProcedureDiff | view.Products | view.ProofCheck | view.ProofFile | view.Reassignment |
-		view.ReceiptCode | view.ReceivedPaper | view.RegisterHistory | view.Report | view.Rights | view.Rollout |
+		view.Migration | view.Missing | view.DailyReport | view.NotificationSettings | view.Options | view.PersonalValues |
+		view.Procedure | view.ProcedureDiff | view.WorkLog | view.ProofCheck | view.ProofFile | view.Reassignment |
+		view.ReceiptCode | view.UploadedAttachment | view.RegisterHistory | view.Report | view.Rights | view.Rollout |
 		view.Seal | view.SealedLogs | view.Seals | view.Slip | view.StoredList | view.Token | view.Tokens |
-		view.Verification | view.WatchedDistrict | view.Webhook | view.Webhooks | view.Witnessed | view.WorkingTime |
+		view.Verification | view.ExternalLists | view.Webhook | view.Webhooks | view.Witnessed | view.WorkingTime |
 		view.Year
 }
 
@@ -92,10 +92,10 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return migrationText(v, lang), true
 	case view.Missing:
 		return missingText(v, lang), true
-	case view.Morning:
-		return morningText(v, lang), true
-	case view.NoticeSettings:
-		return noticeSettingsText(v, lang), true
+	case view.DailyReport:
+		return dailyReportText(v, lang), true
+	case view.NotificationSettings:
+		return notificationSettingsText(v, lang), true
 	case view.Options:
 		return optionsText(v, lang), true
 	case view.PersonalValues:
@@ -104,8 +104,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return procedureText(v, lang), true
 	case view.ProcedureDiff:
 		return procedureDiffText(v, lang), true
-	case view.Products:
-		return productsText(v, lang), true
+	case view.WorkLog:
+		return workLogText(v, lang), true
 	case view.ProofCheck:
 		return proofCheckText(v, lang), true
 	case view.ProofFile:
@@ -114,8 +114,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return reassignmentText(v, lang), true
 	case view.ReceiptCode:
 		return receiptCodeText(v, lang), true
-	case view.ReceivedPaper:
-		return receivedPaperText(v, lang), true
+	case view.UploadedAttachment:
+		return receivedAttachmentText(v, lang), true
 	case view.RegisterHistory:
 		return registerHistoryText(v, lang), true
 	case view.Report:
@@ -140,8 +140,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return tokensText(v, lang), true
 	case view.Verification:
 		return verificationText(v, lang), true
-	case view.WatchedDistrict:
-		return watchedDistrictText(v, lang), true
+	case view.ExternalLists:
+		return externalListsText(v, lang), true
 	case view.Webhook:
 		return webhookText(v, lang), true
 	case view.Webhooks:

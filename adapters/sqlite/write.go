@@ -81,14 +81,14 @@ func (t *tx) moveCursor(d districtRow, reader string, from, to int64) (err error
 	return err
 }
 
-// PutNotes implements [store.Notes]. Old values are overwritten as in Erase.
-func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	if err := store.CheckNotes(district, notes); err != nil || len(notes) == 0 {
+// PutItems implements [store.Items]. Old values are overwritten as in Erase.
+func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if err := store.CheckItems(district, items); err != nil || len(items) == 0 {
 		return err
 	}
 	id, erased := sqlstore.DistrictID(district), int64(0)
 	err := s.write(ctx, func(t *tx) error {
-		for _, n := range notes {
+		for _, n := range items {
 			removed, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
 			if err == nil && len(n.Value) > 0 {
 				_, err = t.exec(sqlPutNote, id, district, n.Kind, n.Name, n.Value)

@@ -53,7 +53,7 @@ disagrees.`),
 			if err != nil {
 				return err
 			}
-			papers, err := a.Papers(a.DB)
+			attachments, err := a.Attachments(a.DB)
 			if err != nil {
 				return err
 			}
@@ -62,7 +62,7 @@ disagrees.`),
 				return err
 			}
 			defer st.Close()
-			v, err := audit.Sealed(c.Context(), st, papers, seals, procedures.Calendar)
+			v, err := audit.Sealed(c.Context(), st, attachments, seals, procedures.Calendar)
 			if err != nil {
 				return err
 			}
@@ -131,7 +131,7 @@ func auditListCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			return a.PrintResult(external.For(s.Client).List(ctx, args[0]))
+			return a.PrintResult(external.For(s.Client).ExternalList(ctx, args[0]))
 		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")

@@ -55,7 +55,7 @@ motcua audit replay --db FILE.`),
 			if err != nil {
 				return err
 			}
-			if !doc.ForAudit && a.SharesPapers(args[0]) {
+			if !doc.ForAudit && a.SharesAttachments(args[0]) {
 				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
 					"Warning: the backup shares the folder motcua-papers with the original, so a paper that is lost or erased in one is gone from both. Back up to another folder."))
 			}

@@ -21,7 +21,7 @@ func caseCmd(a *app) *cobra.Command {
 		caseMigrateCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
 		caseCorrectCmd(a), caseVoidCmd(a), caseConfirmCmd(a),
-		casePaperCmd(a), caseSlipCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseWatchCmd(a))
+		caseAttachmentCmd(a), caseSlipCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseExternalCmd(a))
 }
 
 func caseOpenCmd(a *app) *cobra.Command {
@@ -99,6 +99,6 @@ func (s *session) printAnswer(ctx context.Context, result engine.Result, err err
 	if err != nil {
 		return s.printRefusal(err)
 	}
-	s.warnUnsettled(s.engine.Settle(ctx))
-	return s.app.PrintResult(s.Answer(ctx, result))
+	s.warnUnsettled(s.engine.RunOnce(ctx))
+	return s.app.PrintResult(s.Describe(ctx, result))
 }

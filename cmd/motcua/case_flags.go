@@ -117,11 +117,11 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 		}
 		var ids []string
 		for _, file := range f.files[name] {
-			paper, err := f.receiveFile(ctx, s, file)
+			attachment, err := f.receiveFile(ctx, s, file)
 			if err != nil {
 				return err
 			}
-			ids = append(ids, paper.Named(file).ID)
+			ids = append(ids, attachment.Named(file).ID)
 		}
 		f.Documents[name] = strings.Join(ids, ",")
 	}
@@ -180,10 +180,10 @@ func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error)
 	return err
 }
 
-func (f *commandFlags) receiveFile(ctx context.Context, s *session, name string) (engine.Paper, error) {
+func (f *commandFlags) receiveFile(ctx context.Context, s *session, name string) (engine.Attachment, error) {
 	file, size, err := cli.OpenFile(name)
 	if err != nil {
-		return engine.Paper{}, err
+		return engine.Attachment{}, err
 	}
 	defer file.Close()
 	bar := s.app.ByteProgress(size, name)
@@ -192,5 +192,5 @@ func (f *commandFlags) receiveFile(ctx context.Context, s *session, name string)
 	if f.isDraft {
 		client = client.At(time.Now()) // a client for an instant stores nothing
 	}
-	return client.Receive(ctx, bar.Reader(file))
+	return client.Upload(ctx, bar.Reader(file))
 }

@@ -130,7 +130,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.SettledBy, "--settled-by UNIT", "với --settled: chỉ kết quả tính cho đơn vị có mã này", "With --settled, show only the results that count for the unit with this id")
 	p.Add(&f.OnTime, "--on-time", "với --settled: chỉ hồ sơ giải quyết đúng hạn", "With --settled, show only cases settled on time")
 	p.Add(&f.Late, "--late", "với --settled: chỉ hồ sơ giải quyết quá hạn", "With --settled, show only cases settled late")
-	p.Add(&f.Watched, "--watched", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
+	p.Add(&f.External, "--watched", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
 		"Show only dossiers watched in official systems")
 	for _, of := range []struct {
 		from, until  *string

@@ -33,7 +33,7 @@ func caseShowCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if isApplicant && doc.Watched == nil {
+			if isApplicant && doc.External == nil {
 				theirs, err := s.Options(ctx, ref, engine.Opening{Command: engine.Command{Actor: engine.Applicant}})
 				if err != nil {
 					return err
@@ -63,7 +63,7 @@ func caseDueCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			doc, err := s.Dues(ctx, ref, clock)
+			doc, err := s.Deadlines(ctx, ref, clock)
 			if err != nil {
 				return err
 			}
@@ -75,7 +75,7 @@ func caseDueCmd(a *app) *cobra.Command {
 	return c
 }
 
-func casePaperCmd(a *app) *cobra.Command {
+func caseAttachmentCmd(a *app) *cobra.Command {
 	var q caseQuery
 	var out string
 	c := &cobra.Command{
@@ -88,17 +88,17 @@ func casePaperCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			paper, err := s.Paper(ctx, ref, args[1])
+			attachment, err := s.Attachment(ctx, ref, args[1])
 			if err != nil {
 				return err
 			}
-			defer paper.Close()
+			defer attachment.Close()
 			if out == "" {
-				_, err := io.Copy(a.Out, paper)
+				_, err := io.Copy(a.Out, attachment)
 				return err
 			}
 			return cli.WriteFile(out, func(w io.Writer) error {
-				_, err := io.Copy(w, paper)
+				_, err := io.Copy(w, attachment)
 				return cli.WriteError(out, err)
 			})
 		}),

@@ -66,10 +66,10 @@ func (d *desk) get(args ...string) map[string]any {
 // copy opens a certified copy on Monday 16 November 2026 at 09:00.
 func (d *desk) copy(more ...string) string {
 	d.t.Helper()
-	paper := filepath.Join(filepath.Dir(d.db), "paper.txt")
-	must(d.t, os.WriteFile(paper, []byte("paper"), 0o600))
+	attachment := filepath.Join(filepath.Dir(d.db), "paper.txt")
+	must(d.t, os.WriteFile(attachment, []byte("paper"), 0o600))
 	args := []string{"case", "open", "certified-copy", "--as", "diep", "--at", "2026-11-16T09:00", "--set", "requester=Nguyễn Thị C",
-		"--applicant", "Nguyễn Thị C, 001190000001", "--set", "copies=2", "--doc", "original=" + paper, "--doc", "copy=" + paper}
+		"--applicant", "Nguyễn Thị C, 001190000001", "--set", "copies=2", "--doc", "original=" + attachment, "--doc", "copy=" + attachment}
 	return d.get(append(args, more...)...)["id"].(string)
 }
 

@@ -234,7 +234,7 @@ func TestCitusAnswersAClerkFromOneShard(t *testing.T) {
 	for _, ward := range c.wards {
 		eng, err := engine.Open(t.Context(), engine.Config{Store: st})
 		must(t, err)
-		must(t, eng.Settle(t.Context())) // a running server has judged the clock and looked for planned files
+		must(t, eng.RunOnce(t.Context())) // a running server has judged the clock and looked for planned files
 		s, err := server.New(t.Context(), server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.DiscardHandler))
 		must(t, err)
 		web := httptest.NewServer(s.Handler)

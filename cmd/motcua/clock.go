@@ -52,7 +52,7 @@ An entry with a wrong date cannot be undone, so a SQLite database is first backe
 			if err != nil {
 				return err
 			}
-			s.warnUnsettled(s.engine.Settle(ctx))
+			s.warnUnsettled(s.engine.RunOnce(ctx))
 			return a.Print(doc)
 		}),
 	}

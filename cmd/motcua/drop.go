@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/console"
-	"github.com/motcua/motcua/adapters/dossierlist"
+	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
@@ -110,10 +110,10 @@ func existingPaths(c *cobra.Command, names []string) error {
 func (a *app) showInBrowser(names []string) error {
 	var page bytes.Buffer
 	var err error
-	m, readErr := (&listReader{app: a}).readMorning(names, "")
-	switch file, isUnreadable := errors.AsType[*dossierlist.FileError](readErr); {
+	m, readErr := (&listReader{app: a}).readDailyReport(names, "")
+	switch file, isUnreadable := errors.AsType[*listfile.FileError](readErr); {
 	case readErr == nil:
-		err = console.RenderMorning(&page, m, a.Lang)
+		err = console.RenderDailyReport(&page, m, a.Lang)
 	case isUnreadable:
 		err = console.RenderUnreadable(&page, console.UnreadableFile{File: file.File, Columns: file.Columns(), Reason: file.Reason()}, a.Lang)
 	default:

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/motcua/motcua/adapters/dossierlist"
+	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // listReader reads the lists of official systems for `today`, `case watch` and dropped files.
@@ -25,8 +25,8 @@ func (r *listReader) addFlags(f cli.Flags) {
 	f.Add(&r.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, "Set the meaning of a column, and save it next to the lists (repeatable)")
 }
 
-// readMorning analyses lists as of an instant or a date, or of the latest list if now is "".
-func (r *listReader) readMorning(names []string, now string) (*watch.Morning, error) {
+// readDailyReport analyses lists as of an instant or a date, or of the latest list if now is "".
+func (r *listReader) readDailyReport(names []string, now string) (*externallist.DailyReport, error) {
 	cal, err := loadCalendar("vietnam")
 	if err != nil {
 		return nil, err
@@ -34,7 +34,7 @@ func (r *listReader) readMorning(names []string, now string) (*watch.Morning, er
 	var at time.Time
 	day, isDate := calendar.ParseTypedDate(now)
 	if isDate {
-		at = watch.ListTime(cal, day)
+		at = externallist.ListTime(cal, day)
 	} else if now != "" {
 		if at, err = view.ParseInstant(now, cal.Zone()); err != nil {
 			return nil, err
@@ -49,22 +49,22 @@ func (r *listReader) readMorning(names []string, now string) (*watch.Morning, er
 	if err != nil {
 		return nil, err
 	}
-	return folder.Morning(cal, framework, at)
+	return folder.DailyReport(cal, framework, at)
 }
 
 // read reads the lists up to a day, or all of them if day is 0, and prints notes about unreadable parts on standard
 // error. Without names it reads the sample.
-func (r *listReader) read(names []string, day calendar.Date) (folder *dossierlist.Folder, err error) {
-	corrections := dossierlist.Corrections{}
+func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.Folder, err error) {
+	corrections := listfile.Corrections{}
 	for _, c := range r.columns {
 		if err := corrections.Add(c); err != nil {
 			return nil, err
 		}
 	}
 	if len(names) == 0 {
-		folder, err = dossierlist.Sample()
+		folder, err = listfile.Sample()
 	} else {
-		folder, err = dossierlist.Open(names, day, corrections)
+		folder, err = listfile.Open(names, day, corrections)
 	}
 	if folder == nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *dossierlis
 }
 
 // saveCorrections saves column corrections next to the lists. A failure is only a warning.
-func (r *listReader) saveCorrections(corrections dossierlist.Corrections, names []string) {
+func (r *listReader) saveCorrections(corrections listfile.Corrections, names []string) {
 	for _, name := range names {
 		file, err := corrections.Save(name)
 		if err != nil {

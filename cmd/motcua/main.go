@@ -26,7 +26,7 @@ var program = cli.Program{
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
 		root.AddCommand(
 			auditCmd(a), backupCmd(a), restoreCmd(a), calendarCmd(a), caseCmd(a), catalogueCmd(a), clockCmd(a), epochCmd(a), demoCmd(a), districtCmd(a), logCmd(a),
-			migrateCmd(a), noticesCmd(a), overviewCmd(a), passwordCmd(a), procedureCmd(a), productsCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a), webhookCmd(a),
+			migrateCmd(a), notificationsCmd(a), overviewCmd(a), passwordCmd(a), procedureCmd(a), workLogCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a), webhookCmd(a),
 			languageTopic(a),
 		)
 	},

@@ -15,14 +15,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// report is `motcua report`.
-type doc struct {
+// reportCommand is `motcua report`.
+type reportCommand struct {
 	view.ReportQuery
 	district, at, format, indicators, failOn string
 }
 
 func reportCmd(a *app) *cobra.Command {
-	r := &doc{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
+	r := &reportCommand{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
 	c := &cobra.Command{
 		Use: "report",
 		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
@@ -75,7 +75,7 @@ Dates in --from and --to are inclusive. --indicators applies another framework t
 	return c
 }
 
-func (r *doc) run(ctx context.Context, s *session, _ []string) error {
+func (r *reportCommand) run(ctx context.Context, s *session, _ []string) error {
 	a := s.app
 	if err := s.within(ctx, &r.district); err != nil {
 		return err
@@ -111,7 +111,7 @@ func (r *doc) run(ctx context.Context, s *session, _ []string) error {
 }
 
 // resolveOwner resolves --not-mine as a unit, or else as an officer, who confines the session to their district.
-func (r *doc) resolveOwner(ctx context.Context, s *session) error {
+func (r *reportCommand) resolveOwner(ctx context.Context, s *session) error {
 	if s.resolve(ctx, engine.NounUnit, engine.Scope{}, &r.Owner) == nil {
 		return nil
 	}

@@ -76,10 +76,10 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 			"%q is an audit copy without personal values, and cannot be restored", file)
 	}
 	options := backup.Options{District: district}
-	if options.Papers, err = a.Papers(file); err != nil {
+	if options.Attachments, err = a.Attachments(file); err != nil {
 		return err
 	}
-	papers, err := a.Papers(a.DB)
+	attachments, err := a.Attachments(a.DB)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if err != nil {
 		return err
 	}
-	to, err := a.newSession(ctx, st, papers)
+	to, err := a.newSession(ctx, st, attachments)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	case result.Missing > 0:
 		defer to.advise("Đặt thư mục motcua-papers của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
 			"Put the backup's folder motcua-papers next to the file, and run this again before work goes on: it copies the missing papers.")
-	case result.Papers > 0 && len(epochs) == 0:
+	case result.Attachments > 0 && len(epochs) == 0:
 		defer to.advise("Đã chép các giấy tờ còn thiếu.", "The papers that were missing have been copied.")
 	}
 	switch {

@@ -57,8 +57,8 @@ func receive(t *testing.T, db string) string {
 func fingerprint(t *testing.T, db string) string {
 	t.Helper()
 	v := printed[view.Audit](t, "audit", "replay", "--db", db)
-	if v.MissingPapers > 0 || v.Papers == 0 {
-		t.Errorf("%s has %d papers, and lacks %d", db, v.Papers, v.MissingPapers)
+	if v.MissingAttachments > 0 || v.Attachments == 0 {
+		t.Errorf("%s has %d papers, and lacks %d", db, v.Attachments, v.MissingAttachments)
 	}
 	return v.Fingerprint
 }
@@ -177,7 +177,7 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 }
 
 // The file is carried without its papers. Those that follow it are from before an erasure.
-func TestARepeatedRestoreCopiesTheMissingPapers(t *testing.T) {
+func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 	const own = "ward/motcua.db"
 	newWard(t)
 	number := receive(t, own)

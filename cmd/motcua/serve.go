@@ -19,8 +19,8 @@ import (
 type serve struct {
 	*app
 	server.Settings
-	config      string
-	adoptPapers bool
+	config           string
+	adoptAttachments bool
 	// onClickedStart is set if the program was started by a double click, and is called once it serves.
 	onClickedStart func()
 }
@@ -83,7 +83,7 @@ name, use --acme. You can also use --certificate and --key, or a reverse proxy. 
 		"Post notices to this program, which sends them by chat or SMS"))
 	cli.MarkSecret(f.Add(&s.Secret, "--notice-secret SECRET", "khóa ký các thông báo ấy, whsec_…; nên đặt trong MOTCUA_NOTICE_SECRET",
 		"Sign those posts with this key, whsec_…; prefer setting MOTCUA_NOTICE_SECRET"))
-	f.Add(&s.adoptPapers, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
+	f.Add(&s.adoptAttachments, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
 		"Make --papers the place of the database's papers, although they were elsewhere before")
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
 		"Write a nightly backup to this folder (default for SQLite: backups next to the database)")

@@ -22,13 +22,13 @@ import (
 // unless --db was given. Notices link to site.
 func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *slog.Logger) (b server.Backend, stop func(), err error) {
 	var st store.Store
-	papers, err := s.Papers(s.DB)
+	attachments, err := s.Attachments(s.DB)
 	if err != nil {
 		return b, nil, err
 	}
 	switch {
 	case s.Demo && !hasDB:
-		st, papers = memory.New(memory.Config{Virtual: true}), &memory.Papers{}
+		st, attachments = memory.New(memory.Config{Virtual: true}), &memory.Attachments{}
 	case s.Demo:
 		st, err = s.OpenEmptyStore(ctx, s.DB)
 	default:
@@ -44,14 +44,14 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	var eng *engine.Engine
 	var clock *server.DemoClock
 	stopCity := func() {}
-	notices, _ := s.Notices(site) // the settings have been checked
+	notifications, _ := s.Notifications(site) // the settings have been checked
 	if s.Demo {
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 		clock = &server.DemoClock{}
-		eng, stopCity, err = server.StartDemo(ctx, st, papers, clock, log, bar.Set)
+		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Papers: papers, Language: s.Lang, Log: log, Plugins: plugins(notices, s.WebhookSender())}); err == nil {
-		err = s.checkPapers(ctx, eng, log)
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, Plugins: plugins(notifications, s.WebhookSender())}); err == nil {
+		err = s.checkAttachments(ctx, eng, log)
 	}
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
@@ -72,7 +72,7 @@ func (s *serve) folders() map[string]string {
 	if !cli.IsPostgres(s.DB) {
 		all["database"] = filepath.Dir(s.DB)
 	}
-	if place := s.PaperPlace(s.DB); !cli.IsBucket(place) {
+	if place := s.AttachmentPlace(s.DB); !cli.IsBucket(place) {
 		all["papers"] = place
 	}
 	if s.Backups != "" {
@@ -81,26 +81,26 @@ func (s *serve) folders() map[string]string {
 	return all
 }
 
-// checkPapers refuses to serve with papers that cannot be read, or that are not those of the other servers. A SQLite
+// checkAttachments refuses to serve with papers that cannot be read, or that are not those of the other servers. A SQLite
 // file has no other servers, and may be copied without its papers.
-func (s *serve) checkPapers(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
+func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
 	if !cli.IsPostgres(s.DB) {
-		return admin.CheckPapers(ctx, eng)
+		return admin.CheckAttachments(ctx, eng)
 	}
-	isNewPlace := s.adoptPapers && errors.Is(admin.CheckPapers(ctx, eng), engine.ErrInvalid)
-	err := admin.MarkPapers(ctx, eng, s.adoptPapers)
+	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
+	err := admin.MarkAttachments(ctx, eng, s.adoptAttachments)
 	e, failed := errors.AsType[*engine.Error](err)
 	switch {
 	case err == nil && isNewPlace:
 		log.Warn("adopted a new place for papers, which may lack earlier ones; copy them there, check with motcua audit replay, "+
-			"and restart the other servers with this --papers, because they now refuse papers", "papers", s.PaperPlace(s.DB))
+			"and restart the other servers with this --papers, because they now refuse papers", "papers", s.AttachmentPlace(s.DB))
 	case failed && e.Noun != engine.NounDocument: // a part of the database is down, and the rest can be served
 		log.Warn("cannot tell whether the servers share their papers", "error", err)
 		return nil
 	case errors.Is(err, engine.ErrInvalid):
 		return cli.BadInput("giấy tờ của cơ sở dữ liệu này không nằm ở %q; mọi máy chủ phải dùng chung một thư mục hoặc bucket, nêu bằng --papers. Nếu từ nay đây là nơi đúng, chạy một lần với --adopt-papers",
 			"the papers of this database are not in %q; all servers must share one folder or bucket, named with --papers. If this is the right place from now on, start once with --adopt-papers",
-			s.PaperPlace(s.DB))
+			s.AttachmentPlace(s.DB))
 	}
 	return err
 }

@@ -33,7 +33,7 @@ type wardStory struct {
 	started     map[string]string
 	admin, desk *browsertest.Browser
 	invitations map[string]string // by login
-	dossier     string            // the path of one that stays open
+	paperwork   string            // the path of one that stays open
 }
 
 // Everything that a ward must do to start and to keep going is done in the browser, without scripts.
@@ -41,7 +41,7 @@ func TestAWardRunsItFromTheBrowser(t *testing.T) {
 	w := &wardStory{T: t, admin: browsertest.Start(t), started: startServer(t, "--https", "127.0.0.1:0"), invitations: map[string]string{}}
 	w.admin.Scripts(false)
 	for i, step := range []func(){
-		w.start, w.enterStaff, w.chooseProcedures, w.inviteEverybody, w.reachItFromAnotherDesk, w.writeOwnProcedure, w.workOnFirstDossier,
+		w.start, w.enterStaff, w.chooseProcedures, w.inviteEverybody, w.reachItFromAnotherDesk, w.writeOwnProcedure, w.workOnFirstCase,
 		w.colleagueJoins, w.colleagueLeaves, w.forgetPassword, w.closeForStorm, w.enterNextYear, w.changeLimit,
 	} {
 		t.Log("step", i+1)
@@ -114,27 +114,27 @@ func (w *wardStory) writeOwnProcedure() {
 	w.desk.Type("Họ tên người nộp", "Trần Thị Nở")
 	w.desk.Submit("Tiếp nhận, in")
 	w.desk.Expect("Trần Thị Nở", "Xác nhận chỗ ở")
-	w.dossier = casePath(w.desk)
+	w.paperwork = casePath(w.desk)
 }
 
-func (w *wardStory) workOnFirstDossier() {
+func (w *wardStory) workOnFirstCase() {
 	b := w.desk
 	b.Open(w.started["https_url"] + "/reception?procedure=certified-copy")
 	b.Type("Họ tên người yêu cầu", "Nguyễn Văn A")
 	b.Type("Số bản sao", "2")
 	b.Eval(`document.querySelectorAll("fieldset [type=checkbox]").forEach((onPaper) => onPaper.click())`)
 	b.Submit("Tiếp nhận, in")
-	dossier := w.started["https_url"] + casePath(b)
+	externalCase := w.started["https_url"] + casePath(b)
 	for _, turn := range [][2]string{{"", "Trình ký"}, {"anhnd", "Ký chứng thực"}, {"lanmt", "Đã đóng dấu"}, {"halt", "Trả kết quả"}} {
 		if login := turn[0]; login == "halt" {
 			w.signIn(login)
 		} else if login != "" {
 			w.acceptInvitation(login)
 		}
-		b.Open(dossier)
+		b.Open(externalCase)
 		b.Submit(turn[1])
 	}
-	b.Open(dossier)
+	b.Open(externalCase)
 	b.Expect("Đã trả kết quả")
 }
 
@@ -241,7 +241,7 @@ func (w *wardStory) signIn(login string) {
 
 // promise returns the headline of the open dossier, which says when it is due.
 func (w *wardStory) promise() string {
-	w.desk.Open(w.started["https_url"] + w.dossier)
+	w.desk.Open(w.started["https_url"] + w.paperwork)
 	return w.desk.Eval(`document.querySelector("h1").innerText`)
 }
 

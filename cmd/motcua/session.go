@@ -81,9 +81,9 @@ func plugins(notifications notification.Config, webhooks webhook.Sender) []engin
 }
 
 // newSession returns a session over a store, which it closes after an error. Papers may be nil.
-func (a *app) newSession(ctx context.Context, st store.Store, papers store.Papers) (*session, error) {
+func (a *app) newSession(ctx context.Context, st store.Store, attachments store.Attachments) (*session, error) {
 	eng, err := openEngine(ctx, engine.Config{
-		Store: st, Papers: papers, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch,
+		Store: st, Attachments: attachments, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch,
 		Plugins: plugins(notification.Config{}, nil), // a command leaves the sending to the server
 	})
 	if err != nil {
@@ -101,7 +101,7 @@ func (a *app) warnOfEpoch(e view.Epoch) {
 }
 
 func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
-	papers, err := a.Papers(db)
+	attachments, err := a.Attachments(db)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session,
 	if err != nil {
 		return nil, err
 	}
-	return a.newSession(ctx, st, papers)
+	return a.newSession(ctx, st, attachments)
 }
 
 // storeZone returns the local time of the first district of --db. It is that of Viet Nam if there is none, or if the
@@ -137,12 +137,12 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 		return nil, err
 	}
 	if hold, _ := admin.Hold(ctx, s.engine); hold == nil { // else the verb itself says so; Settle reports any error again
-		s.warnUnsettled(s.engine.Settle(ctx))
+		s.warnUnsettled(s.engine.RunOnce(ctx))
 	}
 	return s, nil
 }
 
-// openAsOf opens --db for a query as of an instant or a date, or as of now if AsOf is "". It changes no byte: work
+// openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
 // that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 	if _, err := view.ParseAsOf(asOf, calendar.Zone{}); err != nil {

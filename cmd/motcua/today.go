@@ -48,15 +48,15 @@ func (t *today) run(c *cobra.Command, names []string) error {
 		return cli.BadInput("--json và --format không đi cùng nhau", "--json cannot be used with --format")
 	}
 	t.isOutputReserved = t.format != "text"
-	m, err := t.readMorning(names, t.now)
+	m, err := t.readDailyReport(names, t.now)
 	switch {
 	case err != nil:
 		return err
 	case t.format == "html":
-		return console.RenderMorning(t.Out, m, t.Lang)
+		return console.RenderDailyReport(t.Out, m, t.Lang)
 	case t.format == "message":
-		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewMorning(m), t.Lang))
+		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewDailyReport(m), t.Lang))
 		return err
 	}
-	return t.Print(view.NewMorning(m))
+	return t.Print(view.NewDailyReport(m))
 }

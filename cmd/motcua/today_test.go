@@ -17,7 +17,7 @@ import (
 
 // Fifteen mornings of two wards match their expected results. The lists are given in three ways: all by name in random
 // order, only the latest (which finds the others in its folder), and as the folder with --now.
-func TestMorningsTellTheTruth(t *testing.T) {
+func TestDailyReportsTellTheTruth(t *testing.T) {
 	const shared = "../../../shared/lists"
 	truths, _ := filepath.Glob(shared + "/*/truth/*.json")
 	if len(truths) == 0 {

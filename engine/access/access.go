@@ -43,7 +43,7 @@ const (
 type Access struct {
 	engine    *engine.Engine
 	host      *core.Host
-	notes     store.Notes
+	items     store.Items
 	config    Config
 	limiter   limiter
 	hashSlots chan struct{} // semaphore for concurrent password hashing
@@ -58,7 +58,7 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	host := core.HostOf(e)
-	return &Access{engine: e, host: host, notes: newNotes(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
+	return &Access{engine: e, host: host, items: newCachedItems(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
 // roster returns who serves in a district. It is zero for an unknown one.
@@ -76,16 +76,16 @@ func (a *Access) hasServedSince(ctx context.Context, district, officer string, s
 	return roster.HasServedSince(officer, since), err
 }
 
-// wardDistricts returns the ward of a district, then the districts that it continues. Grants
+// lineageDistricts returns the ward of a district, then the districts that it continues. Grants
 // from before a merger stay under the district that issued them. An unknown district, or "",
 // is returned alone.
-func (a *Access) wardDistricts(ctx context.Context, district string) ([]string, error) {
+func (a *Access) lineageDistricts(ctx context.Context, district string) ([]string, error) {
 	roster, err := a.roster(ctx, district)
 	if err != nil || roster.Organisation == nil {
 		return []string{district}, err
 	}
-	if ward := roster.Organisation.ContinuedBy(); ward != "" {
-		return a.wardDistricts(ctx, ward)
+	if lineage := roster.Organisation.ContinuedBy(); lineage != "" {
+		return a.lineageDistricts(ctx, lineage)
 	}
 	return append([]string{district}, roster.Organisation.Continues()...), nil
 }
@@ -110,7 +110,7 @@ func (a *Access) FindByLogin(ctx context.Context, district, login string) (engin
 func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (who engine.Identity, err error) {
 	asLogin, asID := []string{district}, []string{district}
 	if district == "" {
-		if asLogin, asID, err = a.host.WardsByLogin(ctx, login); err != nil {
+		if asLogin, asID, err = a.host.DistrictsByLogin(ctx, login); err != nil {
 			return who, err
 		}
 	}

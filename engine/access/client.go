@@ -145,7 +145,7 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 	if err != nil {
 		return err
 	}
-	return kv.Token.Delete(ctx, c.access.notes, g.district, g.name)
+	return kv.Token.Delete(ctx, c.access.items, g.district, g.name)
 }
 
 // ApproveToken lets a suspended token work again, until it expires as before. Every token is suspended
@@ -161,7 +161,7 @@ func (c *Client) ApproveToken(ctx context.Context, district, id string) error {
 		return err
 	}
 	g.Epoch = roster.Epoch
-	return kv.Token.Put(ctx, c.access.notes, g.district, g.name, g)
+	return kv.Token.Put(ctx, c.access.items, g.district, g.name, g)
 }
 
 // token returns the token with an id, if the caller may perform op on it.

@@ -54,13 +54,13 @@ func (g *grant) hasHolder(roster engine.Roster) bool {
 
 // listGrants returns the grants of a table in the ward of a district, including expired ones.
 func (a *Access) listGrants(ctx context.Context, table kv.Table, district string) ([]grant, error) {
-	districts, err := a.wardDistricts(ctx, district)
+	districts, err := a.lineageDistricts(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	var all []grant
 	for _, d := range districts {
-		stored, err := kv.All[grant](ctx, a.notes, table, d)
+		stored, err := kv.All[grant](ctx, a.items, table, d)
 		if err != nil {
 			return nil, explainUnreadable(err)
 		}
@@ -83,7 +83,7 @@ func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.D
 
 // issueWith is issue with the random part of the secret.
 func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life time.Duration, random [32]byte) (secret string, _ grant, err error) {
-	districts, err := a.wardDistricts(ctx, g.district)
+	districts, err := a.lineageDistricts(ctx, g.district)
 	if err != nil {
 		return "", g, err
 	}
@@ -135,7 +135,7 @@ func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, life ti
 		return g, err
 	}
 	g.Created, g.Expires = now, now.Add(life)
-	return g, table.Put(ctx, a.notes, g.district, g.name, g)
+	return g, table.Put(ctx, a.items, g.district, g.name, g)
 }
 
 // deleteGrants deletes the matching grants of a table in the ward of a district.
@@ -151,7 +151,7 @@ func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district stri
 		}
 	}
 	for district, names := range gone {
-		if err := table.Delete(ctx, a.notes, district, names...); err != nil {
+		if err := table.Delete(ctx, a.items, district, names...); err != nil {
 			return err
 		}
 	}
@@ -218,7 +218,7 @@ func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name s
 
 // load returns the value of an item, or ErrUnauthenticated if it is missing.
 func load[T any](ctx context.Context, a *Access, table kv.Table, district, name string) (v T, err error) {
-	value, err := table.Bytes(ctx, a.notes, district, name)
+	value, err := table.Bytes(ctx, a.items, district, name)
 	if value == nil {
 		return v, cmp.Or(err, errUnauthenticated())
 	}

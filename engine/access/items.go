@@ -12,53 +12,53 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// newNotes returns the items of an engine's store, with methods that return the errors of package errs.
+// newCachedItems returns the items of an engine's store, with methods that return the errors of package errs.
 //
 // frequent are kinds that are read far more often than written; every writer must name them. On a
-// database server Note then keeps a copy for 100 ms, and PutNotes returns only when no engine has one
+// database server Note then keeps a copy for 100 ms, and PutItems returns only when no engine has one
 // of the old value.
-func newNotes(host *core.Host, frequent ...string) store.Notes {
-	n := &notes{store: host.Store, linger: host.Node.Linger(), copies: map[noteKey]noteCopy{}}
+func newCachedItems(host *core.Host, frequent ...string) store.Items {
+	n := &cachedItems{store: host.Store, linger: host.Node.Linger(), copies: map[itemKey]itemCopy{}}
 	if n.linger > 0 {
 		n.frequent = frequent
 	}
 	return n
 }
 
-type notes struct {
-	store    store.Notes
+type cachedItems struct {
+	store    store.Items
 	frequent []string
 	linger   time.Duration
 
 	mu     sync.Mutex
-	copies map[noteKey]noteCopy
+	copies map[itemKey]itemCopy
 }
 
-type noteKey struct{ kind, district, name string }
+type itemKey struct{ kind, district, name string }
 
-// noteCopy is the value of a note, and when its reading began.
-type noteCopy struct {
+// itemCopy is the value of a note, and when its reading began.
+type itemCopy struct {
 	value  []byte
 	readAt time.Time
 }
 
-// maxNoteCopies is the number of copies at which all are dropped.
-const maxNoteCopies = 4096
+// maxItemCopies is the number of copies at which all are dropped.
+const maxItemCopies = 4096
 
-func (n *notes) PutNotes(ctx context.Context, district string, all []store.Note) error {
-	err := n.store.PutNotes(ctx, district, all)
-	if slices.ContainsFunc(all, func(note store.Note) bool { return slices.Contains(n.frequent, note.Kind) }) {
+func (n *cachedItems) PutItems(ctx context.Context, district string, all []store.Item) error {
+	err := n.store.PutItems(ctx, district, all)
+	if slices.ContainsFunc(all, func(item store.Item) bool { return slices.Contains(n.frequent, item.Kind) }) {
 		time.Sleep(n.linger)
 	}
 	return tenant.Wrap(err)
 }
 
-func (n *notes) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+func (n *cachedItems) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	if !slices.Contains(n.frequent, kind) {
-		value, err := n.store.Note(ctx, kind, district, name)
+		value, err := n.store.Item(ctx, kind, district, name)
 		return value, tenant.Wrap(err)
 	}
-	k := noteKey{kind, district, name}
+	k := itemKey{kind, district, name}
 	n.mu.Lock()
 	known, ok := n.copies[k]
 	n.mu.Unlock()
@@ -66,20 +66,20 @@ func (n *notes) Note(ctx context.Context, kind, district, name string) ([]byte, 
 		return bytes.Clone(known.value), nil
 	}
 	began := time.Now()
-	value, err := n.store.Note(ctx, kind, district, name)
+	value, err := n.store.Item(ctx, kind, district, name)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if len(n.copies) == maxNoteCopies {
+	if len(n.copies) == maxItemCopies {
 		clear(n.copies)
 	}
-	n.copies[k] = noteCopy{bytes.Clone(value), began}
+	n.copies[k] = itemCopy{bytes.Clone(value), began}
 	return value, nil
 }
 
-func (n *notes) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
-	all, err := n.store.Notes(ctx, kind, district)
+func (n *cachedItems) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	all, err := n.store.Items(ctx, kind, district)
 	return all, tenant.Wrap(err)
 }

@@ -256,7 +256,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 	if err != nil {
 		return Invitation{}, err
 	}
-	if districts, err := a.wardDistricts(ctx, g.district); err != nil || districts[0] != g.district {
+	if districts, err := a.lineageDistricts(ctx, g.district); err != nil || districts[0] != g.district {
 		return Invitation{}, cmp.Or(err, errUnauthenticated()) // its password would not sign in
 	}
 	if g.By.Officer != "" {
@@ -320,7 +320,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 
 // hadPassword reports whether an officer has set a password in any district of their ward.
 func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, error) {
-	districts, err := a.wardDistricts(ctx, who.District)
+	districts, err := a.lineageDistricts(ctx, who.District)
 	for _, d := range districts {
 		if _, err := load[account](ctx, a, kv.Account, d, who.Officer); !errors.Is(err, engine.ErrUnauthenticated) {
 			return err == nil, err
@@ -346,7 +346,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 			Message: i18n.T("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
 		}
 	}
-	districts, err := a.wardDistricts(ctx, who.District)
+	districts, err := a.lineageDistricts(ctx, who.District)
 	if err != nil {
 		return err
 	}
@@ -392,7 +392,7 @@ func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password 
 	if err := a.deleteGrants(ctx, kv.Invitation, who.District, theirs); err != nil {
 		return err
 	}
-	if err := kv.Account.Put(ctx, a.notes, who.District, who.Officer, acc); err != nil {
+	if err := kv.Account.Put(ctx, a.items, who.District, who.Officer, acc); err != nil {
 		return err
 	}
 	return a.deleteGrants(ctx, kv.Session, who.District, theirs)

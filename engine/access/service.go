@@ -105,7 +105,7 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 		}
 		return err
 	}
-	districts, err := c.access.wardDistricts(ctx, district)
+	districts, err := c.access.lineageDistricts(ctx, district)
 	for _, d := range districts {
 		history, err := admin.For(c.engine.Within(d)).DistrictHistory(ctx)
 		if err != nil {

@@ -111,11 +111,11 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 // SetupInvitation returns the invitation that [Access.SetUp] has made for an attempt, or "" if there is none
 // or it has been used.
 func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
-	wards, _ := a.engine.Wards(ctx) // none if it fails
-	if len(wards) != 1 {
+	districts, _ := a.engine.DistrictTitles(ctx) // none if it fails
+	if len(districts) != 1 {
 		return ""
 	}
-	secret := secretOf(kv.Invitation, slices.Collect(maps.Keys(wards))[0], setupRandom(link, attempt))
+	secret := secretOf(kv.Invitation, slices.Collect(maps.Keys(districts))[0], setupRandom(link, attempt))
 	if _, err := a.authenticate(ctx, kv.Invitation, secret); err != nil {
 		return ""
 	}
@@ -128,7 +128,7 @@ func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(li
 // claim before it reads the others', so of two at least one sees the other and gives way.
 func (a *Access) claimSetup(ctx context.Context) (release func(), err error) {
 	own, err := a.saveGrant(ctx, kv.SetupClaim, grant{district: setupDistrict, name: rand.Text()}, claimLife)
-	release = func() { _ = kv.SetupClaim.Delete(ctx, a.notes, setupDistrict, own.name) } // or it lapses
+	release = func() { _ = kv.SetupClaim.Delete(ctx, a.items, setupDistrict, own.name) } // or it lapses
 	if err != nil {
 		return release, err
 	}

@@ -80,7 +80,7 @@ func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 		return view.Rollout{}, err
 	}
 	r := &rollout{call: q, Adoption: a, isCommon: !q.isAlone(checkCtx)}
-	for _, step := range []func(context.Context) error{r.findSubject, r.checkRoles, r.findWards, r.checkWards} {
+	for _, step := range []func(context.Context) error{r.findSubject, r.checkRoles, r.findTargets, r.checkTargets} {
 		if err := step(ctx); err != nil {
 			return view.Rollout{}, err
 		}
@@ -117,7 +117,7 @@ type rollout struct {
 	withdrawn    tenant.Withdrawals
 	now          time.Time
 	subject      node.Published
-	wards        []*wardRollout
+	targets      []*target
 }
 
 // findSubject reads the version, after recording the plans whose date has come.
@@ -179,8 +179,8 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	return nil
 }
 
-// findWards finds the wards that the call is about, and checks the right in each.
-func (r *rollout) findWards(ctx context.Context) error {
+// findTargets finds the wards that the call is about, and checks the right in each.
+func (r *rollout) findTargets(ctx context.Context) error {
 	names := slices.Compact(slices.Sorted(slices.Values(r.Districts)))
 	if own := r.Within; own != "" && len(names) == 0 {
 		names = []string{own}
@@ -191,16 +191,16 @@ func (r *rollout) findWards(ctx context.Context) error {
 	r.isForAll = r.isCommon && !isNamed
 	var err error
 	if !isNamed {
-		if names, err = r.wardsToRead(ctx); err != nil {
+		if names, err = r.districtsToRead(ctx); err != nil {
 			return err
 		}
 	}
 	for _, name := range names {
-		w, err := r.readWard(ctx, name)
+		w, err := r.readTarget(ctx, name)
 		if err != nil {
 			return err
 		}
-		r.wards = append(r.wards, w)
+		r.targets = append(r.targets, w)
 	}
 	if !isNamed {
 		r.keepConcerned()
@@ -208,19 +208,19 @@ func (r *rollout) findWards(ctx context.Context) error {
 		return err
 	}
 	if r.Cancel || r.Withdraw && !r.barsUnused() {
-		r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !r.takesBack(w) })
+		r.targets = slices.DeleteFunc(r.targets, func(w *target) bool { return !r.takesBack(w) })
 	}
-	if len(r.wards) == 0 {
-		return r.errNoWard()
+	if len(r.targets) == 0 {
+		return r.errNoTarget()
 	}
 	return r.checkRights(ctx)
 }
 
-// wardsToRead returns the wards among which those of a call that names none are found. Of the wards in which
+// districtsToRead returns the wards among which those of a call that names none are found. Of the wards in which
 // the caller has no post, it matters only whether any is meant, because the call is then refused. So one stands
 // for all that run and await the same.
-func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.AllWards(ctx)
+func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
+	all, err := r.AllLineages(ctx)
 	if err != nil || r.isCommon {
 		return tenant.DistrictsOf(all), err
 	}
@@ -251,7 +251,7 @@ func (r *rollout) wardsToRead(ctx context.Context) (names []string, err error) {
 }
 
 func (r *rollout) checkRights(ctx context.Context) error {
-	for _, w := range r.wards {
+	for _, w := range r.targets {
 		err := r.call.Check(ctx, engine.OpProcedureAdopt, w.district, "")
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{
@@ -271,22 +271,22 @@ func (r *rollout) keepConcerned() {
 	if r.Cancel || r.Withdraw {
 		return
 	}
-	isConcerned := func(w *wardRollout) bool { return w.From != 0 }
+	isConcerned := func(w *target) bool { return w.From != 0 }
 	// A procedure that was being brought to all wards has reached some if that was broken off.
-	wasBrought := func(w *wardRollout) bool { return w.From == r.Version && w.last.IsEverywhere }
+	wasBrought := func(w *target) bool { return w.From == r.Version && w.last.IsEverywhere }
 	if r.Calendar != nil {
-		isConcerned = func(w *wardRollout) bool {
+		isConcerned = func(w *target) bool {
 			return tenant.BaseName(w.state.LatestCalendar().Data()) == r.Calendar.Name()
 		}
-	} else if r.isEverywhere = !slices.ContainsFunc(r.wards, isConcerned) || slices.ContainsFunc(r.wards, wasBrought); r.isEverywhere {
-		isConcerned = func(w *wardRollout) bool { return !w.state.Timeline.Latest().OnlyOversees() }
+	} else if r.isEverywhere = !slices.ContainsFunc(r.targets, isConcerned) || slices.ContainsFunc(r.targets, wasBrought); r.isEverywhere {
+		isConcerned = func(w *target) bool { return !w.state.Timeline.Latest().OnlyOversees() }
 	}
-	r.wards = slices.DeleteFunc(r.wards, func(w *wardRollout) bool { return !r.joinsStart(w) && !isConcerned(w) })
+	r.targets = slices.DeleteFunc(r.targets, func(w *target) bool { return !r.joinsStart(w) && !isConcerned(w) })
 }
 
 // joinsStart reports whether a ward is scheduled to take up the procedure in this version or an earlier
 // one. It then starts with this one, but no sooner than it would have with an earlier.
-func (r *rollout) joinsStart(w *wardRollout) (joins bool) {
+func (r *rollout) joinsStart(w *target) (joins bool) {
 	if w.From != 0 || r.Calendar != nil {
 		return false
 	}
@@ -303,20 +303,20 @@ func (r *rollout) joinsStart(w *wardRollout) (joins bool) {
 
 // barsUnused reports whether the call withdraws from all wards a version that none has or awaits.
 func (r *rollout) barsUnused() bool {
-	return r.isForAll && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version) && !slices.ContainsFunc(r.wards, r.takesBack)
+	return r.isForAll && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version) && !slices.ContainsFunc(r.targets, r.takesBack)
 }
 
 // takesBack reports whether there is something to cancel or withdraw in a ward.
-func (r *rollout) takesBack(w *wardRollout) bool {
+func (r *rollout) takesBack(w *target) bool {
 	return len(w.replaced) > 0 || r.Withdraw && r.isInForce(w)
 }
 
 // isInForce reports whether a ward runs the version that the call names.
-func (r *rollout) isInForce(w *wardRollout) bool {
+func (r *rollout) isInForce(w *target) bool {
 	return w.From != 0 && (r.Version == 0 || r.Version == w.From)
 }
 
-func (r *rollout) errNoWard() error {
+func (r *rollout) errNoTarget() error {
 	what := r.subjectText()
 	err := &errs.Error{Kind: errs.ErrNotFound}
 	switch {

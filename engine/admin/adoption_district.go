@@ -23,8 +23,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// wardRollout is the part of a rollout in one ward.
-type wardRollout struct {
+// target is the part of a rollout in one ward.
+type target struct {
 	tenant.Adoption
 	district, by string
 	state        *register.State
@@ -42,8 +42,8 @@ type wardRollout struct {
 	err          error             // why it was not written
 }
 
-// readWard reads what a ward runs and has scheduled.
-func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, error) {
+// readTarget reads what a ward runs and has scheduled.
+func (r *rollout) readTarget(ctx context.Context, district string) (*target, error) {
 	state, err := r.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, tenant.NotFound(err, errs.NoDistrict(district))
@@ -55,7 +55,7 @@ func (r *rollout) readWard(ctx context.Context, district string) (*wardRollout, 
 			Hint: i18n.T("nêu địa phương đó", "name that district"),
 		}
 	}
-	w := &wardRollout{district: district, state: state}
+	w := &target{district: district, state: state}
 	if last := state.Timeline.Adoption(r.Procedure); last != nil {
 		w.last = *last
 	}
@@ -79,9 +79,9 @@ func (r *rollout) replaces(a *tenant.Adoption) bool {
 	return r.Version == 0 || r.Version == cmp.Or(a.Withdraws, a.To)
 }
 
-// checkWards decides what is to happen in each ward, and finds what stands in the way.
-func (r *rollout) checkWards(ctx context.Context) (err error) {
-	for _, w := range r.wards {
+// checkTargets decides what is to happen in each ward, and finds what stands in the way.
+func (r *rollout) checkTargets(ctx context.Context) (err error) {
+	for _, w := range r.targets {
 		if w.by, err = r.AuthorIn(ctx, w.district); err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func (r *rollout) checkWards(ctx context.Context) (err error) {
 			if w.status, w.To = view.RolloutCancelled, w.From; len(w.replaced) == 0 {
 				w.status = view.RolloutBarred
 			}
-		} else if err := r.checkWard(ctx, w); err != nil {
+		} else if err := r.checkTarget(ctx, w); err != nil {
 			return err
 		}
 		if err := r.checkAuthority(ctx, w); err != nil {
@@ -100,7 +100,7 @@ func (r *rollout) checkWards(ctx context.Context) (err error) {
 }
 
 // checkAuthority returns ErrDenied if what is to happen in a ward is for those who administer all to decide.
-func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
+func (r *rollout) checkAuthority(ctx context.Context, w *target) error {
 	if r.isCommon {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (r *rollout) checkAuthority(ctx context.Context, w *wardRollout) error {
 	return denied
 }
 
-func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
+func (r *rollout) checkTarget(ctx context.Context, w *target) (err error) {
 	w.IsCommon, w.IsEverywhere = r.isCommon, r.isEverywhere
 	if r.Calendar != nil {
 		w.Calendar, w.FromEdition = new(r.Calendar.Data()), w.state.LatestCalendar().Data().Edition
@@ -161,7 +161,7 @@ func (r *rollout) checkWard(ctx context.Context, w *wardRollout) (err error) {
 }
 
 // versionBefore returns the version to which a ward returns after a withdrawal, or 0.
-func (r *rollout) versionBefore(ctx context.Context, w *wardRollout) (int, error) {
+func (r *rollout) versionBefore(ctx context.Context, w *target) (int, error) {
 	if r.Version == 0 {
 		return 0, nil
 	}
@@ -176,7 +176,7 @@ func (r *rollout) versionBefore(ctx context.Context, w *wardRollout) (int, error
 }
 
 // dateIn returns the date on which a ward's adoption takes effect, or 0 for now.
-func (r *rollout) dateIn(w *wardRollout) (calendar.Date, error) {
+func (r *rollout) dateIn(w *target) (calendar.Date, error) {
 	var legal calendar.Date
 	if w.To != 0 {
 		legal = w.machine.Legal.From
@@ -205,16 +205,16 @@ func (r *rollout) dateIn(w *wardRollout) (calendar.Date, error) {
 // share a line.
 func (r *rollout) refusal(ctx context.Context) error {
 	var reasons []i18n.Text
-	wards := map[i18n.Text][]i18n.Text{}
-	for _, w := range r.wards {
+	districts := map[i18n.Text][]i18n.Text{}
+	for _, w := range r.targets {
 		if w.status != view.RolloutRefused {
 			continue
 		}
 		why := tenant.ObstaclesText(w.obstacles, w.machine)
-		if wards[why] == nil {
+		if districts[why] == nil {
 			reasons = append(reasons, why)
 		}
-		wards[why] = append(wards[why], r.wardLabel(ctx, w.district))
+		districts[why] = append(districts[why], r.districtLabel(ctx, w.district))
 	}
 	if reasons == nil {
 		return nil
@@ -222,18 +222,18 @@ func (r *rollout) refusal(ctx context.Context) error {
 	lines := []i18n.Text{i18n.Textf(
 		"%v: chưa ghi gì ở địa phương nào, vì có nơi chưa sẵn sàng", "%v: nothing was recorded in any district, because some are not ready", r.subjectText())}
 	for _, why := range reasons {
-		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(wards[why], ", "), why))
+		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(districts[why], ", "), why))
 	}
 	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n")}
 }
 
-// wardLabel returns the title of a ward with its id.
-func (c *call) wardLabel(ctx context.Context, district string) i18n.Text {
+// districtLabel returns the title of a ward with its id.
+func (c *call) districtLabel(ctx context.Context, district string) i18n.Text {
 	return (&match.Candidate{Id: district, Title: c.DistrictTitle(ctx, district)}).Label()
 }
 
-// parallelWards is how many wards are written at once. Each waits until no node relies on its old register.
-const parallelWards = 8
+// parallelDistricts is how many wards are written at once. Each waits until no node relies on its old register.
+const parallelDistricts = 8
 
 // write records or schedules the adoption in all wards, and names those in which that failed.
 func (r *rollout) write(ctx context.Context) error {
@@ -242,18 +242,18 @@ func (r *rollout) write(ctx context.Context) error {
 		mu    sync.Mutex
 		done  int
 	)
-	if group.SetLimit(parallelWards); r.IsVirtual {
+	if group.SetLimit(parallelDistricts); r.IsVirtual {
 		group.SetLimit(1) // each record moves the clock
 	}
-	for _, w := range r.wards {
+	for _, w := range r.targets {
 		group.Go(func() error {
 			if w.err = ctx.Err(); w.err == nil {
-				w.err = r.writeWard(ctx, w)
+				w.err = r.writeTarget(ctx, w)
 			}
 			mu.Lock()
 			defer mu.Unlock()
 			if done++; r.Progress != nil {
-				r.Progress(done, len(r.wards))
+				r.Progress(done, len(r.targets))
 			}
 			return w.err
 		})
@@ -263,7 +263,7 @@ func (r *rollout) write(ctx context.Context) error {
 		return nil
 	}
 	var left []string
-	for _, w := range r.wards {
+	for _, w := range r.targets {
 		if w.err != nil {
 			w.status, left = view.RolloutLeft, append(left, w.district)
 		}
@@ -271,11 +271,11 @@ func (r *rollout) write(ctx context.Context) error {
 	return &errs.Error{
 		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
 		Message: i18n.Textf("%v: đã xong ở %d trên %d địa phương; còn lại: %s", "%v: done in %d of %d districts; left: %s",
-			r.subjectText(), len(r.wards)-len(left), len(r.wards), strings.Join(left, ", ")),
+			r.subjectText(), len(r.targets)-len(left), len(r.targets), strings.Join(left, ", ")),
 	}
 }
 
-func (r *rollout) writeWard(ctx context.Context, w *wardRollout) (err error) {
+func (r *rollout) writeTarget(ctx context.Context, w *target) (err error) {
 	if err := r.fillRoles(ctx, w); err != nil {
 		return err
 	}
@@ -306,7 +306,7 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 		doc.Title = r.subject.Title.In(lang)
 	}
 	var errs []error
-	for _, w := range r.wards {
+	for _, w := range r.targets {
 		d := view.RolloutDistrict{
 			District: w.district, Title: r.DistrictTitle(ctx, w.district).In(lang), Status: w.status, From: w.From, To: w.To,
 		}
@@ -340,7 +340,7 @@ func (r *rollout) describe(ctx context.Context, wentWell bool) (view.Rollout, er
 }
 
 // countOpen counts the open cases under the version that a ward leaves, if the caller may know.
-func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
+func (r *rollout) countOpen(ctx context.Context, w *target) (int, error) {
 	left, err := r.version(ctx, w.From)
 	if err != nil {
 		return 0, err
@@ -353,7 +353,7 @@ func (r *rollout) countOpen(ctx context.Context, w *wardRollout) (int, error) {
 }
 
 // checkCalendar notes why a ward cannot take the calendar, and reports whether it has it already.
-func (r *rollout) checkCalendar(ctx context.Context, w *wardRollout) (isSame bool, err error) {
+func (r *rollout) checkCalendar(ctx context.Context, w *target) (isSame bool, err error) {
 	old := w.state.LatestCalendar()
 	if on := max(w.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
 		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), view.FormatDate(on))}

@@ -27,7 +27,7 @@ func (r *rollout) checkRoles(context.Context) error {
 }
 
 // findObstacles finds what keeps a ward from running its version, once Roles has filled what it can.
-func (r *rollout) findObstacles(w *wardRollout) error {
+func (r *rollout) findObstacles(w *target) error {
 	t, m := w.state.Timeline, w.machine
 	w.obstacles = source.CheckAdoption(t.Latest(), m.Machine, m.Definition)
 	w.toFill = slices.DeleteFunc(slices.Concat(w.obstacles.Unbound, w.obstacles.Vacant), func(role string) bool { return r.Roles[role] == "" })
@@ -42,7 +42,7 @@ func (r *rollout) findObstacles(w *wardRollout) error {
 }
 
 // filled returns the file of a ward in which each role to fill has gone to the officers of its like.
-func (r *rollout) filled(org *organisation.View, w *wardRollout) *organisation.File {
+func (r *rollout) filled(org *organisation.View, w *target) *organisation.File {
 	f := org.File(w.district, nil)
 	for _, role := range w.toFill {
 		for _, u := range org.Units() {
@@ -60,7 +60,7 @@ func (r *rollout) filled(org *organisation.View, w *wardRollout) *organisation.F
 }
 
 // fillRoles records the roles that a ward gets, in each of its registers.
-func (r *rollout) fillRoles(ctx context.Context, w *wardRollout) error {
+func (r *rollout) fillRoles(ctx context.Context, w *target) error {
 	if len(w.toFill) == 0 {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (r *rollout) fillRoles(ctx context.Context, w *wardRollout) error {
 }
 
 // describeRoles says who has each role of Roles in a ward afterwards, and whether they had it before.
-func (r *rollout) describeRoles(ctx context.Context, w *wardRollout) (lines []string, err error) {
+func (r *rollout) describeRoles(ctx context.Context, w *target) (lines []string, err error) {
 	if len(r.Roles) == 0 || w.To == 0 || w.status == view.RolloutCancelled {
 		return nil, nil
 	}

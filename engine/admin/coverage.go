@@ -37,15 +37,15 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	if err != nil {
 		return view.Coverage{}, tenant.Wrap(err)
 	}
-	wards, err := q.coveredWards(ctx)
+	districts, err := q.coveredDistricts(ctx)
 	if err != nil {
 		return view.Coverage{}, err
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
-	for _, w := range wards {
+	for _, w := range districts {
 		doc.Districts, doc.Titles[w.District] = append(doc.Districts, w.District), w.Title
 	}
-	if doc.Scheduled, err = q.scheduledAdoptions(ctx, wards, published); err != nil {
+	if doc.Scheduled, err = q.scheduledAdoptions(ctx, districts, published); err != nil {
 		return view.Coverage{}, err
 	}
 	withdrawals, err := q.Today.Withdrawals(ctx)
@@ -57,33 +57,33 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		for n < len(published) && published[n].Name == published[0].Name {
 			n++
 		}
-		p, err := q.coverageOf(ctx, published[:n], wards, withdrawals)
+		p, err := q.coverageOf(ctx, published[:n], districts, withdrawals)
 		if err != nil {
 			return view.Coverage{}, err
 		}
-		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(wards) > 0 && v.Districts == len(wards) }) {
+		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(districts) > 0 && v.Districts == len(districts) }) {
 			doc.Common = append(doc.Common, p.Procedure)
 		}
 		doc.Procedures, published = append(doc.Procedures, p), published[n:]
 	}
-	doc.Calendars, doc.Missing = q.calendarsOf(wards), q.MissingWards()
+	doc.Calendars, doc.Missing = q.calendarsOf(districts), q.MissingDistricts()
 	return doc, nil
 }
 
-// coveredWard is a ward with the counts of its cases, by procedure.
-type coveredWard struct {
-	tenant.TitledWard
+// coveredDistrict is a ward with the counts of its cases, by procedure.
+type coveredDistrict struct {
+	tenant.TitledDistrict
 	counts      map[string]view.CaseCounts
 	open        map[string]int // empty if the caller may not see them
 	showFigures bool
 }
 
-func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error) {
+func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistrict, err error) {
 	scope, err := c.Scope(ctx) // first, because it forgets missing wards in which the caller has no post
 	if err != nil {
 		return nil, err
 	}
-	all, err := c.TitledWards(ctx)
+	all, err := c.TitledDistricts(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 	for _, w := range all {
 		if !w.OnlyOversees {
 			logs = append(logs, append([]string{w.District}, w.Continues...))
-			wards = append(wards, coveredWard{TitledWard: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+			districts = append(districts, coveredDistrict{TitledDistrict: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
 		}
 	}
 	counts, err := c.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
@@ -99,8 +99,8 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 		return nil, err
 	}
 	withPost := tenant.NamesOf(scope)
-	for i := range wards {
-		w := &wards[i]
+	for i := range districts {
+		w := &districts[i]
 		var report, adopt engine.Reach
 		if _, hasPost := slices.BinarySearch(withPost, w.District); hasPost {
 			var reportErr error
@@ -117,18 +117,18 @@ func (c *call) coveredWards(ctx context.Context) (wards []coveredWard, err error
 			}
 		}
 	}
-	return wards, nil
+	return districts, nil
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []coveredWard, withdrawals tenant.Withdrawals) (view.ProcedureCoverage, error) {
+func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts []coveredDistrict, withdrawals tenant.Withdrawals) (view.ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
 	untightened := describe.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most wards
 	uses, open, withdrawn, bestShare := map[int]int{}, map[int]int{}, map[int]bool{}, -1.0
-	for i := range wards {
-		w := &wards[i]
+	for i := range districts {
+		w := &districts[i]
 		run := w.Run(name)
 		running := run.Version
 		if err := c.addOpenCases(ctx, open, w, versions); err != nil {
@@ -158,7 +158,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 		if !w.showFigures {
 			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
 		}
-		doc.Districts, uses[running] = append(slices.Grow(doc.Districts, len(wards)-i), x), uses[running]+1
+		doc.Districts, uses[running] = append(slices.Grow(doc.Districts, len(districts)-i), x), uses[running]+1
 	}
 	for _, v := range versions {
 		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version))
@@ -167,7 +167,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, wards []c
 	return doc, nil
 }
 
-func (w *coveredWard) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
+func (w *coveredDistrict) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
 	x := view.DistrictCoverage{District: w.District, Version: v.Version, Identity: v.Identity, CaseCounts: w.counts[v.Name]}
 	if since := w.Adopted(run); !since.IsZero() {
 		x.Since = &since
@@ -180,7 +180,7 @@ func (w *coveredWard) coverage(run register.Run, v *node.Listed) view.DistrictCo
 
 // addOpenCases adds a ward's open cases of a procedure to open, by version. Summaries have no version,
 // so it reads the cases, but only those that are older than the version in force.
-func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWard, versions []node.Listed) error {
+func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredDistrict, versions []node.Listed) error {
 	name := versions[0].Name
 	total, run := w.open[name], w.Run(name)
 	switch {
@@ -203,7 +203,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredWar
 }
 
 // scheduledAdoptions returns what waits for its date in the wards, the earliest first.
-func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, published []node.Listed) ([]view.ScheduledAdoption, error) {
+func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistrict, published []node.Listed) ([]view.ScheduledAdoption, error) {
 	list := []view.ScheduledAdoption{}
 	if c.Present != nil { // plans leave no history
 		return list, nil
@@ -218,7 +218,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		to, withdraws       int
 	}
 	places, covering := map[key]int{}, map[string]int{} // in list; in wards, by log
-	for i, w := range wards {
+	for i, w := range districts {
 		covering[w.District] = i
 		for _, log := range w.Continues {
 			covering[log] = i
@@ -230,8 +230,8 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 		if a == nil || !isCovered {
 			continue
 		}
-		ward := wards[at].District
-		if isOvertaken, err := c.isOvertaken(ctx, a, wards[at].Outline); err != nil {
+		district := districts[at].District
+		if isOvertaken, err := c.isOvertaken(ctx, a, districts[at].Outline); err != nil {
 			return nil, err
 		} else if isOvertaken {
 			continue
@@ -243,13 +243,13 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 			places[k], list = len(list), append(list, s)
 		}
 		listed := &list[places[k]]
-		if slices.Contains(listed.Districts, ward) {
+		if slices.Contains(listed.Districts, district) {
 			continue
 		}
-		if listed.Districts = append(listed.Districts, ward); !s.IsOverdue {
+		if listed.Districts = append(listed.Districts, district); !s.IsOverdue {
 			continue
 		}
-		state, err := c.Register(ctx, ward)
+		state, err := c.Register(ctx, district)
 		if err != nil {
 			return nil, err
 		}
@@ -258,18 +258,18 @@ func (c *call) scheduledAdoptions(ctx context.Context, wards []coveredWard, publ
 			return nil, err
 		}
 		if !why.IsZero() {
-			listed.Problems = append(listed.Problems, wards[at].Title+": "+why.In(c.Lang))
+			listed.Problems = append(listed.Problems, districts[at].Title+": "+why.In(c.Lang))
 		}
 	}
 	return list, nil
 }
 
 // IsOvertaken is [adoption.IsOvertaken]. It reads no register for what was decided for all wards.
-func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, ward *register.Outline) (bool, error) {
+func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, district *register.Outline) (bool, error) {
 	if a.IsCommon {
-		return a.IsBehind(ward.Edition, ward.Run(a.Procedure).Version), nil
+		return a.IsBehind(district.Edition, district.Run(a.Procedure).Version), nil
 	}
-	state, err := c.Register(ctx, ward.District)
+	state, err := c.Register(ctx, district.District)
 	return err == nil && a.IsOvertaken(state), err
 }
 
@@ -289,9 +289,9 @@ func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published
 }
 
 // calendarsOf groups wards by their base calendar, the most used first.
-func (c *call) calendarsOf(wards []coveredWard) []view.CalendarCoverage {
+func (c *call) calendarsOf(districts []coveredDistrict) []view.CalendarCoverage {
 	list := []view.CalendarCoverage{}
-	for _, w := range wards {
+	for _, w := range districts {
 		data := calendar.Data{Name: w.Calendar, Edition: w.Edition, Title: w.CalendarTitle}
 		edition := tenant.CalendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })

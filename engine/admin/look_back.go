@@ -35,7 +35,7 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	wards, err := q.WardsToReport(ctx)
+	districts, err := q.DistrictsToReport(ctx)
 	if err != nil {
 		return view.LookBack{}, err
 	}
@@ -47,7 +47,7 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		return view.LookBack{}, errs.Invalid(p.Warnings.Err())
 	}
 	if o.To == 0 {
-		if o.To, err = q.dateIn(ctx, wards); err != nil {
+		if o.To, err = q.dateIn(ctx, districts); err != nil {
 			return view.LookBack{}, err
 		}
 	}
@@ -55,8 +55,8 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		return view.LookBack{}, errs.New(errs.ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
 	}
 	sum, n := describe.NewLookBack(p.Machine, p.Definition, q.Lang), 0
-	for _, ward := range wards {
-		err := q.eachOpened(ctx, ward, p.Name, o.From, o.To, func(d *describe.Case) error {
+	for _, district := range districts {
+		err := q.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *describe.Case) error {
 			if n++; o.Progress != nil {
 				o.Progress(n)
 			}
@@ -67,14 +67,14 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		}
 	}
 	doc := sum.Document()
-	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(wards), q.MissingWards()
+	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(districts), q.MissingDistricts()
 	return doc, nil
 }
 
 // dateIn returns the latest date that it is in any of the wards, or in UTC if there is none.
-func (c *call) dateIn(ctx context.Context, wards []string) (today calendar.Date, err error) {
-	for _, ward := range wards {
-		state, err := c.Register(ctx, ward)
+func (c *call) dateIn(ctx context.Context, districts []string) (today calendar.Date, err error) {
+	for _, district := range districts {
+		state, err := c.Register(ctx, district)
 		if err != nil {
 			return 0, err
 		}
@@ -85,14 +85,14 @@ func (c *call) dateIn(ctx context.Context, wards []string) (today calendar.Date,
 
 // eachOpened visits the cases of a procedure that a ward opened in a period and did not void, with
 // their entries and labels.
-func (c *call) eachOpened(ctx context.Context, ward, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
-	state, err := c.Register(ctx, ward)
+func (c *call) eachOpened(ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
+	state, err := c.Register(ctx, district)
 	if err != nil {
 		return err
 	}
 	cal := state.LatestCalendar()
 	q := engine.Query{Own: true, Procedure: procedure, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
-	listErr := c.Each(ctx, ward, q, func(d *describe.Case, _ *describe.Dossier) bool {
+	listErr := c.Each(ctx, district, q, func(d *describe.Case, _ *describe.ExternalCase) bool {
 		if d.File.Voided {
 			return true
 		}

@@ -46,28 +46,28 @@ func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p Log
 	return p, tenant.Wrap(err)
 }
 
-// MarkPapers makes sure that all engines on a store use the same papers. The first to call it
+// MarkAttachments makes sure that all engines on a store use the same papers. The first to call it
 // leaves a mark among its papers, and notes that in the store. From then on, an engine whose papers
 // lack the mark can neither store, erase nor back up a paper, and gets ErrInvalid from this method.
 // With replace, this engine's papers become the right ones, as they must after the others were lost.
 // That also holds for engines that are already open.
 //
 // An error about the papers has the noun [NounDocument]; any other is the store's. A backup has no
-// mark. Without Config.Papers, MarkPapers does nothing.
-func MarkPapers(ctx context.Context, e *engine.Engine, replace bool) error {
+// mark. Without Config.Attachments, MarkAttachments does nothing.
+func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error {
 	config := core.HostOf(e).Config
-	p, ok := config.Papers.(*attachment.Marked)
+	p, ok := config.Attachments.(*attachment.Marked)
 	if !ok {
 		return nil
 	}
 	return p.Mark(ctx, config.Random, replace)
 }
 
-// CheckPapers returns ErrUnavailable if the papers cannot be read, and ErrInvalid if they lack the
-// mark of [Engine.MarkPapers]. It writes nothing.
-func CheckPapers(ctx context.Context, e *engine.Engine) error {
+// CheckAttachments returns ErrUnavailable if the papers cannot be read, and ErrInvalid if they lack the
+// mark of [Engine.MarkAttachments]. It writes nothing.
+func CheckAttachments(ctx context.Context, e *engine.Engine) error {
 	config := core.HostOf(e).Config
-	p, ok := config.Papers.(*attachment.Marked)
+	p, ok := config.Attachments.(*attachment.Marked)
 	if !ok {
 		return nil
 	}

@@ -97,7 +97,7 @@ func (c *call) copyTrialData(ctx context.Context, in store.Store, district, exce
 		}
 		if name != district {
 			others = append(others, name)
-			names = slices.DeleteFunc(names, func(n store.Note) bool { return n.Name != "" }) // only its title is copied
+			names = slices.DeleteFunc(names, func(n store.Item) bool { return n.Name != "" }) // only its title is copied
 		}
 		if err := errors.Join(in.Append(ctx, name, 0, records), kv.Write(ctx, in, name, names...)); err != nil {
 			return nil, err

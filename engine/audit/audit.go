@@ -24,8 +24,8 @@ import (
 //
 // This proves that the store agrees with itself. Only [Sealed] can tell that it was not
 // rewritten.
-func Store(ctx context.Context, s store.Store, papers store.Papers) (view.Audit, error) {
-	return Sealed(ctx, s, papers, nil, nil)
+func Store(ctx context.Context, s store.Store, attachments store.Attachments) (view.Audit, error) {
+	return Sealed(ctx, s, attachments, nil, nil)
 }
 
 // Sealed is [Store] that also holds the store against the seals that a witness took from
@@ -36,7 +36,7 @@ func Store(ctx context.Context, s store.Store, papers store.Papers) (view.Audit,
 // calendars is as Config.Calendars, and may be nil. A ward's own closed days are counted against the calendar that
 // was adopted for all wards, or else against this one, or else against the ward's first.
 func Sealed(
-	ctx context.Context, s store.Store, papers store.Papers, seals seal.Archive, calendars func(name string) (*calendar.Calendar, error),
+	ctx context.Context, s store.Store, attachments store.Attachments, seals seal.Archive, calendars func(name string) (*calendar.Calendar, error),
 ) (view.Audit, error) {
 	if seals != nil {
 		seals = callersArchive{seals}
@@ -45,7 +45,7 @@ func Sealed(
 	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit names damage
 		return view.Audit{}, tenant.Wrap(err)
 	}
-	source := &storeSource{ctx: ctx, store: s, papers: papers, calendars: calendars}
+	source := &storeSource{ctx: ctx, store: s, attachments: attachments, calendars: calendars}
 	v, auditErr := replay.Audit(source, seals)
 	if err != nil || auditErr != nil || v.OK {
 		return v, tenant.Wrap(auditErr)

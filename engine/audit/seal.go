@@ -36,7 +36,7 @@ func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
 //
 // Anybody may ask, so that a witness needs no account that the operator could withdraw. A seal
 // reveals only how many entries and records there are. It writes nothing, and once [Engine.Run] or
-// [Engine.Settle] has caught up, its cost does not grow with the log. An audit copy gives the seal
+// [Engine.RunOnce] has caught up, its cost does not grow with the log. An audit copy gives the seal
 // that the original made for it. An unknown district is ErrNotFound.
 func (s *Sealer) Seal(ctx context.Context, district string, since view.SealSizes) (doc view.Seal, err error) {
 	select {

@@ -22,9 +22,9 @@ import (
 // storeSource adapts a store for one audit. It holds the context because package replay is
 // pure and takes none.
 type storeSource struct {
-	ctx    context.Context
-	store  store.Store
-	papers store.Papers
+	ctx         context.Context
+	store       store.Store
+	attachments store.Attachments
 	// calendars may be nil.
 	calendars func(name string) (*calendar.Calendar, error)
 	// live are the districts to audit while others write, as they were at the start. It is
@@ -39,7 +39,7 @@ type storeSource struct {
 func (c *call) newSource(ctx context.Context, logs []string) (*storeSource, error) {
 	all, err := c.Store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: c.Store, papers: c.Config.Papers, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
+	return &storeSource{ctx: ctx, store: c.Store, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
 }
 
 // takeUntil ends a sequence before the first item that isPast.
@@ -122,17 +122,17 @@ func (s *storeSource) Count(district string, by store.Grouping) ([]store.Count, 
 	return counts[district], err
 }
 
-func (s *storeSource) Names(district string) (notes []store.Note, isCurrent bool, err error) {
-	if notes, err = kv.Name.Items(s.ctx, s.store, district); err != nil {
+func (s *storeSource) Names(district string) (items []store.Item, isCurrent bool, err error) {
+	if items, err = kv.Name.Items(s.ctx, s.store, district); err != nil {
 		return nil, false, err
 	}
 	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
 		return nil, false, err
 	}
-	return slices.DeleteFunc(notes, func(n store.Note) bool { return n.Name == "" }), true, nil // without the district's title
+	return slices.DeleteFunc(items, func(n store.Item) bool { return n.Name == "" }), true, nil // without the district's title
 }
 
-func (s *storeSource) Note(table kv.Table, district, name string) ([]byte, error) {
+func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error) {
 	return table.Bytes(s.ctx, s.store, district, name)
 }
 
@@ -184,11 +184,11 @@ func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine
 
 func (s *storeSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
 
-func (s *storeSource) PaperDigest(commitment casefile.Commitment) (digest []byte, err error) {
-	if s.papers == nil {
+func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest []byte, err error) {
+	if s.attachments == nil {
 		return nil, nil
 	}
-	p, err := s.papers.Open(s.ctx, node.PaperName(commitment))
+	p, err := s.attachments.Open(s.ctx, node.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}

@@ -30,7 +30,7 @@ type (
 // [Engine.Restore]. An interrupted copy is useless; see sqlite.WriteAtomically for a file that is
 // complete or absent. A copy of an audit copy is an audit copy, too.
 //
-// If papers are to be copied, and the engine's lack the mark of [Engine.MarkPapers], it returns
+// If papers are to be copied, and the engine's lack the mark of [Engine.MarkAttachments], it returns
 // ErrUnavailable and does nothing.
 //
 // With Leave, the ward can only be read in the copy, until that is restored. Here it can only be read
@@ -53,7 +53,7 @@ func Write(ctx context.Context, eng *engine.Engine, to store.Store, opts Options
 	if err != nil {
 		return Result{}, err
 	}
-	if p, ok := e.Config.Papers.(*attachment.Marked); ok && opts.Papers != nil && !opts.ForAudit {
+	if p, ok := e.Config.Attachments.(*attachment.Marked); ok && opts.Attachments != nil && !opts.ForAudit {
 		if err := p.CheckForCopy(ctx); err != nil {
 			return Result{}, err
 		}
@@ -70,7 +70,7 @@ func logsToCopy(ctx context.Context, e *core.Host, district string) ([]string, e
 	if _, err := e.Register(ctx, district); err != nil {
 		return nil, err
 	}
-	logs, err := e.WardLogs(ctx, district)
+	logs, err := e.LineageLogs(ctx, district)
 	slices.Sort(logs)
 	return logs, err
 }

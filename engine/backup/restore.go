@@ -26,7 +26,7 @@ import (
 // that is no [store.Atomic].
 func Restore(ctx context.Context, eng *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
 	e := core.HostOf(eng)
-	reader, err := e.Reader(ctx, backup, opts.Papers)
+	reader, err := e.Reader(ctx, backup, opts.Attachments)
 	if err != nil {
 		return result, nil, err
 	}

@@ -196,8 +196,8 @@ func (c *Case) applyData(e *Entry) {
 // applyWait begins or continues the entry's wait, with the papers that it requests.
 func (c *Case) applyWait(e *Entry) {
 	c.Wait, c.Supplied, c.Lacks = e.Wait, false, c.Lacks[:0]
-	c.fold.awaitsPapers = e.Wait == procedure.WaitsForApplicant && len(e.Lacks) > 0
-	if c.fold.awaitsPapers {
+	c.fold.awaitsDocuments = e.Wait == procedure.WaitsForApplicant && len(e.Lacks) > 0
+	if c.fold.awaitsDocuments {
 		c.Lacks = append(c.Lacks, e.Lacks...)
 	}
 }

@@ -69,25 +69,25 @@ type Tally struct {
 
 // foldState is the part of a case that only Decide reads. It is encoded with the case.
 type foldState struct {
-	minExpect    int64            // last entry made by a person or changing state or holder; a lower Command.Expect is stale
-	notBefore    time.Time        // earliest instant at which an alarm may take effect
-	visitSeq     int64            // entry that began the current visit
-	usedMoves    []usedMove       // automatic moves used up in this visit
-	deadlines    []passedDeadline // expiries, missed targets and warnings that were not lifted
-	actions      []action         // who made which move
-	lastUnits    []roleUnit       // the unit that last held the case in each role
-	handovers    []lastHandover   // the last handover between each pair of units
-	returns      []unitReturn     // every return
-	refusedPairs []unitPair       // pairs whose refusal by the loop policy was journalled in this visit
-	parentMove   string           // the move to take because the parent ended; "" for none
-	awaitsPapers bool             // the current visit began with a request for papers
-	finalUnit    string           // the unit that held the case when it ended
-	hasResult    bool             // a move issued the result
-	ending       ending           // the move that ended the case
-	formerUnits  []roleUnit       // the units that held the case in a role before those in lastUnits
-	excluded     []string         // the officers to whom a confidential case is closed
-	answers      []openAnswer     // the answers that await a leader's review
-	lastMove     lastMove         // the move that may be taken back
+	minExpect       int64            // last entry made by a person or changing state or holder; a lower Command.Expect is stale
+	notBefore       time.Time        // earliest instant at which an alarm may take effect
+	visitSeq        int64            // entry that began the current visit
+	usedMoves       []usedMove       // automatic moves used up in this visit
+	deadlines       []passedDeadline // expiries, missed targets and warnings that were not lifted
+	actions         []action         // who made which move
+	lastUnits       []roleUnit       // the unit that last held the case in each role
+	handovers       []lastHandover   // the last handover between each pair of units
+	returns         []unitReturn     // every return
+	refusedPairs    []unitPair       // pairs whose refusal by the loop policy was journalled in this visit
+	parentMove      string           // the move to take because the parent ended; "" for none
+	awaitsDocuments bool             // the current visit began with a request for papers
+	finalUnit       string           // the unit that held the case when it ended
+	hasResult       bool             // a move issued the result
+	ending          ending           // the move that ended the case
+	formerUnits     []roleUnit       // the units that held the case in a role before those in lastUnits
+	excluded        []string         // the officers to whom a confidential case is closed
+	answers         []openAnswer     // the answers that await a leader's review
+	lastMove        lastMove         // the move that may be taken back
 
 	parentCorrected int64 // the last entry of the parent whose correction has arrived
 }

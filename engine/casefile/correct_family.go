@@ -28,8 +28,8 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
 		with := declaration(m, ch).With
 		p := PassedCorrection{To: CaseRef{Case: ch.ID, District: ch.District}, From: c.ID, Seq: e.Seq, Data: appendRenamed(nil, e.Data, with)}
 		for _, pair := range with {
-			if paper := findDocument(e.Documents, pair.From); paper != nil {
-				p.Documents = upsert(p.Documents, pair.To, Document{pair.To, paper.Commitment, paper.Files}, nameOfDocument)
+			if attachment := findDocument(e.Documents, pair.From); attachment != nil {
+				p.Documents = upsert(p.Documents, pair.To, Document{pair.To, attachment.Commitment, attachment.Files}, nameOfDocument)
 			}
 		}
 		if ch.requested < e.Seq && ch.ID != e.Child.ID && len(p.Data)+len(p.Documents) > 0 {
@@ -45,21 +45,21 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
 // takePassed records what a relative's correction changes in the case, unless it has arrived before.
 func (d *decider) takePassed(now time.Time) error {
 	p, actor, last := d.cmd.Passed, Parent, d.c.fold.parentCorrected
-	data, papers := slices.Clone(p.Data), slices.Clone(p.Documents)
+	data, attachments := slices.Clone(p.Data), slices.Clone(p.Documents)
 	if ch := d.c.Child(p.From); ch != nil {
-		actor, last, data, papers = Engine, ch.corrected, appendRenamed(nil, p.Data, returnedFields(d.m, ch)), nil
+		actor, last, data, attachments = Engine, ch.corrected, appendRenamed(nil, p.Data, returnedFields(d.m, ch)), nil
 	} else if p.From == "" || p.From != d.c.Parent.Case {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventCorrect)
 	}
 	data = slices.DeleteFunc(data, func(is Datum) bool { return findDatum(d.c.Data, is.Name) == nil })
-	papers = slices.DeleteFunc(papers, func(is Document) bool { return findDocument(d.c.Documents, is.Name) == nil })
-	if d.c.Ended() || p.Seq <= last || len(data)+len(papers) == 0 {
+	attachments = slices.DeleteFunc(attachments, func(is Document) bool { return findDocument(d.c.Documents, is.Name) == nil })
+	if d.c.Ended() || p.Seq <= last || len(data)+len(attachments) == 0 {
 		return nil
 	}
 	e := d.draft(now, Corrected)
 	e.Event, e.Actor, e.Child = EventCorrect, actor, FamilyEvent{ID: p.From, Seq: p.Seq}
 	e.Correction = &Correction{Event: EventCorrect, By: actor}
-	e.Data, e.Documents = append(e.Data, data...), append(e.Documents, papers...)
+	e.Data, e.Documents = append(e.Data, data...), append(e.Documents, attachments...)
 	return d.emit(e)
 }
 

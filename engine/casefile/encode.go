@@ -562,7 +562,7 @@ func (c *codec) foldState(m *foldState) {
 		c.end()
 	}
 	str(c, 11, &m.parentMove)
-	c.boolean(12, &m.awaitsPapers)
+	c.boolean(12, &m.awaitsDocuments)
 	str(c, 13, &m.finalUnit)
 	if c.begin(14) {
 		num(c, 1, &m.lastMove.seq)

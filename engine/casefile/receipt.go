@@ -122,7 +122,7 @@ func (d *decider) receiver(asked *Correction) Holder {
 	return postOf(d.m, org, cmp.Or(asked.For, asked.By), d.m.Open.By)
 }
 
-// PostOf returns an officer in the first of the roles that they have in a unit bound to it, or zero.
+// postOf returns an officer in the first of the roles that they have in a unit bound to it, or zero.
 func postOf(m *procedure.Machine, org *organisation.View, officer string, roles []string) Holder {
 	for _, role := range roles {
 		for _, unit := range org.BoundUnits(m.Name, role) {

@@ -34,7 +34,7 @@ const (
 	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
 	CodePending     Code = "pending"              // another correction waits for a head
 	CodeNotMigrated Code = "not_migrated"         // the case does not fit the other version of its procedure
-	CodeWatched     Code = "watched"              // the dossier is only watched: an official system moves it
+	CodeExternal    Code = "watched"              // the dossier is only watched: an official system moves it
 )
 
 // Refusal tells why a command was not accepted and what the actor can do instead. It is

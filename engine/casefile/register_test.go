@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-const dossier = `
+const externalCase = `
 language: 1
 procedure: dossier
 version: 1
@@ -153,7 +153,7 @@ func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now
 // who claimed it still has the role, its time adds up, and its journal is the same with
 // or without a sweep after every change.
 func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
-	m, _, faults := source.Procedure("dossier.yaml", []byte(dossier), nil)
+	m, _, faults := source.Procedure("dossier.yaml", []byte(externalCase), nil)
 	if m == nil {
 		t.Fatal(faults)
 	}

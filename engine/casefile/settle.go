@@ -250,7 +250,7 @@ func (d *decider) nextAlarm(warnings bool) (alarm, error) {
 		}
 		return first, nil
 	}
-	if f := &d.c.fold; f.awaitsPapers && !d.c.Supplied && len(d.c.Lacks) == 0 && d.m.SupplementMove(state) != nil {
+	if f := &d.c.fold; f.awaitsDocuments && !d.c.Supplied && len(d.c.Lacks) == 0 && d.m.SupplementMove(state) != nil {
 		d.offer(&first, alarm{at: f.notBefore, rank: rankSupplied})
 	}
 	return first, d.offerMoveAlarms(&first, state)

@@ -46,7 +46,7 @@ func (r *runner) runLine(ctx context.Context, l line) error {
 		return r.printError(err)
 	}
 	if !r.asleep {
-		if err := r.engine.Settle(ctx); err != nil {
+		if err := r.engine.RunOnce(ctx); err != nil {
 			return err
 		}
 	}
@@ -74,11 +74,11 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 	for _, arg := range l.args {
 		key, value, found := strings.Cut(arg, "=")
 		if doc, ok := strings.CutPrefix(arg, "doc:"); ok {
-			paper, err := r.client.Receive(ctx, strings.NewReader("bytes of "+doc))
+			attachment, err := r.client.Upload(ctx, strings.NewReader("bytes of "+doc))
 			if err != nil {
 				return err
 			}
-			cmd.Documents[doc] = paper.ID
+			cmd.Documents[doc] = attachment.ID
 			continue
 		}
 		if !found && l.verb == engine.Erase {

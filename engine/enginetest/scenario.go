@@ -28,7 +28,7 @@ type Config struct {
 	Procedures func(name string) ([]byte, error)
 	// Calendars finds base calendars.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators finds indicator frameworks. The default is [engine.Framework].
+	// Indicators finds indicator frameworks. The default is [indicators.Framework].
 	Indicators func(name string) (*finding.Framework, error)
 }
 

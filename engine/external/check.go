@@ -9,11 +9,11 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // checkLists says what storing each of the incoming lists would do, and why it may be a mistake.
@@ -28,7 +28,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 	for i, n := range incoming {
 		effect, warnings := compareList(&n, listsOf(stored, n.System))
 		if effect != view.ListUnchanged {
-			warnings = append(warnings, checkListWard(&n, d.Names.District, slices.Concat(stored, incoming[:i]))...)
+			warnings = append(warnings, checkListDistrict(&n, d.Names.District, slices.Concat(stored, incoming[:i]))...)
 		}
 		if all := listsOf(after, n.System); effect != view.ListUnchanged && latestDay(all) == n.Day {
 			m, err := tenant.ReadLists(all, d, time.Time{})
@@ -36,12 +36,12 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 				return nil, errs.Invalid(err)
 			}
 			for _, doubt := range m.Doubts {
-				if doubt.Kind == watch.DoubtList {
+				if doubt.Kind == externallist.DoubtList {
 					warnings = append(warnings, doubt.Message)
 				}
 			}
 		}
-		x := view.CheckedList{File: n.File, Day: n.Day, System: n.System, Dossiers: len(n.Dossiers), Effect: effect}
+		x := view.CheckedList{File: n.File, Day: n.Day, System: n.System, ExternalCases: len(n.Cases), Effect: effect}
 		for _, w := range warnings {
 			x.Warnings = append(x.Warnings, w.In(d.Lang))
 		}
@@ -50,7 +50,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 	return checked, nil
 }
 
-func listsOf(notes []tenant.List, system string) (lists []watch.List) {
+func listsOf(notes []tenant.List, system string) (lists []externallist.List) {
 	for _, n := range notes {
 		if n.System == system {
 			lists = append(lists, n.List)
@@ -59,7 +59,7 @@ func listsOf(notes []tenant.List, system string) (lists []watch.List) {
 	return lists
 }
 
-func latestDay(lists []watch.List) (day calendar.Date) {
+func latestDay(lists []externallist.List) (day calendar.Date) {
 	for _, l := range lists {
 		day = max(day, l.Day)
 	}
@@ -67,7 +67,7 @@ func latestDay(lists []watch.List) (day calendar.Date) {
 }
 
 // compareList compares a list with the stored ones of its system.
-func compareList(n *tenant.List, stored []watch.List) (effect view.ListEffect, warnings []i18n.Text) {
+func compareList(n *tenant.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
 	warn := func(vi, en string, args ...any) { warnings = append(warnings, i18n.Textf(vi, en, args...)) }
 	latest := latestDay(stored)
 	if effect = view.ListAdded; n.Day < latest {
@@ -78,8 +78,8 @@ func compareList(n *tenant.List, stored []watch.List) (effect view.ListEffect, w
 			continue
 		}
 		same, changed := overlap(n, &old)
-		switch lost := len(old.Dossiers) - same - changed; {
-		case same == len(n.Dossiers) && lost == 0:
+		switch lost := len(old.Cases) - same - changed; {
+		case same == len(n.Cases) && lost == 0:
 			return view.ListUnchanged, nil
 		case old.File != n.File && changed > 0:
 			warn("Tệp «%s» cùng ngày ghi khác về %d hồ sơ. Để thay tệp ấy, hãy đặt cùng tên với nó.",
@@ -89,16 +89,16 @@ func compareList(n *tenant.List, stored []watch.List) (effect view.ListEffect, w
 			effect = view.ListReplaces
 			warn("Tệp thay danh sách của một ngày đã qua, nên lịch sử hồ sơ sẽ đổi.", "It replaces the list of a past day, so the dossiers' history changes.")
 		default:
-			if effect = view.ListReplaces; 2*lost > len(old.Dossiers) {
+			if effect = view.ListReplaces; 2*lost > len(old.Cases) {
 				warn("Tệp thiếu %d trong %d hồ sơ của tệp cùng tên mà nó thay. Nếu đây là một phần khác, hãy đặt tên khác.",
-					"It lacks %d of the %d dossiers in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Dossiers))
+					"It lacks %d of the %d dossiers in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
 			}
 		}
 	}
 	switch {
-	case len(n.Dossiers) == 0:
+	case len(n.Cases) == 0:
 		warn("Danh sách không có hồ sơ nào.", "The list has no dossiers.")
-	case !slices.ContainsFunc(n.Dossiers, func(d watch.Dossier) bool { return !d.Due.IsZero() }):
+	case !slices.ContainsFunc(n.Cases, func(d externallist.Case) bool { return !d.Due.IsZero() }):
 		warn("Danh sách không ghi hạn, nên không biết được hồ sơ nào trễ. Hãy xuất kèm cột «Ngày hẹn trả».",
 			"The list gives no due dates, so it cannot show what is late. Export it with the column «Ngày hẹn trả».")
 	}
@@ -106,16 +106,16 @@ func compareList(n *tenant.List, stored []watch.List) (effect view.ListEffect, w
 }
 
 // overlap counts the dossiers that two lists share, by whether their rows agree. Applicants do not count.
-func overlap(n *tenant.List, other *watch.List) (same, changed int) {
-	public := func(d watch.Dossier) watch.Dossier {
+func overlap(n *tenant.List, other *externallist.List) (same, changed int) {
+	public := func(d externallist.Case) externallist.Case {
 		d.Applicant, d.Phone = "", ""
 		return d
 	}
-	rows := map[string]watch.Dossier{}
-	for _, d := range other.Dossiers {
+	rows := map[string]externallist.Case{}
+	for _, d := range other.Cases {
 		rows[d.Code] = public(d)
 	}
-	for _, d := range n.Dossiers {
+	for _, d := range n.Cases {
 		if row, ok := rows[d.Code]; row == public(d) {
 			same++
 		} else if ok {
@@ -125,13 +125,13 @@ func overlap(n *tenant.List, other *watch.List) (same, changed int) {
 	return same, changed
 }
 
-// checkListWard warns of a list that seems to be another ward's: by its title, or by the office in its
+// checkListDistrict warns of a list that seems to be another ward's: by its title, or by the office in its
 // codes. What an earlier list has had is taken for the ward's own.
-func checkListWard(n *tenant.List, ward i18n.Text, earlier []tenant.List) []i18n.Text {
+func checkListDistrict(n *tenant.List, district i18n.Text, earlier []tenant.List) []i18n.Text {
 	place, isCommune := communeIn(n.Place)
-	own, _ := communeIn(cmp.Or(ward.VI, ward.EN))
+	own, _ := communeIn(cmp.Or(district.VI, district.EN))
 	if isCommune && place != own && !slices.ContainsFunc(earlier, func(e tenant.List) bool { return e.Place == n.Place }) {
-		return []i18n.Text{i18n.Textf("Tiêu đề danh sách ghi «%s», còn đây là %s.", "The list's title says «%s», but this is %s.", n.Place, ward)}
+		return []i18n.Text{i18n.Textf("Tiêu đề danh sách ghi «%s», còn đây là %s.", "The list's title says «%s», but this is %s.", n.Place, district)}
 	}
 	office, usual := n.Office(), ""
 	for _, e := range slices.Backward(earlier) {

@@ -9,17 +9,17 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
-// Morning returns the digest of the stored lists of the client's district, as of 08:00 on the day of the
+// DailyReport returns the digest of the stored lists of the client's district, as of 08:00 on the day of the
 // latest: a list cannot tell what is late after that. It names no applicant. A system that has no list of
 // that day is left out, with a note. The error is ErrNotFound if there is no list.
-func (c Client) Morning(ctx context.Context) (doc view.Morning, err error) {
+func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
 	ctx, q, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return doc, err
@@ -45,12 +45,12 @@ func (c Client) Morning(ctx context.Context) (doc view.Morning, err error) {
 		return doc, errs.New(errs.ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
 	}
 	m.Place, m.Notes = d.Title(), notes
-	return view.NewMorning(m), nil
+	return view.NewDailyReport(m), nil
 }
 
 // currentLists returns the lists of the systems that have one of the latest day, without applicants, and
 // a note for each other system. Read with the rest, its dossiers would seem to have ended.
-func currentLists(stored []tenant.List) (lists []watch.List, notes []i18n.Text) {
+func currentLists(stored []tenant.List) (lists []externallist.List, notes []i18n.Text) {
 	latest, day := map[string]calendar.Date{}, calendar.Date(0)
 	for _, n := range stored {
 		latest[n.System], day = max(latest[n.System], n.Day), max(day, n.Day)
@@ -64,11 +64,11 @@ func currentLists(stored []tenant.List) (lists []watch.List, notes []i18n.Text) 
 			"The dossiers of %s are left out, because its latest list is of %s.", system, view.FormatDate(latest[system])))
 	}
 	for i := range lists {
-		rows := slices.Clone(lists[i].Dossiers)
+		rows := slices.Clone(lists[i].Cases)
 		for j := range rows {
 			rows[j].Applicant, rows[j].Phone = "", ""
 		}
-		lists[i].Dossiers = rows
+		lists[i].Cases = rows
 	}
 	return lists, notes
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -19,10 +20,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
-// Watch stores lists of an official system, so that its dossiers appear among the client's own
+// Load stores lists of an official system, so that its dossiers appear among the client's own
 // cases. If system is empty, it is the office that issued the codes in a list. Lists may arrive
 // late or repeatedly: a list replaces the stored one with the same system, day and file name. The
 // register records who loaded each list, and its digest; [Client.List] still finds a replaced one.
@@ -30,26 +30,26 @@ import (
 // dossiers of the district.
 //
 // Only the operator may store a list of a future date, which makes dossiers look late until then.
-func (c Client) Watch(ctx context.Context, system string, lists []watch.List) (doc view.WatchedDistrict, err error) {
+func (c Client) Load(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
 	ctx, q, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return doc, err
 	}
-	return q.watch(ctx, system, lists, true)
+	return q.load(ctx, system, lists, true)
 }
 
 // CheckLists is [Client.Watch] without storing anything, so the counts are those of the stored lists.
 // It warns of a list that seems to be another ward's, is incomplete or repeats an earlier day. lists may be empty.
-func (c Client) CheckLists(ctx context.Context, system string, lists []watch.List) (doc view.WatchedDistrict, err error) {
+func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
 	ctx, q, err := c.begin(ctx, core.UnheldChange)
 	if err != nil {
 		return doc, err
 	}
-	return q.watch(ctx, system, lists, false)
+	return q.load(ctx, system, lists, false)
 }
 
-func (c *call) watch(ctx context.Context, system string, lists []watch.List, stores bool) (doc view.WatchedDistrict, err error) {
-	name, err := c.DistrictFor(ctx, engine.OpCaseWatch)
+func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc view.ExternalLists, err error) {
+	name, err := c.DistrictFor(ctx, engine.OpCaseExternal)
 	if err != nil {
 		return doc, err
 	}
@@ -83,21 +83,21 @@ func (c *call) watch(ctx context.Context, system string, lists []watch.List, sto
 			return doc, err
 		}
 	}
-	all, err := c.DossiersAt(ctx, name, time.Time{})
-	return view.WatchedDistrict{
+	all, err := c.ExternalCasesAt(ctx, name, time.Time{})
+	return view.ExternalLists{
 		District: name, Title: d.Title(), Systems: describe.CountSystems(all, ""), Lists: checked, Unmatched: describe.UnmatchedNames(all),
 	}, err
 }
 
 // mergeLists names the system of each list, joins the files of one name and day, and sorts them by their keys.
-func mergeLists(system string, lists []watch.List) ([]tenant.List, error) {
+func mergeLists(system string, lists []externallist.List) ([]tenant.List, error) {
 	merged := map[register.List]tenant.List{}
 	for _, l := range lists {
-		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
+		if slices.ContainsFunc(l.Cases, func(d externallist.Case) bool { return d.Code == "" }) {
 			return nil, errs.New(errs.ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
 		}
 		n := tenant.List{cmp.Or(system, l.Source()), l}
-		n.Dossiers = slices.Concat(merged[n.ID()].Dossiers, l.Dossiers)
+		n.Cases = slices.Concat(merged[n.ID()].Cases, l.Cases)
 		n.Doubts = slices.Concat(merged[n.ID()].Doubts, l.Doubts)
 		merged[n.ID()] = n
 	}
@@ -110,7 +110,7 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []tena
 	var replaced []string
 	err := c.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
 		current, erased := s.Lists()
-		var notes []store.Note
+		var items []store.Item
 		replaced = nil
 		for _, n := range lists {
 			stored, err := n.Encode(erased)
@@ -118,13 +118,13 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []tena
 				return nil, errs.Invalid(err)
 			}
 			id := n.ID()
-			id.Dossiers, id.Digest = len(n.Dossiers), stored.Digest()
-			notes = append(notes, kv.List.Item(id.Digest, stored.Pack()))
+			id.Cases, id.Digest = len(n.Cases), stored.Digest()
+			items = append(items, kv.List.Item(id.Digest, stored.Pack()))
 			if old := current[id.Key()]; old != id.Digest {
 				records, replaced = append(records, register.Evidence(register.ListKind, id.Key(), id)), append(replaced, old)
 			}
 		}
-		return records, kv.Write(ctx, c.Store, district, notes...)
+		return records, kv.Write(ctx, c.Store, district, items...)
 	})
 	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
 		return err

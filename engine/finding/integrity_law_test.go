@@ -17,12 +17,12 @@ import (
 // On random histories the detectors agree with a naive reader of the whole journal.
 func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
-	papers := []string{"drawings", "title", "consent"}
+	attachments := []string{"drawings", "title", "consent"}
 	rapid.Check(t, func(r *rapid.T) {
 		w.c = &casefile.Case{ID: "c1", District: "d1"}
 		w.entries = nil
 		some := func() []string {
-			return rapid.SliceOfNDistinct(rapid.SampledFrom(papers), 1, 3, rapid.ID).Draw(r, "papers")
+			return rapid.SliceOfNDistinct(rapid.SampledFrom(attachments), 1, 3, rapid.ID).Draw(r, "papers")
 		}
 		now := at("04/03/2026 08:00")
 		put := func(line string) {
@@ -97,11 +97,11 @@ var readings = map[string]func(w *world, past []casefile.Entry, e *casefile.Entr
 			for _, d := range p.Documents {
 				known[d.Name] = known[d.Name] || i > first
 			}
-			for _, paper := range p.Lacks {
-				known[paper] = true
+			for _, attachment := range p.Lacks {
+				known[attachment] = true
 			}
 		}
-		return slices.ContainsFunc(e.Lacks, func(paper string) bool { return !known[paper] })
+		return slices.ContainsFunc(e.Lacks, func(attachment string) bool { return !known[attachment] })
 	},
 	"second-apology": func(_ *world, past []casefile.Entry, e *casefile.Entry) bool {
 		return since(past, func(p *casefile.Entry) bool { return p.Event == "apologise" }) > 0 && e.Event == "apologise"

@@ -40,7 +40,7 @@ var integrity = []string{
 	"piecemeal-supplement", "second-apology", "supplement-at-deadline",
 }
 
-func TestPapersAskedFor(t *testing.T) {
+func TestAttachmentsAskedFor(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
 		name: "the fourth day is late", indicator: "late-supplement",
 		story: `

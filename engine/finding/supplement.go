@@ -95,8 +95,8 @@ func (piecemealSupplement) find(s *search) {
 		e := &s.Entries[i]
 		if e.RequestsSupplement() && first != nil {
 			f := Finding{Cites: []int64{first.Seq}, From: first.EffectiveAt(), Parties: s.holderUntil(first.EffectiveAt(), e)}
-			for _, paper := range e.Lacks {
-				if !slices.Contains(known, paper) {
+			for _, attachment := range e.Lacks {
+				if !slices.Contains(known, attachment) {
 					f.Count++
 				}
 			}

@@ -32,16 +32,16 @@ type alert struct {
 	At time.Time
 }
 
-// alertNotes returns the note of an alert under a key, or none if nothing reaches its officer.
-func (nf *notifier) alertNotes(ctx context.Context, district, key string, a alert) ([]store.Note, error) {
-	choice, _, err := kv.Get[noticeChoice](ctx, nf.Store, kv.Choice, district, a.To.Officer)
+// alertItems returns the note of an alert under a key, or none if nothing reaches its officer.
+func (nf *notifier) alertItems(ctx context.Context, district, key string, a alert) ([]store.Item, error) {
+	choice, _, err := kv.Get[choices](ctx, nf.Store, kv.Choice, district, a.To.Officer)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
 	if a.To.Phone = choice.Phone; nf.config.senderTo(a.To) == nil {
 		return nil, nil
 	}
-	return []store.Note{kv.Alert.JSON(key, a)}, nil
+	return []store.Item{kv.Alert.JSON(key, a)}, nil
 }
 
 // storedPerson reads an officer's name and address without the cache. It is zero if none is stored.
@@ -60,40 +60,40 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	if err != nil {
 		return err
 	}
-	notes, err := nf.alertNotes(ctx, district, invitation, alert{To: view.Recipient{Officer: officer, Email: p.Email}, By: by, At: now})
-	if len(notes) == 0 {
+	items, err := nf.alertItems(ctx, district, invitation, alert{To: view.Recipient{Officer: officer, Email: p.Email}, By: by, At: now})
+	if len(items) == 0 {
 		return err
 	}
 	defer nf.rounds.Delete(district)
-	return tenant.Wrap(kv.Write(ctx, nf.Store, district, notes...))
+	return tenant.Wrap(kv.Write(ctx, nf.Store, district, items...))
 }
 
 // alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets
 // none. A district that is continued has copies of its ward's names, and leaves the alerts to that.
-func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) (alerts []store.Note, err error) {
+func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) (alerts []store.Item, err error) {
 	if s.Position == 0 || s.Timeline.Latest().ContinuedBy() != "" {
 		return nil, nil
 	}
 	staff := s.Timeline.Latest().People()
-	for i, note := range names {
-		if !slices.Contains(staff, note.Name) {
+	for i, item := range names {
+		if !slices.Contains(staff, item.Name) {
 			continue
 		}
-		next, _ := kv.Decode[organisation.Person](note) // an erasure has no value
-		old, err := nf.storedPerson(ctx, s.District, note.Name)
+		next, _ := kv.Decode[organisation.Person](item) // an erasure has no value
+		old, err := nf.storedPerson(ctx, s.District, item.Name)
 		if errors.Is(err, errs.ErrUnavailable) {
 			return nil, err // whereas a name that cannot be read is replaced
 		}
-		login := cmp.Or(old.Login, note.Name)
-		if old == (organisation.Person{}) || old.Email == next.Email && login == cmp.Or(next.Login, note.Name) {
+		login := cmp.Or(old.Login, item.Name)
+		if old == (organisation.Person{}) || old.Email == next.Email && login == cmp.Or(next.Login, item.Name) {
 			continue
 		}
-		a := alert{To: view.Recipient{Officer: note.Name, Email: old.Email}, Login: login, By: by, At: now}
-		notes, err := nf.alertNotes(ctx, s.District, fmt.Sprintf("%d_%d", s.Position, i), a)
+		a := alert{To: view.Recipient{Officer: item.Name, Email: old.Email}, Login: login, By: by, At: now}
+		items, err := nf.alertItems(ctx, s.District, fmt.Sprintf("%d_%d", s.Position, i), a)
 		if err != nil {
 			return nil, err
 		}
-		alerts = append(alerts, notes...)
+		alerts = append(alerts, items...)
 	}
 	return alerts, nil
 }
@@ -122,9 +122,9 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 	for i, a := range alerts {
 		p, err := nf.storedPerson(ctx, after.District, a.To.Officer) // as they were: a file's names are stored after its records
 		a.To.Email, a.By, a.At = p.Email, by, after.At
-		notes, notesErr := nf.alertNotes(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
-		if err = cmp.Or(err, notesErr); err == nil && len(notes) > 0 {
-			err = tenant.Wrap(kv.Write(ctx, nf.Store, after.District, notes...))
+		items, notesErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
+		if err = cmp.Or(err, notesErr); err == nil && len(items) > 0 {
+			err = tenant.Wrap(kv.Write(ctx, nf.Store, after.District, items...))
 			nf.rounds.Delete(after.District)
 		}
 		if errors.Is(err, errs.ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
@@ -161,13 +161,13 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 
 // sendAlerts sends the alerts of the ward, whatever the hour.
 func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
-	if notes, err := kv.Alert.Items(ctx, r.Store, r.ward); len(notes) == 0 {
+	if items, err := kv.Alert.Items(ctx, r.Store, r.districtID); len(items) == 0 {
 		return tenant.Wrap(err)
 	}
-	isDone, err := r.Node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
-		notes, err := kv.Alert.Items(ctx, r.Store, r.ward) // another engine may have sent some
-		for _, note := range notes {
-			err = errors.Join(err, r.sendAlert(ctx, note, now))
+	isDone, err := r.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
+		items, err := kv.Alert.Items(ctx, r.Store, r.districtID) // another engine may have sent some
+		for _, item := range items {
+			err = errors.Join(err, r.sendAlert(ctx, item, now))
 		}
 		return err
 	})
@@ -178,12 +178,12 @@ func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 }
 
 // sendAlert sends an alert, and drops it unless it is to be tried again.
-func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) error {
-	a, err := kv.Decode[alert](note)
+func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) error {
+	a, err := kv.Decode[alert](item)
 	if err != nil {
 		return err
 	}
-	settings, err := r.noticeSettings(ctx, r.ward, a.To.Officer)
+	settings, err := r.settingsOf(ctx, r.districtID, a.To.Officer)
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 	if a.By == register.CommandLine {
 		by = i18n.T("người vận hành", "the operator").In(settings.Language)
 	}
-	about := view.AccountNotice{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
+	about := view.AccountNotification{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
 	if l := a.Leave; l != nil {
 		about.Substitute, about.From, about.To = names.Officer(l.Substitute), l.From, l.To
 	}
@@ -202,10 +202,10 @@ func (r *round) sendAlert(ctx context.Context, note store.Note, now time.Time) e
 		}
 		about.Units = append(about.Units, id)
 	}
-	n := about.Notice(settings.Language)
-	n.ID, n.To = r.ward+"_account_"+note.Name, a.To
+	n := about.Notification(settings.Language)
+	n.ID, n.To = r.districtID+"_account_"+item.Name, a.To
 	if now.Sub(a.At) <= maxNewsAge && r.config.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
 		return nil
 	}
-	return r.saveNotes(ctx, r.ward, kv.Alert.Deletion(note.Name))
+	return r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))
 }

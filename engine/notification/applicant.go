@@ -76,25 +76,25 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	if r.config.IsInternal {
 		site = ""
 	}
-	var sent []store.Note
+	var sent []store.Item
 	for _, n := range slices.Backward(all) {
 		if to == (view.Recipient{}) || r.config.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
 			continue
 		}
-		notice := progress.Notice(n.Topic, site, lang)
-		if notice.ID, notice.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notice) {
+		notification := progress.Notification(n.Topic, site, lang)
+		if notification.ID, notification.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notification) {
 			return nil
 		}
 		sent = append(sent, kv.Sent.JSON(n.Case, sentNews{n.Seq, now}))
 		break
 	}
-	r.resends.Delete(r.ward + " " + all[0].Case)
+	r.resends.Delete(r.districtID + " " + all[0].Case)
 	return r.dropNews(ctx, all, sent...)
 }
 
-// applicantNotice says whether the applicant was sent the latest news that is true of their case. It returns nil if
+// applicantNotification says whether the applicant was sent the latest news that is true of their case. It returns nil if
 // there is none, or if none was sent and this engine sends none.
-func (nf *notifier) applicantNotice(ctx context.Context, d *describe.Case) (*view.ApplicantNotice, error) {
+func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
 	if d.File.Parent.Case != "" || !nf.config.isOn() && !hasAddress(d.File) {
 		return nil, nil
 	}
@@ -107,9 +107,9 @@ func (nf *notifier) applicantNotice(ctx context.Context, d *describe.Case) (*vie
 			sent, _, err := kv.Get[sentNews](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID)
 			switch err = tenant.Wrap(err); {
 			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
-				return &view.ApplicantNotice{Topic: topic, Sent: &sent.At}, err
+				return &view.ApplicantNotification{Topic: topic, Sent: &sent.At}, err
 			case sent.Seq <= entry.Seq && nf.config.isOn(): // a later one would hide whether this was sent
-				return &view.ApplicantNotice{Topic: topic}, err
+				return &view.ApplicantNotification{Topic: topic}, err
 			}
 			return nil, err
 		}

@@ -77,19 +77,19 @@ func (nf *notifier) noteNews(ctx context.Context, d node.Delivery) error {
 	if err != nil || l.Machine.Confidential {
 		return err
 	}
-	var notes []store.Note
+	var items []store.Item
 	for _, topic := range topicsOf(&entry, l.Machine) {
 		if hasAddress(l.Case) || slices.Contains(view.OfficerTopics, topic) {
 			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
-			notes = append(notes, kv.News.JSON(n.name(), n))
+			items = append(items, kv.News.JSON(n.name(), n))
 		}
 	}
-	if len(notes) > 0 {
-		err = kv.Write(ctx, nf.Store, d.District, notes...)
+	if len(items) > 0 {
+		err = kv.Write(ctx, nf.Store, d.District, items...)
 	}
-	if len(notes) > 0 || isPrompt(&entry) {
-		ward, _, _ := nf.WardOf(ctx, d.District) // else its next round comes by itself
-		nf.rounds.Delete(ward)
+	if len(items) > 0 || isPrompt(&entry) {
+		district, _, _ := nf.LineageOf(ctx, d.District) // else its next round comes by itself
+		nf.rounds.Delete(district)
 	}
 	return tenant.Wrap(err)
 }
@@ -97,7 +97,7 @@ func (nf *notifier) noteNews(ctx context.Context, d node.Delivery) error {
 // readNews reads the news of the ward, in the order of cases and entries. An officer's news that is later than now
 // waits: its entry comes from an engine whose clock is ahead, and no query sees it yet.
 func (r *round) readNews(ctx context.Context, now time.Time) error {
-	logs, err := r.Logs(ctx, r.ward)
+	logs, err := r.Logs(ctx, r.districtID)
 	for _, log := range logs {
 		notes, err := kv.All[news](ctx, r.Store, kv.News, log)
 		if err != nil {
@@ -106,7 +106,7 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 		if len(notes) == 0 {
 			continue
 		}
-		handled, err := r.Node.Handled(ctx, noticeSubscription, log)
+		handled, err := r.Node.Handled(ctx, subscriptionName, log)
 		if err != nil {
 			return tenant.Wrap(err)
 		}
@@ -125,16 +125,16 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 }
 
 // dropNews removes news that is told or no longer true. The notes of what was sent go to the log of the first.
-func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Note) error {
-	byLog := map[string][]store.Note{}
+func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Item) error {
+	byLog := map[string][]store.Item{}
 	if len(sent) > 0 {
 		byLog[all[0].log] = sent
 	}
 	for _, n := range all {
 		byLog[n.log] = append(byLog[n.log], kv.News.Deletion(n.name()))
 	}
-	for log, notes := range byLog {
-		if err := r.saveNotes(ctx, log, notes...); err != nil {
+	for log, items := range byLog {
+		if err := r.saveItems(ctx, log, items...); err != nil {
 			return err
 		}
 	}

@@ -26,9 +26,9 @@ import (
 )
 
 const (
-	// maxDailyNotices is how many notices an officer gets in a day. The last is kept for a leader. What does
+	// maxPerDay is how many notices an officer gets in a day. The last is kept for a leader. What does
 	// not fit is in the next morning's.
-	maxDailyNotices = 5
+	maxPerDay = 5
 	// A limit is about to pass when dueLead of working time is left, and the case has lain for as long as is
 	// left. Notices about nothing else are dueSpacing of working time apart, so that the afternoon gets one.
 	dueLead    = 2 * time.Hour
@@ -50,9 +50,9 @@ type told struct {
 	Items    map[string]calendar.Date `json:",omitempty"`
 }
 
-// noticeItem is an item with the key under which it is told only once. Those of the morning have none.
-type noticeItem struct {
-	view.NoticeItem
+// keyedItem is an item with the key under which it is told only once. Those of the morning have none.
+type keyedItem struct {
+	view.NotificationItem
 	key string
 }
 
@@ -76,8 +76,8 @@ func (r *round) tellOfficers(ctx context.Context) error {
 }
 
 // tellOfficer sends an officer what they are owed, unless they are away. It returns what has to wait.
-func (r *round) tellOfficer(ctx context.Context, officer string) (untold []noticeItem, err error) {
-	settings, err := r.noticeSettings(ctx, r.ward, officer)
+func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyedItem, err error) {
+	settings, err := r.settingsOf(ctx, r.districtID, officer)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 	if err != nil || len(settings.Topics) == 0 || r.config.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
 		return nil, err
 	}
-	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.ward, officer)
+	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -103,7 +103,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 	if err != nil {
 		return nil, err
 	}
-	untold = slices.DeleteFunc(items, func(item noticeItem) bool {
+	untold = slices.DeleteFunc(items, func(item keyedItem) bool {
 		_, isTold := t.Items[item.key]
 		if isTold {
 			t.Items[item.key] = today
@@ -117,32 +117,32 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []notic
 		return untold, nil
 	}
 	if len(untold) > 0 {
-		if !r.send(ctx, officer, r.workNotice(to, settings.Language, now, &t, untold)) {
+		if !r.send(ctx, officer, r.workNotification(to, settings.Language, now, &t, untold)) {
 			return untold, nil
 		}
 		t.add(untold, now)
 	}
 	maps.DeleteFunc(t.Items, func(_ string, last calendar.Date) bool { return today-last > toldDays })
-	return nil, r.saveNotes(ctx, r.ward, kv.Told.JSON(officer, t))
+	return nil, r.saveItems(ctx, r.districtID, kv.Told.JSON(officer, t))
 }
 
-func hasTopic(items []noticeItem, topics ...view.Topic) bool {
-	return slices.ContainsFunc(items, func(item noticeItem) bool { return slices.Contains(topics, item.Topic) })
+func hasTopic(items []keyedItem, topics ...view.Topic) bool {
+	return slices.ContainsFunc(items, func(item keyedItem) bool { return slices.Contains(topics, item.Topic) })
 }
 
 // allows reports whether the day has room for a notice with these items.
-func (t *told) allows(items []noticeItem, cal *calendar.Calendar, now time.Time) bool {
+func (t *told) allows(items []keyedItem, cal *calendar.Calendar, now time.Time) bool {
 	switch {
 	case hasTopic(items, view.TopicReminder):
-		return t.Sent < maxDailyNotices
+		return t.Sent < maxPerDay
 	case !hasTopic(items, view.TopicReturned) && cal.DateOf(t.WarnedAt) == t.Day && cal.Between(t.WarnedAt, now) < dueSpacing:
 		return false
 	}
-	return t.Sent < maxDailyNotices-1
+	return t.Sent < maxPerDay-1
 }
 
 // add records a notice.
-func (t *told) add(items []noticeItem, now time.Time) {
+func (t *told) add(items []keyedItem, now time.Time) {
 	if t.Sent++; !hasTopic(items, view.TopicReminder, view.TopicReturned, view.TopicDigest, view.TopicLate) {
 		t.WarnedAt = now
 	}
@@ -153,17 +153,17 @@ func (t *told) add(items []noticeItem, now time.Time) {
 	}
 }
 
-// workNotice writes a notice. Another attempt has the same id, unless it has other cases.
-func (r *round) workNotice(to view.Recipient, lang i18n.Lang, now time.Time, t *told, items []noticeItem) view.Notice {
-	w := view.WorkNotice{Name: r.district.Names.Officer(to.Officer), Site: r.site, Now: now, Calendar: r.district.Calendar()}
+// workNotification writes a notice. Another attempt has the same id, unless it has other cases.
+func (r *round) workNotification(to view.Recipient, lang i18n.Lang, now time.Time, t *told, items []keyedItem) view.Notification {
+	w := view.WorkNotification{Name: r.district.Names.Officer(to.Officer), Site: r.site, Now: now, Calendar: r.district.Calendar()}
 	sum := sha256.New()
 	fmt.Fprintln(sum, to.Officer, t.Day, t.Sent)
 	for _, item := range items {
-		w.Items = append(w.Items, item.NoticeItem)
+		w.Items = append(w.Items, item.NotificationItem)
 		fmt.Fprintln(sum, item.Topic, item.Case.ID, item.key)
 	}
-	n := w.Notice(lang)
-	n.ID, n.To = fmt.Sprintf("%s_%x", r.ward, sum.Sum(nil)[:12]), to
+	n := w.Notification(lang)
+	n.ID, n.To = fmt.Sprintf("%s_%x", r.districtID, sum.Sum(nil)[:12]), to
 	return n
 }
 
@@ -175,12 +175,12 @@ type recipient struct {
 }
 
 func (r *round) recipient(officer string, lang i18n.Lang) recipient {
-	return recipient{r.Engine.As(engine.Identity{District: r.ward, Officer: officer}).In(lang), officer, lang}
+	return recipient{r.Engine.As(engine.Identity{District: r.districtID, Officer: officer}).In(lang), officer, lang}
 }
 
 // itemsOf returns all that is true for an officer now, whether or not they have been told. It asks as
 // they would, so it has only what they may see.
-func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, isMorning bool) (items []noticeItem, err error) {
+func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, isMorning bool) (items []keyedItem, err error) {
 	work, err := r.casesToTell(ctx, officer, engine.Query{Mine: officer.id})
 	if err != nil {
 		return nil, err
@@ -201,10 +201,10 @@ func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, i
 		items = append(items, news...)
 		due, cal := c.DueAt(now), r.district.Calendar()
 		if left := cal.Between(now, due); due.After(now) && left <= dueLead && left <= cal.Between(c.At, now) {
-			items = append(items, noticeItem{view.NoticeItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
+			items = append(items, keyedItem{view.NotificationItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
 		}
 		if isMorning {
-			items = append(items, noticeItem{NoticeItem: view.NoticeItem{Topic: view.TopicDigest, Case: &c.Case}})
+			items = append(items, keyedItem{NotificationItem: view.NotificationItem{Topic: view.TopicDigest, Case: &c.Case}})
 		}
 	}
 	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.id) && len(r.district.Organisation().StandsInFor(officer.id, now)) == 0 {
@@ -213,7 +213,7 @@ func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, i
 	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByDue})
 	for i := range late {
 		if c := &late[i].Case; r.staysLateUnder(officer.id, c, now) {
-			items = append(items, noticeItem{NoticeItem: view.NoticeItem{Topic: view.TopicLate, Case: c}})
+			items = append(items, keyedItem{NotificationItem: view.NotificationItem{Topic: view.TopicLate, Case: c}})
 		}
 	}
 	return items, err
@@ -227,10 +227,10 @@ func (r *round) casesToTell(ctx context.Context, officer recipient, q engine.Que
 		return nil, nil
 	}
 	for _, c := range found.Cases {
-		if c.Watched != nil && c.IsLateAt(found.AsOf.At) && (!c.Overdue || c.Watched.Listed <= r.district.Calendar().DueDate(c.DueAt(found.AsOf.At))) {
+		if c.External != nil && c.IsLateAt(found.AsOf.At) && (!c.Overdue || c.External.Listed <= r.district.Calendar().DueDate(c.DueAt(found.AsOf.At))) {
 			continue
 		}
-		if c.Watched == nil {
+		if c.External == nil {
 			p, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
 			if err != nil {
 				return nil, tenant.Wrap(err)
@@ -245,12 +245,12 @@ func (r *round) casesToTell(ctx context.Context, officer recipient, q engine.Que
 }
 
 // promptsIn returns what other leaders want of an officer in a case of their work list.
-func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []noticeItem, err error) {
+func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []keyedItem, err error) {
 	if len(c.Prompts) == 0 {
 		return nil, nil
 	}
 	var l node.StoredCase
-	if l.Case = new(casefile.Case); c.Watched == nil {
+	if l.Case = new(casefile.Case); c.External == nil {
 		if l, err = r.LoadCase(ctx, node.CaseKey(c.District, c.ID)); err != nil {
 			return nil, err
 		}
@@ -258,14 +258,14 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	for _, p := range c.Prompts {
 		isOwn := slices.ContainsFunc(l.Prompts, func(q casefile.Prompt) bool { return q.Seq == p.Seq && q.By == officer })
 		if !isOwn && (p.Officer == officer || p.Kind == casefile.Reminded && *c.Why != view.WhyAsked) {
-			items = append(items, noticeItem{view.NoticeItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
+			items = append(items, keyedItem{view.NotificationItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
 		}
 	}
 	return items, nil
 }
 
 // newsIn returns the news of a case in an officer's hands that nothing has overtaken.
-func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipient) (items []noticeItem, err error) {
+func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipient) (items []keyedItem, err error) {
 	for _, n := range r.news {
 		if n.Case != c.ID || !slices.Contains(view.OfficerTopics, n.Topic) {
 			continue
@@ -277,7 +277,7 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipien
 		if n.Seq > int64(len(d.History.Entries)) { // a restore has taken it
 			continue
 		}
-		e, item := &d.History.Entries[n.Seq-1], noticeItem{view.NoticeItem{Topic: n.Topic, Case: &c.Case}, n.name()}
+		e, item := &d.History.Entries[n.Seq-1], keyedItem{view.NotificationItem{Topic: n.Topic, Case: &c.Case}, n.name()}
 		isTrue := !slices.ContainsFunc(d.History.Entries[n.Seq:], func(later history.Entry) bool {
 			isTheirs := later.Actor == officer.id && later.Kind != casefile.TakenBack
 			return isTheirs || later.Kind.ChangesState() || later.Kind == casefile.Forwarded
@@ -319,7 +319,7 @@ func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool
 		return false
 	}
 	unit := c.Holder.Unit
-	if i := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return describe.HasTitle(&u, unit) }); c.Watched != nil && i >= 0 {
+	if i := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return describe.HasTitle(&u, unit) }); c.External != nil && i >= 0 {
 		unit = org.Units()[i].ID // a list names it by its title
 	}
 	days, _ := cal.OpenDays(c.DueAt(now).Add(-calendar.Tick), now) // beyond the calendar nothing is late

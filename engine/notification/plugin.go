@@ -42,8 +42,8 @@ type Config struct {
 
 // Sender sends notices. Packages adapters/mail and adapters/httppost have one each.
 type Sender interface {
-	// SendNotice makes one attempt. Its error is logged, so it must not name the recipient.
-	SendNotice(context.Context, view.Notice) error
+	// SendNotification makes one attempt. Its error is logged, so it must not name the recipient.
+	SendNotification(context.Context, view.Notification) error
 }
 
 func (n *Config) isOn() bool { return n.Mail != nil || n.Gateway != nil }
@@ -71,24 +71,24 @@ func New(config Config) *Plugin { return &Plugin{config} }
 // and fails if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Host: core.HostOf(e), config: p.config}
-	nf.AddHooks(hook.Set{Told: nf.applicantNotice, Failed: nf.failedNotices.Load})
+	nf.AddHooks(hook.Set{Told: nf.applicantNotification, Failed: nf.failures.Load})
 	if !p.config.isOn() {
 		return nil
 	}
-	if err := nf.Node.BeginSubscription(ctx, noticeSubscription); err != nil {
+	if err := nf.Node.BeginSubscription(ctx, subscriptionName); err != nil {
 		return tenant.Wrap(err)
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
-	nf.Node.AddJob(node.Job{Name: "notices", Do: nf.holdRounds, MaxCalls: maxRounds})
+	nf.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
 	nf.AddHooks(hook.Set{
 		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset,
 		Wake: func(district string) { nf.rounds.Delete(district) },
 	})
 	return nf.Subscribe(&node.Subscription{
-		Name: noticeSubscription, Wants: mayBeNews,
+		Name: subscriptionName, Wants: mayBeNews,
 		IgnoresTimers: true, // a notification says only what is true when it is sent
 		Handle: func(ctx context.Context, d node.Delivery) error {
-			return nf.CallHandler(ctx, noticeSubscription, d, func(ctx context.Context) error { return nf.noteNews(ctx, d) })
+			return nf.CallHandler(ctx, subscriptionName, d, func(ctx context.Context) error { return nf.noteNews(ctx, d) })
 		},
 	})
 }
@@ -97,5 +97,5 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 type notifier struct {
 	*core.Host
 	config Config
-	noticeSchedule
+	schedule
 }

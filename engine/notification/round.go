@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// noticeSubscription is a name that [Engine.On] does not accept.
-	noticeSubscription = "engine:notices"
+	// subscriptionName is a name that [Engine.On] does not accept.
+	subscriptionName = "engine:notices"
 	// roundInterval is the longest time between two rounds of a ward in working hours.
 	roundInterval = 5 * time.Minute
 	// A notice that has failed waits firstResend, and twice as long each time up to lastResend.
@@ -34,14 +34,14 @@ const (
 	maxRounds = 8
 )
 
-// noticeSchedule is when this engine does what for notices. Losing it only makes that earlier.
-type noticeSchedule struct {
+// schedule is when this engine does what for notices. Losing it only makes that earlier.
+type schedule struct {
 	rounds  sync.Map // *time.Time of the next round, by district; without one it is due
 	quietAt sync.Map // the time.Time at which a round was last left out, by district
 	resends sync.Map // resend by district and recipient
 
-	roundSlots    chan struct{} // a semaphore of maxRounds slots
-	failedNotices atomic.Int64
+	roundSlots chan struct{} // a semaphore of maxRounds slots
+	failures   atomic.Int64
 }
 
 // resend is when a notice that has failed is tried again, and how often it has failed in a row.
@@ -77,7 +77,7 @@ func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
 		nf.roundSlots <- struct{}{}
 		rounds.Go(func() {
 			defer func() { <-nf.roundSlots }()
-			r := &round{notifier: nf, ward: district, next: *running}
+			r := &round{notifier: nf, districtID: district, next: *running}
 			if err := r.hold(ctx); err != nil {
 				r.next, errs[i] = now.Add(time.Minute), fmt.Errorf("%s: %w", district, err)
 			}
@@ -115,8 +115,8 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	if err != nil {
 		return nil
 	}
-	for _, note := range alerts {
-		delete(quiet, note.District)
+	for _, item := range alerts {
+		delete(quiet, item.District)
 	}
 	return quiet
 }
@@ -124,7 +124,7 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 // wasQuiet reports whether the ward had nothing to tell at some time since it opened on a day. Its officers
 // then needed no morning notice.
 func (r *round) wasQuiet(today calendar.Date) bool {
-	at, ok := r.quietAt.Load(r.ward)
+	at, ok := r.quietAt.Load(r.districtID)
 	cal := r.district.Calendar()
 	return ok && !at.(time.Time).Before(cal.NextOpen(cal.Midnight(today)))
 }
@@ -132,11 +132,11 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 // round sends the notices of one ward.
 type round struct {
 	*notifier
-	ward     string
-	district *describe.District
-	site     string
-	news     []news
-	next     time.Time // when the ward needs another
+	districtID string
+	district   *describe.District
+	site       string
+	news       []news
+	next       time.Time // when the ward needs another
 }
 
 // hold does the round, unless another engine is at it. A district that is closed, or that another continues,
@@ -144,7 +144,7 @@ type round struct {
 func (r *round) hold(ctx context.Context) error {
 	ctx, q, err := core.Begin(ctx, r.Engine.Operator(), core.Present)
 	if err == nil {
-		r.district, err = q.District(ctx, r.ward)
+		r.district, err = q.District(ctx, r.districtID)
 	}
 	if errors.Is(err, errs.ErrNotFound) || err == nil && r.district.Register.HasLeft() {
 		return nil
@@ -161,7 +161,7 @@ func (r *round) hold(ctx context.Context) error {
 		return alertErr
 	}
 	r.site = strings.TrimSuffix(r.config.URL, "/")
-	isDone, err := r.Node.Exclusively(ctx, r.ward, "notices", func(ctx context.Context) error {
+	isDone, err := r.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
 		if err := r.readNews(ctx, now); err != nil {
 			return err
 		}
@@ -192,33 +192,33 @@ func (r *round) comeBack(at time.Time) {
 	}
 }
 
-// saveNotes stores what the round has done, even if the engine is stopping. Otherwise a notice would come again.
-func (r *round) saveNotes(ctx context.Context, district string, notes ...store.Note) error {
+// saveItems stores what the round has done, even if the engine is stopping. Otherwise a notice would come again.
+func (r *round) saveItems(ctx context.Context, district string, items ...store.Item) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.Config.Lease)
 	defer cancel()
-	return tenant.Wrap(kv.Write(ctx, r.Store, district, notes...))
+	return tenant.Wrap(kv.Write(ctx, r.Store, district, items...))
 }
 
 // send sends a notice unless the ward has closed or the last one to its recipient has just failed, and
 // reports whether it was accepted. recipient is an officer's id or a case's.
-func (r *round) send(ctx context.Context, recipient string, n view.Notice) bool {
+func (r *round) send(ctx context.Context, recipient string, n view.Notification) bool {
 	now, isOpen, _ := r.clock(ctx) // a clock that fails is not open
 	return isOpen && r.attempt(ctx, recipient, n, now)
 }
 
 // attempt is send at any hour.
-func (r *round) attempt(ctx context.Context, recipient string, n view.Notice, now time.Time) bool {
-	key := r.ward + " " + recipient
+func (r *round) attempt(ctx context.Context, recipient string, n view.Notification, now time.Time) bool {
+	key := r.districtID + " " + recipient
 	stored, _ := r.resends.Load(key)
 	last, _ := stored.(resend)
 	if last.at.After(now) {
 		r.comeBack(last.at)
 		return false
 	}
-	n.District, n.Sender = r.ward, r.district.Names.District.In(n.Language)
+	n.District, n.Sender = r.districtID, r.district.Names.District.In(n.Language)
 	limited, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
 	defer cancel()
-	err := r.config.senderTo(n.To).SendNotice(limited, n)
+	err := r.config.senderTo(n.To).SendNotification(limited, n)
 	if err == nil {
 		r.resends.Delete(key)
 		return true
@@ -227,7 +227,7 @@ func (r *round) attempt(ctx context.Context, recipient string, n view.Notice, no
 	last.at = now.Add(backoff.Delay(firstResend, lastResend, last.failures))
 	r.resends.Store(key, last)
 	r.comeBack(last.at)
-	r.failedNotices.Add(1)
-	r.Config.Log.WarnContext(ctx, "a notice was not sent, and will be tried again", "district", r.ward, "for", recipient, "error", err)
+	r.failures.Add(1)
+	r.Config.Log.WarnContext(ctx, "a notice was not sent, and will be tried again", "district", r.districtID, "for", recipient, "error", err)
 	return false
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// noticeChoice is what an officer has chosen. The zero value is the default.
-type noticeChoice struct {
+// choices is what an officer has chosen. The zero value is the default.
+type choices struct {
 	Off      []view.Topic `json:",omitempty"`
 	Language i18n.Lang    `json:",omitempty"`
 	Phone    string       `json:",omitempty"`
@@ -24,14 +24,14 @@ type noticeChoice struct {
 
 // Settings returns what an officer is told, and where; see [Notices]. officer is an id or a name, or ""
 // for the caller. At first they are told everything, in Config.Language.
-func (c Client) Settings(ctx context.Context, officer string) (view.NoticeSettings, error) {
+func (c Client) Settings(ctx context.Context, officer string) (view.NotificationSettings, error) {
 	ctx, q, err := c.begin(ctx, core.Present)
 	if err != nil {
-		return view.NoticeSettings{}, err
+		return view.NotificationSettings{}, err
 	}
-	district, officer, err := q.OfficerFor(ctx, engine.OpNoticeChoose, cmp.Or(officer, q.Who.Officer))
+	district, officer, err := q.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(officer, q.Who.Officer))
 	if err != nil {
-		return view.NoticeSettings{}, err
+		return view.NotificationSettings{}, err
 	}
 	return q.settings(ctx, district, officer)
 }
@@ -39,16 +39,16 @@ func (c Client) Settings(ctx context.Context, officer string) (view.NoticeSettin
 // SetSettings stores the Topics, Language and Phone of s.Officer, or of the caller for "", and returns
 // their settings. An empty Language is the default. Their e-mail address is in the district's file. A topic
 // that is not among [view.OfficerTopics], another language or a faulty number is an ErrInvalid.
-func (c Client) SetSettings(ctx context.Context, s view.NoticeSettings) (doc view.NoticeSettings, err error) {
+func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (doc view.NotificationSettings, err error) {
 	ctx, q, err := c.begin(ctx, core.UnheldChange)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.OfficerFor(ctx, engine.OpNoticeChoose, cmp.Or(s.Officer, q.Who.Officer))
+	district, officer, err := q.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(s.Officer, q.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
-	choice := noticeChoice{Off: otherTopics(s.Topics), Language: s.Language, Phone: parseContact(s.Phone).Phone}
+	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: parseContact(s.Phone).Phone}
 	for _, topic := range s.Topics {
 		if !slices.Contains(view.OfficerTopics, topic) {
 			return doc, errs.New(errs.ErrInvalid, "không có loại thông báo «"+string(topic)+"»", "there is no topic «"+string(topic)+"»").
@@ -72,23 +72,23 @@ func otherTopics(topics []view.Topic) []view.Topic {
 	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), func(t view.Topic) bool { return slices.Contains(topics, t) })
 }
 
-// settings is [notifier.noticeSettings] for the call's engine, which need not have the plugin.
-func (c *call) settings(ctx context.Context, district, officer string) (view.NoticeSettings, error) {
+// settings is [notifier.settingsOf] for the call's engine, which need not have the plugin.
+func (c *call) settings(ctx context.Context, district, officer string) (view.NotificationSettings, error) {
 	nf := notifier{Host: c.Host}
 	if p, ok := core.PluginOf[*Plugin](c.Host); ok {
 		nf.config = p.config
 	}
-	return nf.noticeSettings(ctx, district, officer)
+	return nf.settingsOf(ctx, district, officer)
 }
 
-// noticeSettings returns the settings of an officer.
-func (nf *notifier) noticeSettings(ctx context.Context, district, officer string) (doc view.NoticeSettings, err error) {
+// settingsOf returns the settings of an officer.
+func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (doc view.NotificationSettings, err error) {
 	names, err := nf.DisplayNames(ctx, district)
 	if err != nil {
 		return doc, err
 	}
-	choice, _, err := kv.Get[noticeChoice](ctx, nf.Store, kv.Choice, district, officer)
-	return view.NoticeSettings{
+	choice, _, err := kv.Get[choices](ctx, nf.Store, kv.Choice, district, officer)
+	return view.NotificationSettings{
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, nf.Config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
 		HasMail: nf.config.Mail != nil, HasGateway: nf.config.Gateway != nil,

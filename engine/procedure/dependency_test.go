@@ -15,7 +15,7 @@ type catalogue map[string]*Definition
 func (c catalogue) find(name string) *Definition { return c[name] }
 
 // add adds a procedure with one open state, whose opening needs the given documents.
-func (c catalogue) add(name string, papers ...Document) *Definition {
+func (c catalogue) add(name string, attachments ...Document) *Definition {
 	d := &Definition{
 		Language: 1, Name: name, Version: 1, Title: t2(name), Legal: Legal{Basis: []string{"Điều 1"}},
 		Roles: []Named{{"desk", t2("Desk")}},
@@ -32,7 +32,7 @@ func (c catalogue) add(name string, papers ...Document) *Definition {
 			{Name: "dropped", Title: t2("Dropped"), Outcome: Refused},
 		},
 	}
-	for _, p := range papers {
+	for _, p := range attachments {
 		p.Title = t2(p.Name)
 		d.Documents = append(d.Documents, p)
 		d.Open.Needs = append(d.Open.Needs, Need{Name: p.Name})
@@ -154,15 +154,15 @@ func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 		c := catalogue{}
 		names := []string{"a", "b", "c", "d"}
 		for _, name := range names {
-			var papers []Document
+			var attachments []Document
 			for i := range rapid.IntRange(0, 4).Draw(t, name+" papers") {
 				givers := rapid.SliceOfNDistinct(rapid.SampledFrom(append(names, "nowhere")), 1, 2, rapid.ID[string]).Draw(t, name+" givers")
-				papers = append(papers, from(fmt.Sprintf("p%d", i), givers...))
+				attachments = append(attachments, from(fmt.Sprintf("p%d", i), givers...))
 			}
-			d := c.add(name, papers...)
+			d := c.add(name, attachments...)
 			places := []*[]Need{&d.Open.Needs, &d.moveDef("work", "finish").Needs, &d.moveDef("work", "pass").Needs, &d.moveDef("other", "finish").Needs, &d.moveDef("other", "drop").Needs}
 			d.Open.Needs = nil
-			for _, p := range papers {
+			for _, p := range attachments {
 				for range rapid.IntRange(1, 2).Draw(t, "places") {
 					at := rapid.SampledFrom(places).Draw(t, "place")
 					if !slices.ContainsFunc(*at, func(n Need) bool { return n.Name == p.Name }) {
@@ -238,10 +238,10 @@ func (c catalogue) obtainable(name string, under []string) bool {
 func (c catalogue) follow(t *rapid.T, circle string) {
 	steps := strings.Split(circle, " → ")
 	for i, step := range steps[:len(steps)-1] {
-		name, paper, _ := strings.Cut(strings.TrimSuffix(step, ")"), " (")
+		name, attachment, _ := strings.Cut(strings.TrimSuffix(step, ")"), " (")
 		next, _, _ := strings.Cut(steps[i+1], " (")
-		if !slices.ContainsFunc(c[name].Documents, func(d Document) bool { return d.Name == paper && slices.Contains(d.ResultOf, next) }) {
-			t.Fatalf("%s: %s does not want %s of %s", circle, name, paper, next)
+		if !slices.ContainsFunc(c[name].Documents, func(d Document) bool { return d.Name == attachment && slices.Contains(d.ResultOf, next) }) {
+			t.Fatalf("%s: %s does not want %s of %s", circle, name, attachment, next)
 		}
 	}
 	if first, _, _ := strings.Cut(steps[0], " ("); first != steps[len(steps)-1] {

@@ -22,11 +22,11 @@ func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc vi
 	if err != nil {
 		return doc, err
 	}
-	ward, err := q.DistrictFor(ctx, engine.OpReport)
+	district, err := q.DistrictFor(ctx, engine.OpReport)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.District(ctx, ward)
+	d, err := q.District(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -48,7 +48,7 @@ func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc vi
 		return doc, err
 	}
 	doc = s.Inspection(&query, rounds.Found, numbers)
-	doc.AsOf, err = q.AsOf(ctx, ward)
+	doc.AsOf, err = q.AsOf(ctx, district)
 	return doc, err
 }
 

@@ -18,8 +18,8 @@ const maxOverdue = 10
 
 // The most that an overview of the present reads.
 const (
-	maxRecounted    = 1000 // entries, of all logs whose summaries are behind
-	maxWatchedWards = 4    // for their dossiers, which have no summaries
+	maxRecounted             = 1000 // entries, of all logs whose summaries are behind
+	maxDistrictsWithExternal = 4    // for their dossiers, which have no summaries
 )
 
 // OverviewQuery selects the content of an overview.
@@ -47,16 +47,16 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 		call: q, recounted: map[string][]store.Count{},
 		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
 	}
-	if o.wards, err = q.WardsToReport(ctx); err != nil {
+	if o.districts, err = q.DistrictsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
-	o.doc = view.City{Until: q.At, Period: query.Period, OmitsWatched: len(o.wards) > maxWatchedWards}
+	o.doc = view.City{Until: q.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
 	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
 	}
-	o.doc.Missing = q.MissingWards()
+	o.doc.Missing = q.MissingDistricts()
 	return o.doc, nil
 }
 
@@ -64,7 +64,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 type overview struct {
 	*call
 	doc       view.City
-	wards     []string
+	districts []string
 	recounted map[string][]store.Count      // the logs whose stored summaries are not used
 	described map[string]*describe.District // by ward
 	settled   map[string]view.Punctuality   // the results of all time, by ward
@@ -73,7 +73,7 @@ type overview struct {
 // catchUp recounts the logs that are short or past, unless their summaries are current. It notes
 // how far those of the others are behind.
 func (o *overview) catchUp(ctx context.Context) error {
-	logs, err := o.LogsOfEach(ctx, o.wards)
+	logs, err := o.LogsOfEach(ctx, o.districts)
 	if err != nil || len(logs) == 0 {
 		return err
 	}
@@ -129,40 +129,40 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 // on the length of the journals. A group may occur more than once. recounted replaces the counts
 // of some logs, and may be nil.
 // Findings that only the passing of time causes may be a quarter of an hour old; Late is exact.
-func (c *call) countCases(ctx context.Context, wards []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
-	logs, err := c.LogsOfEach(ctx, wards)
+func (c *call) countCases(ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
+	logs, err := c.LogsOfEach(ctx, districts)
 	if err != nil {
 		return nil, err
 	}
 	counts, err := c.CountLogs(ctx, logs, by, recounted)
-	byWard := map[string][]store.Count{}
-	for i, ward := range wards {
-		byWard[ward] = counts[i]
+	byDistrict := map[string][]store.Count{}
+	for i, district := range districts {
+		byDistrict[district] = counts[i]
 	}
-	return byWard, err
+	return byDistrict, err
 }
 
 // addFigures counts the cases of each ward.
 func (o *overview) addFigures(ctx context.Context) error {
-	counts, err := o.countCases(ctx, o.wards, store.Grouping{Found: true}, o.recounted)
+	counts, err := o.countCases(ctx, o.districts, store.Grouping{Found: true}, o.recounted)
 	if err != nil {
 		return err
 	}
-	o.doc.Districts = make([]view.DistrictCount, len(o.wards))
-	for i, ward := range o.wards {
-		d, err := o.District(ctx, ward)
+	o.doc.Districts = make([]view.DistrictCount, len(o.districts))
+	for i, district := range o.districts {
+		d, err := o.District(ctx, district)
 		if err != nil {
 			return err
 		}
 		n := &o.doc.Districts[i]
-		*n = d.Count(counts[ward])
-		if o.described[ward], o.settled[ward] = d, n.Punctuality; i == 0 {
+		*n = d.Count(counts[district])
+		if o.described[district], o.settled[district] = d, n.Punctuality; i == 0 {
 			o.doc.Zone = d.Calendar().Zone()
 		}
-		if o.doc.Cases += n.Cases; o.doc.OmitsWatched {
+		if o.doc.Cases += n.Cases; o.doc.OmitsExternal {
 			continue
 		}
-		err = o.Each(ctx, ward, engine.Query{Watched: true, Overdue: true}, func(*describe.Case, *describe.Dossier) bool {
+		err = o.Each(ctx, district, engine.Query{External: true, Overdue: true}, func(*describe.Case, *describe.ExternalCase) bool {
 			n.Overdue++
 			return true
 		})
@@ -176,13 +176,13 @@ func (o *overview) addFigures(ctx context.Context) error {
 // addOverdue adds the cases that have been overdue longest, if the overview is of a single ward.
 func (o *overview) addOverdue(ctx context.Context) (err error) {
 	o.doc.Overdue = []view.OverdueCase{}
-	if len(o.wards) != 1 {
+	if len(o.districts) != 1 {
 		return nil
 	}
 	q := engine.Query{Overdue: true, Open: true, Order: engine.ByDue, Limit: maxOverdue}
-	listErr := o.Each(ctx, o.wards[0], q, func(own *describe.Case, dossier *describe.Dossier) bool {
-		if dossier != nil {
-			o.doc.Overdue = append(o.doc.Overdue, dossier.Overdue(o.At))
+	listErr := o.Each(ctx, o.districts[0], q, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
+		if externalCase != nil {
+			o.doc.Overdue = append(o.doc.Overdue, externalCase.Overdue(o.At))
 		} else if err = o.AddJournal(ctx, own); err == nil {
 			o.doc.Overdue = append(o.doc.Overdue, own.Overdue())
 		}
@@ -197,14 +197,14 @@ func (o *overview) addLoop(ctx context.Context) error {
 	if o.doc.Total().Circulating == 0 {
 		return nil
 	}
-	ward := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
+	district := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
 	var loops []view.Loop
-	err := o.Each(ctx, ward, engine.Query{Own: true, Circulating: true}, func(own *describe.Case, _ *describe.Dossier) bool {
+	err := o.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *describe.Case, _ *describe.ExternalCase) bool {
 		if l := own.Loop(); l.Cases > 0 {
 			loops = describe.AddLoop(loops, l)
 		}
 		return true
 	})
-	o.doc.Loop = o.described[ward].WorstLoop(loops)
+	o.doc.Loop = o.described[district].WorstLoop(loops)
 	return err
 }

@@ -30,7 +30,7 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 	if err != nil {
 		return view.Report{}, err
 	}
-	wards, err := q.WardsToReport(ctx)
+	districts, err := q.DistrictsToReport(ctx)
 	if err == nil {
 		err = q.ResolveFilters(ctx, q.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	}
@@ -40,8 +40,8 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 	query.MinCases = max(query.MinCases, 1)
 	doc := view.Report{Districts: []view.DistrictReport{}, Ranking: []view.DistrictRank{}, Query: query}
 	isKnown := query.Unit+query.Owner+query.Procedure == ""
-	for _, ward := range wards {
-		d, err := q.District(ctx, ward)
+	for _, district := range districts {
+		d, err := q.District(ctx, district)
 		if err != nil {
 			return view.Report{}, err
 		}
@@ -183,11 +183,11 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 	if s.Query.To != "" {
 		at = s.To
 	}
-	dossiers, err := c.DossiersAt(ctx, doc.District, at)
+	externalCases, err := c.ExternalCasesAt(ctx, doc.District, at)
 	if s.Query.Procedure != "" { // lists do not name our procedures
-		dossiers = nil
+		externalCases = nil
 	}
-	doc.Watched = describe.CountSystems(dossiers, s.Query.Unit)
+	doc.External = describe.CountSystems(externalCases, s.Query.Unit)
 	return err
 }
 

@@ -19,14 +19,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Products returns an officer's completed work in a month such as "2026-12", or in the current
+// WorkLog returns an officer's completed work in a month such as "2026-12", or in the current
 // month for "". officer is an id or a name, or "" for the caller. It reads the logs of the ward.
-func (c Client) Products(ctx context.Context, officer, month string) (doc view.Products, err error) {
+func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.WorkLog, err error) {
 	ctx, q, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.OfficerFor(ctx, engine.OpWorkProducts, cmp.Or(officer, q.Who.Officer))
+	district, officer, err := q.OfficerFor(ctx, engine.OpWorkLog, cmp.Or(officer, q.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
@@ -34,7 +34,7 @@ func (c Client) Products(ctx context.Context, officer, month string) (doc view.P
 	if err != nil {
 		return doc, err
 	}
-	var all []view.Product
+	var all []view.CompletedWork
 	name := ""
 	for _, log := range logs {
 		d, err := q.District(ctx, log)
@@ -47,31 +47,31 @@ func (c Client) Products(ctx context.Context, officer, month string) (doc view.P
 			return doc, errs.New(errs.ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
 		}
 		year, m, _ := first.Civil()
-		products, err := q.products(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))
+		items, err := q.completedWork(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))
 		if err != nil {
 			return doc, err
 		}
-		all, name = append(all, products...), cmp.Or(name, d.Names.Officers[officer].Name)
+		all, name = append(all, items...), cmp.Or(name, d.Names.Officers[officer].Name)
 	}
-	doc = describe.SumProducts(all)
-	shown := doc.Products[:0] // the totals still count the others
-	for _, p := range doc.Products {
+	doc = describe.SumWork(all)
+	shown := doc.Items[:0] // the totals still count the others
+	for _, p := range doc.Items {
 		isHidden, err := q.Hides(ctx, node.CaseKey(p.District, p.Case))
 		if err != nil {
-			return view.Products{}, err
+			return view.WorkLog{}, err
 		}
 		if !isHidden {
 			shown = append(shown, p)
 		}
 	}
-	doc.Products = shown
+	doc.Items = shown
 	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
 	doc.AsOf, err = q.AsOf(ctx, district)
 	return doc, err
 }
 
-// products returns an officer's products in [from, to) in the log of one district.
-func (c *call) products(ctx context.Context, district, officer string, from, to time.Time) (all []view.Product, err error) {
+// completedWork returns an officer's products in [from, to) in the log of one district.
+func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []view.CompletedWork, err error) {
 	if err := c.ProjectDistrict(ctx, district); err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (c *call) products(ctx context.Context, district, officer string, from, to 
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
-		if describe.IsProduct(&entry, officer, from, to) {
+		if describe.IsCompletedWork(&entry, officer, from, to) {
 			cases[rec.Case] = true
 		}
 	}
@@ -96,11 +96,11 @@ func (c *call) products(ctx context.Context, district, officer string, from, to 
 		if err != nil {
 			return nil, err
 		}
-		products, err := d.Products(officer, from, to)
+		items, err := d.CompletedWork(officer, from, to)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
-		all = append(all, products...)
+		all = append(all, items...)
 	}
 	return all, nil
 }

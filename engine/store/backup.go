@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 )
 
-// Options says what is copied into a backup, or out of one.
+// BackupOptions says what is copied into a backup, or out of one.
 type BackupOptions struct {
 	// District, if set, limits the copy to one ward: that district, those that it continues, and
 	// the procedures that they have run.
@@ -15,19 +15,19 @@ type BackupOptions struct {
 	Leave bool
 	// ForAudit leaves out personal values, papers and secrets. A restore ignores it.
 	ForAudit bool
-	// Papers are those of the backup. The receiving side gets the papers that it does not have yet,
+	// Attachments are those of the backup. The receiving side gets the papers that it does not have yet,
 	// and loses those that the log says were erased. If it is nil, no papers are copied.
-	Papers Papers
+	Attachments Attachments
 	// Progress, if set, is called from time to time with the number of entries copied and the total.
 	Progress func(done, all int64)
 }
 
-// Result describes a finished copy.
+// BackupResult describes a finished copy.
 type BackupResult struct {
 	Copy
 	Districts, Cases, Entries int64
-	// Papers is how many papers were copied, not counting those that were there already.
-	Papers int64
+	// Attachments is how many papers were copied, not counting those that were there already.
+	Attachments int64
 	// Missing is how many papers of cases have no file in either the original or the copy.
 	Missing int64
 	// Sum is a digest of the registers and logs, by which the copy is verified.

@@ -109,14 +109,14 @@ func CheckDefinitions(ds []Definition) error {
 	return nil
 }
 
-// CheckNotes returns an ErrInvalid if the arguments of [Notes.PutNotes] are malformed.
-func CheckNotes(district string, notes []Note) error {
+// CheckItems returns an ErrInvalid if the arguments of [Items.PutItems] are malformed.
+func CheckItems(district string, items []Item) error {
 	if district == "" {
 		return invalid("notes need a district")
 	}
 	type key struct{ kind, name string }
-	seen := make(map[key]bool, len(notes))
-	for _, n := range notes {
+	seen := make(map[key]bool, len(items))
+	for _, n := range items {
 		k := key{n.Kind, n.Name}
 		if n.District != "" && n.District != district || n.Kind == "" || seen[k] {
 			return invalid("note %q of kind %q for district %q belongs to another district, has no kind, or appears twice", n.Name, n.Kind, district)
@@ -137,8 +137,8 @@ func CheckSecret(secret []byte) error {
 	return nil
 }
 
-// CheckPaperName returns an ErrInvalid unless name is 64 lower-case hex digits.
-func CheckPaperName(name string) error {
+// CheckAttachmentName returns an ErrInvalid unless name is 64 lower-case hex digits.
+func CheckAttachmentName(name string) error {
 	if !isDigest(name) {
 		return invalid("a paper's name must be 64 lower-case hex digits")
 	}

@@ -87,7 +87,7 @@ func (e *CorruptError) Error() string {
 func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
 
 // Unreadable returns the CorruptError for a note whose value cannot be decoded.
-func (n *Note) Unreadable(err error) error {
+func (n *Item) Unreadable(err error) error {
 	why := i18n.Textf("ghi chú %q không đọc được: %v", "note %q cannot be read: %v", n.Kind+" "+n.Name, err)
 	return &CorruptError{District: n.District, Why: why}
 }

@@ -22,7 +22,7 @@ type Store interface {
 	Registers
 	Definitions
 	PrivateValues
-	Notes
+	Items
 	Cursors
 	Summaries
 	Leases
@@ -150,18 +150,18 @@ type PrivateValues interface {
 	SetSecret(ctx context.Context, district string, secret []byte) error
 }
 
-// Notes keeps district data that is not hashed and can be replaced or erased: names of people,
+// Items keeps district data that is not hashed and can be replaced or erased: names of people,
 // files waiting for their date, lists from official systems.
-type Notes interface {
-	// PutNotes atomically writes notes, replacing those of the same kind and name. A note without a
+type Items interface {
+	// PutItems atomically writes notes, replacing those of the same kind and name. A note without a
 	// value erases. The district need not exist yet. As far as the store can ensure it, old values
-	// have left its files when PutNotes returns.
-	PutNotes(ctx context.Context, district string, notes []Note) error
-	// Note returns the value of one note, or ErrNotFound.
-	Note(ctx context.Context, kind, district, name string) ([]byte, error)
-	// Notes returns the notes of a kind, sorted by district, kind and name. An empty district means
+	// have left its files when PutItems returns.
+	PutItems(ctx context.Context, district string, items []Item) error
+	// Item returns the value of one note, or ErrNotFound.
+	Item(ctx context.Context, kind, district, name string) ([]byte, error)
+	// Items returns the notes of a kind, sorted by district, kind and name. An empty district means
 	// all districts, and then an empty kind means all kinds.
-	Notes(ctx context.Context, kind, district string) ([]Note, error)
+	Items(ctx context.Context, kind, district string) ([]Item, error)
 }
 
 // Cursors keeps each reader's position in a district's log.
@@ -328,17 +328,17 @@ type Checker interface {
 	Check(ctx context.Context) error
 }
 
-// Papers keeps uploaded files outside the database, in a folder or an object store. A paper's name
+// Attachments keeps uploaded files outside the database, in a folder or an object store. A paper's name
 // is its commitment, which reveals nothing about its content. All methods are safe for concurrent
 // use, also from several machines.
 //
 // A paper is unattached until a case refers to it. The engine removes papers that stay unattached.
-type Papers interface {
+type Attachments interface {
 	// Put atomically stores an unattached paper. write writes the content and returns the name,
 	// which is known only then. If write fails, nothing is stored and its error is returned.
 	Put(ctx context.Context, write func(io.Writer) (name string, err error)) error
 	// Open opens a paper, or returns ErrNotFound. The caller must close it.
-	Open(ctx context.Context, name string) (*Paper, error)
+	Open(ctx context.Context, name string) (*Attachment, error)
 	// Attach records that a case refers to a paper, or returns ErrNotFound. It is idempotent.
 	Attach(ctx context.Context, name string) error
 	// Remove deletes a paper if it exists.
@@ -348,8 +348,8 @@ type Papers interface {
 	Unattached(ctx context.Context, before time.Time) ([]string, error)
 }
 
-// Paper is an open paper.
-type Paper struct {
+// Attachment is an open paper.
+type Attachment struct {
 	io.ReadSeekCloser
 	Size int64
 	// Stored is when Put stored the paper.

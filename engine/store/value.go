@@ -78,8 +78,8 @@ type RegisterRecord struct {
 // a restore. Whatever was decided before it can no longer be committed; see Change.Epoch.
 const EpochKind = "epoch"
 
-// Note is a value in [Notes]. District, Kind and Name identify it.
-type Note struct {
+// Item is a value in [Items]. District, Kind and Name identify it.
+type Item struct {
 	District string
 	Kind     string
 	Name     string

@@ -44,8 +44,8 @@ type RefusalDetail struct {
 	Machine *procedure.Machine `json:"-"`
 }
 
-// ReceivedPaper is an uploaded file that no command has handed in yet.
-type ReceivedPaper struct {
+// UploadedAttachment is an uploaded file that no command has handed in yet.
+type UploadedAttachment struct {
 	Document string `json:"document"` // the id to put in a command; anyone who has it can hand the paper in
 	Type     string `json:"type"`     // the media type, judged by the content
 	Size     int64  `json:"size"`     // the length of the file in bytes

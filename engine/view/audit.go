@@ -37,13 +37,13 @@ type Audit struct {
 	Erased int64 `json:"erased"`
 	// Withheld counts the personal values that were left out of a copy made for an audit.
 	Withheld int64 `json:"withheld"`
-	// Papers counts the documents whose file is the one that was handed in.
-	Papers int64 `json:"documents"`
-	// MissingPapers counts the documents whose file is not available, and so was not checked.
-	MissingPapers int64 `json:"documents_elsewhere"`
-	// FirstMissingPaper locates the first document whose file is not available. It is omitted if
+	// Attachments counts the documents whose file is the one that was handed in.
+	Attachments int64 `json:"documents"`
+	// MissingAttachments counts the documents whose file is not available, and so was not checked.
+	MissingAttachments int64 `json:"documents_elsewhere"`
+	// FirstMissingAttachment locates the first document whose file is not available. It is omitted if
 	// there is none.
-	FirstMissingPaper *Discrepancy `json:"first_elsewhere,omitempty"`
+	FirstMissingAttachment *Discrepancy `json:"first_elsewhere,omitempty"`
 	// Fingerprint is the hexadecimal SHA-256 of the journals, the registers without the epochs at
 	// their ends, and the identities of the procedures that those put in force.
 	// Two audits with the same fingerprint have read the same history.

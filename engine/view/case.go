@@ -45,7 +45,7 @@ type Case struct {
 	Zone          calendar.Zone   `json:"zone"`              // the district's time zone, such as "Europe/London", or its fixed offset
 	Follows       *string         `json:"follows"`           // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent        *string         `json:"parent"`            // the id of the case that opened this one, or null
-	Watched       *Watched        `json:"watched"`           // where the case is kept, if it is a dossier of an official system; otherwise null
+	External      *ExternalCase   `json:"watched"`           // where the case is kept, if it is a dossier of an official system; otherwise null
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`
@@ -120,7 +120,7 @@ func (c *Case) Heading() string { return c.Title + textIf(c.Subject != "", ": "+
 // LongDue formats a due of the case with [LongDue]. The due of a watched dossier is never
 // provisional, because its own system has set it.
 func (c *Case) LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
-	if c.Watched != nil {
+	if c.External != nil {
 		return LongTime(cal, due)
 	}
 	return LongDue(cal, due)

@@ -26,7 +26,7 @@ type CaseDetail struct {
 	// Clocks are the time limits of the whole case that are running or have run.
 	Clocks []Clock `json:"clocks"`
 	// Documents are the papers that were handed in, the latest one of each document.
-	Documents []CasePaper `json:"documents"`
+	Documents []CaseDocument `json:"documents"`
 	// Children are the cases that this one opened, in that order.
 	Children []Child `json:"children"`
 	// Followers are the ids of the cases that correct, repeat or appeal against this one.
@@ -38,9 +38,9 @@ type CaseDetail struct {
 	// Progress is what the holder of the receipt would see. It is given only to the applicant, for whom
 	// most other fields are empty.
 	Progress *Progress `json:"progress,omitempty"`
-	// ApplicantNotice says whether the applicant was told of a request for papers, a new date or the result. It is
+	// ApplicantNotification says whether the applicant was told of a request for papers, a new date or the result. It is
 	// omitted if there is no such news, or if nothing was sent and the server sends no notices.
-	ApplicantNotice *ApplicantNotice `json:"applicant_notice,omitempty"`
+	ApplicantNotification *ApplicantNotification `json:"applicant_notice,omitempty"`
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.
 	Pending *PendingCorrection `json:"pending_correction"`
@@ -160,8 +160,8 @@ type Child struct {
 	IsVisible bool `json:"-"`
 }
 
-// CasePaper is a document that was handed in: one or more files, or a paper original.
-type CasePaper struct {
+// CaseDocument is a document that was handed in: one or more files, or a paper original.
+type CaseDocument struct {
 	Name    string     `json:"name"`     // the name of the document in the procedure
 	Title   string     `json:"title"`    // what the document is called, in the reader's language
 	OnPaper bool       `json:"on_paper"` // whether an officer received it on paper, so that it has no files

@@ -18,10 +18,10 @@ type City struct {
 	Children *int `json:"children"`
 	Entries  int  `json:"entries"` // the number of journal entries that the figures rest on
 	Behind   int  `json:"behind"`  // the number of later entries, which they do not include yet
-	// OmitsWatched reports that there are too many wards to include the overdue dossiers of
+	// OmitsExternal reports that there are too many wards to include the overdue dossiers of
 	// official systems.
-	OmitsWatched bool            `json:"omits_watched"`
-	Districts    []DistrictCount `json:"districts"` // the figures of each ward, sorted by id
+	OmitsExternal bool            `json:"omits_watched"`
+	Districts     []DistrictCount `json:"districts"` // the figures of each ward, sorted by id
 	// Missing are the wards that could not be read. No figure or list includes them.
 	Missing Missing `json:"missing,omitempty"`
 	// Trend has the results of the six months up to the end of the period, or up to this month if

@@ -73,12 +73,12 @@ type Review struct {
 // the papers that it concerns.
 type EntryBrief struct {
 	Action, Destination string
-	Papers              []EntryPaper
+	Documents           []EntryDocument
 }
 
-// EntryPaper is a paper that an entry handed in, issued or asked for. If the caller may see
+// EntryDocument is a paper that an entry handed in, issued or asked for. If the caller may see
 // it, Document is the name of its file or Slip is the kind of its form.
-type EntryPaper struct {
+type EntryDocument struct {
 	Title    string
 	Document string
 	Slip     SlipKind

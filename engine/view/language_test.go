@@ -13,10 +13,10 @@ import (
 
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
-	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/watch",
+	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/externallist",
 	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
 	"engine/errs", "engine/indicators", "engine/internal/attachment", "engine/internal/core", "engine/internal/match", "engine/internal/tenant",
-	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "adapters/internal/web", "adapters/render",
+	"adapters/console", "adapters/listfile", "adapters/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 

@@ -82,7 +82,7 @@ type DistrictReport struct {
 	Children   CaseFlow         `json:"child_cases"` // what became of the cases that other cases opened
 	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
 	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
-	Watched    []SystemCount    `json:"watched"`     // the dossiers of official systems, which are counted only here
+	External   []SystemCount    `json:"watched"`     // the dossiers of official systems, which are counted only here
 
 	// Corrections counts, for each unit that has any, the mistakes that were put right in the period.
 	Corrections []UnitCorrections `json:"corrections"`

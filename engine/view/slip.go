@@ -44,7 +44,7 @@ type Slip struct {
 	Phone     string         `json:"phone"`               // their telephone number or e-mail address
 	ResultBy  string         `json:"result_by"`           // how they want to get the result
 	Procedure string         `json:"procedure"`           // the title of the procedure
-	Papers    []string       `json:"papers,omitempty"`    // handed in so far, or asked for by a supplement request
+	Documents []string       `json:"papers,omitempty"`    // handed in so far, or asked for by a supplement request
 	Values    []Value        `json:"values,omitempty"`    // what else was entered when the case was opened
 	Desk      Desk           `json:"desk"`                // whom the applicant may call
 	Reason    string         `json:"reason"`              // the reason that was given for the move
@@ -83,7 +83,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	for _, v := range s.Values {
 		rows = append(rows, []string{v.Title + ":", v.Value})
 	}
-	row("Giấy tờ", "Papers", strings.Join(s.Papers, "; "))
+	row("Giấy tờ", "Papers", strings.Join(s.Documents, "; "))
 	row("Lý do", "Reason", s.Reason)
 	row("Nhận hồ sơ lúc", "Received", s.Received)
 	row("Đã hẹn trước đó", "Promised before", s.Before)

@@ -4,13 +4,13 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/watch"
+	"github.com/motcua/motcua/engine/externallist"
 )
 
 // ListTimeline builds the timeline of a dossier from daily lists, which show who held it
 // on each day but not what happened in between. hasGaps reports whether the dossier was
 // overdue on days without a list.
-func ListTimeline(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now time.Time) (t Timeline, hasGaps bool) {
+func ListTimeline(cal *calendar.Calendar, snapshots []externallist.Snapshot, due, now time.Time) (t Timeline, hasGaps bool) {
 	lanes := map[string]int{}
 	add := func(next TimelineSegment) {
 		if gap, ok := gapBefore(cal, t.Segments, next); ok {
@@ -29,7 +29,7 @@ func ListTimeline(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now t
 			lanes[s.Unit] = lane
 			t.Lanes = append(t.Lanes, TimelineLane{Title: s.Unit})
 		}
-		add(TimelineSegment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: segmentKind(s.Dossier), Due: due})
+		add(TimelineSegment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: segmentKind(s.Case), Due: due})
 	}
 	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is older than today
 		last := t.Segments[n-1]
@@ -53,11 +53,11 @@ func gapBefore(cal *calendar.Calendar, segments []TimelineSegment, next Timeline
 	return gap, cal.Between(from, next.From) > 0
 }
 
-func segmentKind(d *watch.Dossier) SegmentKind {
+func segmentKind(d *externallist.Case) SegmentKind {
 	switch {
 	case d.Condition.IsWaiting():
 		return SegmentWaitsForApplicant
-	case d.Condition == watch.Suspended:
+	case d.Condition == externallist.Suspended:
 		return SegmentSuspended
 	case d.Officer == "":
 		return SegmentUnclaimed

@@ -34,13 +34,13 @@ func (w *storedWebhook) subscription() string { return webhookPrefix + w.id }
 
 // storedWebhooks returns the webhooks that a district has added, or all for "". Its errors are those of Items.
 func storedWebhooks(ctx context.Context, h *core.Host, district string) (all []storedWebhook, err error) {
-	notes, err := h.Items(ctx, kv.Webhook, district)
-	for _, note := range notes {
-		hook, err := kv.Decode[storedWebhook](note)
+	items, err := h.Items(ctx, kv.Webhook, district)
+	for _, item := range items {
+		hook, err := kv.Decode[storedWebhook](item)
 		if err != nil {
 			return nil, err
 		}
-		hook.id, hook.district = note.Name, note.District
+		hook.id, hook.district = item.Name, item.District
 		all = append(all, hook)
 	}
 	return all, err

@@ -91,7 +91,7 @@ func (c *call) newWebhook(ctx context.Context, district string, w Endpoint) (hoo
 	var random [6 + 32]byte
 	rand.Read(random[:]) // never fails; Config.Random may be guessable
 	hook = storedWebhook{id: hex.EncodeToString(random[:6]), URL: u.String(), Secret: "whsec_" + base64.StdEncoding.EncodeToString(random[6:])}
-	if hook.district, _, err = c.WardOf(ctx, district); err != nil {
+	if hook.district, _, err = c.LineageOf(ctx, district); err != nil {
 		return hook, err
 	}
 	for _, typed := range w.Procedures {
@@ -120,11 +120,11 @@ func (c *call) newWebhook(ctx context.Context, district string, w Endpoint) (hoo
 
 // recordWebhook records in the register that a webhook is added or removed.
 func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved bool) error {
-	ward, _, err := c.WardOf(ctx, hook.district)
+	district, _, err := c.LineageOf(ctx, hook.district)
 	if err != nil {
 		return err
 	}
-	by, err := c.AuthorIn(ctx, ward)
+	by, err := c.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved 
 	if u, err := url.Parse(hook.URL); err == nil {
 		body.Host = u.Host
 	}
-	return c.AppendEvidence(ctx, ward, by, func(*register.State) ([]register.Record, error) {
+	return c.AppendEvidence(ctx, district, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(register.WebhookKind, hook.id, body)}, nil
 	})
 }
@@ -192,7 +192,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.We
 	if err != nil {
 		return view.Webhook{}, err
 	}
-	logs, err := c.WardLogs(ctx, hook.district)
+	logs, err := c.LineageLogs(ctx, hook.district)
 	address, _, hasQuery := strings.Cut(hook.URL, "?")
 	if hasQuery {
 		address += "?…"
@@ -255,12 +255,12 @@ func (c Client) beginWebhookChange(ctx context.Context, id string) (_ context.Co
 
 // webhooksFor returns the webhooks of the wards that a call is about, if the caller may perform op there.
 func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []storedWebhook, err error) {
-	wards, err := c.WardsFor(ctx, op)
+	districts, err := c.DistrictsFor(ctx, op)
 	if err != nil {
 		return nil, err
 	}
-	for _, ward := range wards {
-		logs, err := c.WardLogs(ctx, ward)
+	for _, district := range districts {
+		logs, err := c.LineageLogs(ctx, district)
 		if err != nil {
 			return nil, err
 		}

@@ -323,15 +323,15 @@ func (r *Reader) CasesByHandle(ctx context.Context, district string, handle []by
 	return r.caseIDs(ctx, district, sqlCasesByHandle, handle, limit)
 }
 
-// Note implements [store.Notes].
-func (r *Reader) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+// Item implements [store.Items].
+func (r *Reader) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	var value []byte
 	err := r.db.Get(ctx, &value, sqlNote, DistrictID(district), kind, name)
 	return value, err
 }
 
-// Notes implements [store.Notes].
-func (r *Reader) Notes(ctx context.Context, kind, district string) (all []store.Note, err error) {
+// Items implements [store.Items].
+func (r *Reader) Items(ctx context.Context, kind, district string) (all []store.Item, err error) {
 	if district == "" {
 		err = r.db.Select(ctx, &all, sqlAllNotes, kind)
 	} else {

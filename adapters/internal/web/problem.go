@@ -83,7 +83,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeLoopPolicy):  {http.StatusConflict, i18n.T("Đã trả lại quá số lần", "Sent back too often")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, i18n.T("Không có dấu hiệu này", "There is no such finding")},
 	string(casefile.CodePending):     {http.StatusConflict, i18n.T("Một đề nghị sửa khác đang chờ", "Another correction is pending")},
-	string(casefile.CodeWatched):     {http.StatusConflict, i18n.T("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
+	string(casefile.CodeExternal):    {http.StatusConflict, i18n.T("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
 }
 
 // errorCodes maps the kinds of errors to codes. The first match wins.

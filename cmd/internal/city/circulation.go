@@ -19,7 +19,7 @@ var circulationScenarios = []scenario{
 	{"cycle", goRound, transfer, sharesStep(3), []string{"push-across", "loop-broken"}},
 	{"push-across", pushOn, transfer, sharesStep(3), []string{"loop-broken"}},
 	{"push-up", pushUp, escalateProperly, allowsEscalation, []string{"loop-broken"}},
-	{"hot-potato", passRound, workRound, both(sharesStep(4), offers(addsPaper)), []string{"push-across", "loop-broken"}},
+	{"hot-potato", passRound, workRound, both(sharesStep(4), offers(addsDocument)), []string{"push-across", "loop-broken"}},
 	{"pass-through", passThrough, workAtOnce, hasSkippableStep, []string{"empty-step"}},
 }
 
@@ -229,7 +229,7 @@ func passRound(p *process) {
 func workRound(p *process) {
 	for _, unit := range p.findPeers(3)[:3] {
 		p.mustWait(withoutReading)
-		p.mustMake(addsPaper)
+		p.mustMake(addsDocument)
 		p.forward(unit)
 	}
 	p.returns++ // the new holder does not return it
@@ -290,9 +290,9 @@ func pushUp(p *process) {
 
 // escalateProperly adds the unit's opinion and then forwards the case to a higher level, once.
 func escalateProperly(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && len(p.higherUnits()) > 0 && p.canMake(addsPaper) })
+	p.runUntil(func() bool { return p.isWorkDue() && len(p.higherUnits()) > 0 && p.canMake(addsDocument) })
 	p.mustWait(afterReading)
-	p.mustMake(addsPaper)
+	p.mustMake(addsDocument)
 	p.mustWait(afterReading)
 	p.forward(p.higherUnits()[0])
 	p.returns++ // the new holder does not return it

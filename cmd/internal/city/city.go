@@ -37,8 +37,8 @@ const workingDay = 8 * 60
 type Config struct {
 	// Store needs a virtual clock that has not started.
 	Store store.Store
-	// Papers may be nil; then papers are not kept.
-	Papers store.Papers
+	// Attachments may be nil; then papers are not kept.
+	Attachments store.Attachments
 	// Procedures returns the file of a procedure by name. The default is the shipped catalogue.
 	Procedures func(name string) ([]byte, error)
 	// Seed determines the whole simulation.
@@ -107,7 +107,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	}
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
 	c.Engine, err = engine.Open(ctx, engine.Config{
-		Store: c.Store, Papers: c.Papers, Random: &lockedReader{from: rand.NewChaCha8(key)},
+		Store: c.Store, Attachments: c.Attachments, Random: &lockedReader{from: rand.NewChaCha8(key)},
 		Procedures: c.Procedures, Calendars: procedures.Calendar,
 	})
 	if err != nil {
@@ -220,7 +220,7 @@ func (c *City) finish() error {
 		p.next()
 	}
 	if c.err == nil {
-		c.err = c.Engine.Settle(c.ctx) // brings the summaries up to date for reports
+		c.err = c.Engine.RunOnce(c.ctx) // brings the summaries up to date for reports
 	}
 	return c.err
 }

@@ -132,7 +132,7 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	case f != nil:
 		cmd.Values[name] = c.randomValue(f, at.district)
 	case at.Document(name) != nil:
-		cmd.Documents[name] = c.newPaper(name + " " + strconv.FormatUint(c.rng.Uint64(), 36))
+		cmd.Documents[name] = c.newAttachment(name + " " + strconv.FormatUint(c.rng.Uint64(), 36))
 	}
 }
 

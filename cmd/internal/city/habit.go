@@ -177,7 +177,7 @@ func (w *workload) studyHard() {
 			p.require(p.takeOn())
 			for range 5 {
 				p.mustWait(delay{900, 1400})
-				p.mustMake(addsPaper)
+				p.mustMake(addsDocument)
 			}
 			p.mustMake(advances)
 		})

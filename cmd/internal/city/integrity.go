@@ -25,7 +25,7 @@ var integrityScenarios = []scenario{
 // runUntilCanAsk runs the case until its unit may request papers for the first time.
 func (p *process) runUntilCanAsk() {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && !p.askedForPapers && p.hasDays() && p.canMake(requestsSupplement) && p.takeOn()
+		return p.isWorkDue() && !p.askedForDocuments && p.hasDays() && p.canMake(requestsSupplement) && p.takeOn()
 	})
 }
 
@@ -53,52 +53,52 @@ func askAtDeadline(p *process) {
 }
 
 // askFor requests one paper, which the applicant supplies. The case returns to a unit that may ask again.
-func (p *process) askFor(paper string) {
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
+func (p *process) askFor(document string) {
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
 	p.mustWait(delay{200, 900})
-	p.mustMake(answersRequest, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[paper] = p.city.newPaper(paper) })
+	p.mustMake(answersRequest, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[document] = p.city.newAttachment(document) })
 	p.mainPathOnly = true
 	p.takeOnWhere(requestsSupplement)
 	p.mustWait(afterReading)
 }
 
-// requestablePapers returns the documents that the applicant may supply on request, in random order. It needs two.
-func (p *process) requestablePapers() (papers []string) {
+// requestableDocuments returns the documents that the applicant may supply on request, in random order. It needs two.
+func (p *process) requestableDocuments() (documents []string) {
 	for _, mv := range p.matchingMoves(requestsSupplement) {
 		for _, answer := range p.State(p.target(mv, p.latest.State)).Moves {
 			for _, n := range answer.Needs {
-				if p.Document(n.Name) != nil && !slices.Contains(papers, n.Name) {
-					papers = append(papers, n.Name)
+				if p.Document(n.Name) != nil && !slices.Contains(documents, n.Name) {
+					documents = append(documents, n.Name)
 				}
 			}
 		}
 	}
-	p.require(len(papers) > 1)
-	shuffle(p.city, papers)
-	return papers
+	p.require(len(documents) > 1)
+	shuffle(p.city, documents)
+	return documents
 }
 
 // askForSame requests a paper that the applicant has already supplied.
 func askForSame(p *process) {
 	p.runUntilCanAsk()
-	paper := p.requestablePapers()[0]
-	p.askFor(paper)
-	p.askAgain(paper)
+	document := p.requestableDocuments()[0]
+	p.askFor(document)
+	p.askAgain(document)
 }
 
 // askAgain makes one request more than the law allows.
-func (p *process) askAgain(paper string) {
+func (p *process) askAgain(document string) {
 	unit, since := p.latest.Holder.Unit, p.activeSince
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
 	p.labelSince("repeated-supplement", since, unit)
 }
 
 // askBitByBit requests a second paper that was missing from the start.
 func askBitByBit(p *process) {
 	p.runUntilCanAsk()
-	papers, unit, since := p.requestablePapers(), p.latest.Holder.Unit, p.activeSince
-	p.askFor(papers[0])
-	p.askAgain(papers[1])
+	documents, unit, since := p.requestableDocuments(), p.latest.Holder.Unit, p.activeSince
+	p.askFor(documents[0])
+	p.askAgain(documents[1])
 	p.labelSince("piecemeal-supplement", since, unit)
 }
 

@@ -267,10 +267,10 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 // noteSupplementRequest records a request for papers, and labels the first one if it is late.
 func (p *process) noteSupplementRequest() {
 	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Received)
-	if ok && !p.askedForPapers && p.city.now.After(limitEnd) {
+	if ok && !p.askedForDocuments && p.city.now.After(limitEnd) {
 		p.labelSince("late-supplement", p.latest.Opened, p.longestHolder(&p.latest))
 	}
-	p.askedForPapers = true
+	p.askedForDocuments = true
 }
 
 // longestHolder returns the unit that has held the case longest.

@@ -191,8 +191,8 @@ func answersRequest(at site, s *procedure.State, mv *procedure.Move) bool {
 	return to != "" && at.State(to).Outcome == "" && slices.Contains(mv.By, procedure.ByApplicant)
 }
 
-// attachesPaper matches a move by which the applicant supplies papers without moving the case.
-func attachesPaper(at site, s *procedure.State, mv *procedure.Move) bool {
+// attachesDocument matches a move by which the applicant supplies papers without moving the case.
+func attachesDocument(at site, s *procedure.State, mv *procedure.Move) bool {
 	return s.WaitsFor == procedure.WaitsForApplicant && at.target(mv, s.Name) == "" && slices.Contains(mv.By, procedure.ByApplicant)
 }
 
@@ -201,8 +201,8 @@ func apologises(at site, s *procedure.State, mv *procedure.Move) bool {
 	return slices.Contains(mv.Issues, procedure.Apology) && at.target(mv, s.Name) == ""
 }
 
-// addsPaper matches a move that adds a paper and leaves the case in its state.
-func addsPaper(at site, s *procedure.State, mv *procedure.Move) bool {
+// addsDocument matches a move that adds a paper and leaves the case in its state.
+func addsDocument(at site, s *procedure.State, mv *procedure.Move) bool {
 	return at.target(mv, s.Name) == "" &&
 		slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
 }

@@ -38,20 +38,20 @@ type process struct {
 	childScript  func(*process)    // for the next child case; nil means routine
 	mainPathOnly bool              // suppresses unusual moves and interventions
 
-	pastRoles      map[string]bool // roles that have held the case
-	pastUnits      []string        // units that have held the case
-	minutesHeld    map[string]int  // by unit, without the current visit
-	movesMade      map[string]bool // by event
-	askedForPapers bool
-	apologised     bool
-	correction     string               // the event of the last correction
-	returns        int                  // returns for rework
-	returnsByUnit  map[string]int       // returns to another unit, by the returning unit
-	bounces        int                  // forwards and returns, except from reviews
-	minutesOver    map[string]int       // by unit: working minutes beyond the limits of its steps
-	runs           map[string]*clockRun // by clock
-	hasFault       bool                 // a label of a serious or warning indicator applies
-	mayHaveFault   bool                 // such a label is ambiguous
+	pastRoles         map[string]bool // roles that have held the case
+	pastUnits         []string        // units that have held the case
+	minutesHeld       map[string]int  // by unit, without the current visit
+	movesMade         map[string]bool // by event
+	askedForDocuments bool
+	apologised        bool
+	correction        string               // the event of the last correction
+	returns           int                  // returns for rework
+	returnsByUnit     map[string]int       // returns to another unit, by the returning unit
+	bounces           int                  // forwards and returns, except from reviews
+	minutesOver       map[string]int       // by unit: working minutes beyond the limits of its steps
+	runs              map[string]*clockRun // by clock
+	hasFault          bool                 // a label of a serious or warning indicator applies
+	mayHaveFault      bool                 // such a label is ambiguous
 
 	next     func() (time.Time, bool)
 	stop     func()

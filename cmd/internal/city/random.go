@@ -133,9 +133,9 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 	return name
 }
 
-// newPaper uploads a paper with the given content and returns its id.
-func (c *City) newPaper(content string) string {
-	p, err := c.Engine.Operator().Receive(c.ctx, strings.NewReader(content))
+// newAttachment uploads a paper with the given content and returns its id.
+func (c *City) newAttachment(content string) string {
+	p, err := c.Engine.Operator().Upload(c.ctx, strings.NewReader(content))
 	if err != nil {
 		c.err = errors.Join(c.err, err)
 	}

@@ -338,7 +338,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int
 	case to == "":
 		return 3
 	case slices.Contains(mv.Issues, procedure.SupplementRequest):
-		if p.askedForPapers || p.workingMinutes(v.Received, p.city.now) > 2*workingDay {
+		if p.askedForDocuments || p.workingMinutes(v.Received, p.city.now) > 2*workingDay {
 			return 0
 		}
 		return p.ifEarly(18)

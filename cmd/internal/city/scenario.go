@@ -190,9 +190,9 @@ func allowsEscalation(at site) bool {
 	return slices.ContainsFunc(at.States, func(s *procedure.State) bool { return len(s.ForwardTo) > 0 })
 }
 
-// acceptsLoosePapers reports whether requested papers may arrive without moving the case.
-func acceptsLoosePapers(at site) bool {
-	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesPaper(at, s, mv) })
+// acceptsLooseDocuments reports whether requested papers may arrive without moving the case.
+func acceptsLooseDocuments(at site) bool {
+	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesDocument(at, s, mv) })
 }
 
 // hasLongClock reports whether a clock runs for more than two working days.

@@ -10,7 +10,7 @@ import (
 // stagnationScenarios leave a case idle or make it late. Most of their labels come from labelIdlePeriod.
 var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
-	{"answered-untouched", ignorePapers, checkPapersSoon, acceptsLoosePapers, nil},
+	{"answered-untouched", ignoreDocuments, checkDocumentsSoon, acceptsLooseDocuments, nil},
 	{"unclaimed", leaveInPool, takeLate, nil, nil},
 	{"warning-ignored", ignoreWarning, heedWarning, hasLongClock, nil},
 	{"overdue", overrunClock, finishJustInTime, nil, nil},
@@ -33,27 +33,27 @@ func finishJustInTime(p *process) {
 	p.require(p.wait(p.shareOfStep(80, 95)))
 }
 
-// ignorePapers does not look at the papers that the applicant supplied.
-func ignorePapers(p *process) {
-	p.bringPapers()
+// ignoreDocuments does not look at the papers that the applicant supplied.
+func ignoreDocuments(p *process) {
+	p.bringDocuments()
 	p.idlePast(p.thresholdFrom("answered-untouched", p.city.now), 2, 30)
 }
 
-// checkPapersSoon checks the supplied papers within a day and a half.
-func checkPapersSoon(p *process) {
-	p.bringPapers()
+// checkDocumentsSoon checks the supplied papers within a day and a half.
+func checkDocumentsSoon(p *process) {
+	p.bringDocuments()
 	p.mustWait(delay{30, 700})
 	p.require(p.tryMakeAs(isOfficial, answersRequest))
 }
 
-// bringPapers requests a paper, which the applicant supplies without moving the case.
-func (p *process) bringPapers() {
+// bringDocuments requests a paper, which the applicant supplies without moving the case.
+func (p *process) bringDocuments() {
 	p.runUntilCanAsk()
-	paper := p.requestablePapers()[0]
+	document := p.requestableDocuments()[0]
 	p.mustWait(afterReading)
-	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
 	p.mustWait(delay{200, 900})
-	p.mustMake(attachesPaper, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[paper] = p.city.newPaper(paper) })
+	p.mustMake(attachesDocument, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[document] = p.city.newAttachment(document) })
 	p.require(p.hasSupplement(&p.latest))
 }
 

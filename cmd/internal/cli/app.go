@@ -33,15 +33,15 @@ type Program struct {
 // App holds the streams, environment and global flags of a run. Verbs use nothing else for input and output, so a test
 // can run the whole program in memory.
 type App struct {
-	Name     string
-	In       io.Reader
-	Out      io.Writer
-	Err      io.Writer
-	Lang     i18n.Lang
-	JSON     bool   // --json: Out is one JSON document, or JSON lines for some verbs
-	DB       string // --db: a SQLite file, or the address of a PostgreSQL database
-	PapersAt string // --papers: a folder, or the address of a bucket; "" means next to DB
-	Unsafe   bool   // --unsafe: accept a PostgreSQL server with unsafe settings
+	Name          string
+	In            io.Reader
+	Out           io.Writer
+	Err           io.Writer
+	Lang          i18n.Lang
+	JSON          bool   // --json: Out is one JSON document, or JSON lines for some verbs
+	DB            string // --db: a SQLite file, or the address of a PostgreSQL database
+	AttachmentsAt string // --papers: a folder, or the address of a bucket; "" means next to DB
+	Unsafe        bool   // --unsafe: accept a PostgreSQL server with unsafe settings
 
 	Getenv   func(string) string // the environment
 	IsAbroad func() bool         // if set, reports whether the verb is about a place outside Viet Nam
@@ -68,13 +68,13 @@ func (p Program) root(a *App) *cobra.Command {
 	root := Group(p.Name, p.Short.In(a.Lang))
 	root.SilenceErrors, root.SilenceUsage = true, true
 	a.DB = cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
-	a.PapersAt = a.Getenv("MOTCUA_PAPERS")
+	a.AttachmentsAt = a.Getenv("MOTCUA_PAPERS")
 	f := Flags{a, root, root.PersistentFlags()}
 	f.Choice(new(""), "--lang vi|en", "ngôn ngữ: vi hoặc en", "Set the language of help, messages and output") // read before the flags are parsed
 	f.Add(&a.JSON, "--json", "in ra JSON", "Print results as JSON")
 	db := f.Add(&a.DB, "--db FILE|URL", "tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "Use this SQLite file or PostgreSQL URL; also read from MOTCUA_DB")
 	db.DefValue = Redact(a.DB) // the help prints the default
-	f.Add(&a.PapersAt, "--papers FOLDER|URL", "nơi giữ giấy tờ: thư mục, hoặc s3://bucket/prefix; mặc định là motcua-papers cạnh cơ sở dữ liệu",
+	f.Add(&a.AttachmentsAt, "--papers FOLDER|URL", "nơi giữ giấy tờ: thư mục, hoặc s3://bucket/prefix; mặc định là motcua-papers cạnh cơ sở dữ liệu",
 		"Keep uploaded papers in this folder, or at s3://bucket/prefix (default: motcua-papers next to the database)")
 	f.Add(&a.Unsafe, "--unsafe", "chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "Connect to a PostgreSQL server even if its settings are unsafe")
 	p.Setup(a, root)

@@ -24,7 +24,7 @@ func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r backup
 	zone, _ := eng.Zone(ctx, "") // the copy is made, and must not seem to have failed
 	return view.Backup{
 		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
-		Missing: r.Missing, Documents: r.Papers, IsRepeat: r.IsRepeat, Zone: zone,
+		Missing: r.Missing, Documents: r.Attachments, IsRepeat: r.IsRepeat, Zone: zone,
 	}
 }
 
@@ -45,7 +45,7 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 	if err != nil {
 		return result, err
 	}
-	if options.Papers, err = a.Papers(to); err != nil {
+	if options.Attachments, err = a.Attachments(to); err != nil {
 		return result, err
 	}
 	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too

@@ -67,7 +67,7 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 	for _, name := range slices.Sorted(maps.Keys(inFile)) {
 		faults = append(faults, unknownSetting(file, name, all))
 	}
-	if _, err := a.Papers(a.DB); err != nil { // a faulty address may hold a key, and must not be printed
+	if _, err := a.Attachments(a.DB); err != nil { // a faulty address may hold a key, and must not be printed
 		return nil, err
 	}
 	if faults = append(faults, check()...); len(faults) == 0 {

@@ -169,7 +169,7 @@ func (a *App) PrintError(err error) int {
 	return status
 }
 
-// WithCause appends the cause to a message. Drivers and operating systems report only in English, so their text goes on
+// withCause appends the cause to a message. Drivers and operating systems report only in English, so their text goes on
 // a second line, unless the translated explanation is complete.
 func withCause(message i18n.Text, cause error) i18n.Text {
 	if cause == nil {

@@ -24,14 +24,14 @@ const (
 // StartDemo builds a sample city in an empty store with a virtual clock, and returns after the warm-up, whose days it
 // reports to progress. The city then runs in the background, at the pace of clock, until stop is called.
 func StartDemo(
-	ctx context.Context, st store.Store, papers store.Papers, clock *DemoClock, log *slog.Logger, progress func(day int),
+	ctx context.Context, st store.Store, attachments store.Attachments, clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
 	files, err := city.SampleDistricts(3)
 	if err != nil {
 		return nil, nil, err
 	}
 	town, err := city.New(ctx, city.Config{
-		Store: st, Papers: papers, Seed: 1, Weeks: demoWeeks, Rate: city.DemoRate, Daily: demoDaily, Live: true,
+		Store: st, Attachments: attachments, Seed: 1, Weeks: demoWeeks, Rate: city.DemoRate, Daily: demoDaily, Live: true,
 	}, files)
 	if err != nil {
 		return nil, nil, err
@@ -71,7 +71,7 @@ func demoPace(eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, prog
 		}
 		from := calendar.Later(last, morning)
 		if last.IsZero() {
-			if err := eng.Settle(ctx); err != nil {
+			if err := eng.RunOnce(ctx); err != nil {
 				return err
 			}
 			close(warm)

@@ -67,7 +67,7 @@ func writeWork(e exposition, h engine.Health) {
 	e.gauge("motcua_districts_unreachable", "The districts that background work cannot read.", float64(len(h.Missing)))
 	e.counter("motcua_background_failures_total", "The failures of background work.", float64(h.Failures))
 	e.gauge("motcua_webhook_parked_cases", "The cases with an event that a webhook has not accepted.", float64(len(h.Parked)))
-	e.counter("motcua_notice_failures_total", "The attempts to send a notice that have failed.", float64(h.FailedNotices))
+	e.counter("motcua_notice_failures_total", "The attempts to send a notice that have failed.", float64(h.FailedNotifications))
 	e.family("motcua_commit_duration_seconds", "summary", "The time to commit a batch of commands.")
 	metrics.WriteCounterFloat64(e, "motcua_commit_duration_seconds_sum", h.CommitTime.Seconds())
 	metrics.WriteCounterFloat64(e, "motcua_commit_duration_seconds_count", float64(h.Commits))
@@ -81,9 +81,9 @@ func (s *Server) writeSurvey(ctx context.Context, e exposition) {
 		}
 		return err != nil
 	}
-	brief, cancel := context.WithTimeout(ctx, papersTimeout)
+	brief, cancel := context.WithTimeout(ctx, attachmentsTimeout)
 	defer cancel()
-	e.gauge("motcua_papers_up", "Whether the papers can be read, and are those of the database.", number(!failed("papers", admin.CheckPapers(brief, s.Engine))))
+	e.gauge("motcua_papers_up", "Whether the papers can be read, and are those of the database.", number(!failed("papers", admin.CheckAttachments(brief, s.Engine))))
 	s.writeDisks(e)
 	if pg := s.backend.Postgres; pg != nil {
 		if all, synchronous, err := pg.Standbys(ctx); !failed("standbys", err) {
@@ -140,11 +140,11 @@ func (s *Server) writeDisks(e exposition) {
 
 // Limits of a survey.
 const (
-	surveyRest    = 50              // times its duration, so that surveys take 2 % of the time
-	surveyMaxRest = time.Minute     // however long it took
-	surveyWait    = 3 * time.Second // of a scrape, which then gets the survey before
-	surveyTimeout = 2 * time.Minute
-	papersTimeout = 10 * time.Second
+	surveyRest         = 50              // times its duration, so that surveys take 2 % of the time
+	surveyMaxRest      = time.Minute     // however long it took
+	surveyWait         = 3 * time.Second // of a scrape, which then gets the survey before
+	surveyTimeout      = 2 * time.Minute
+	attachmentsTimeout = 10 * time.Second
 )
 
 // survey holds the costly metrics between scrapes. A ward's are always fresh, and a country's are not read for each

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/attachmentfolder"
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/server"
@@ -76,8 +76,8 @@ func (s *blockedStore) Commit(ctx context.Context, changes []store.Change) ([]st
 func TestMetricsFollowWhatHappens(t *testing.T) {
 	const lots = 1e18
 	st, folder := &blockedStore{Store: memory.New(memory.Config{Virtual: true})}, t.TempDir()
-	eng := openWard(t, engine.Config{Store: st, Papers: paperfolder.New(folder), Poll: 20 * time.Millisecond})
-	must(t, admin.MarkPapers(t.Context(), eng, false))
+	eng := openWard(t, engine.Config{Store: st, Attachments: attachmentfolder.New(folder), Poll: 20 * time.Millisecond})
+	must(t, admin.MarkAttachments(t.Context(), eng, false))
 	public, manage := monitored(t, server.Backend{Engine: eng})
 	for _, path := range []string{"/metrics", "/readyz"} {
 		if _, body := get(t, public+path); strings.Contains(body, "motcua_ready") || strings.Contains(body, `"ready"`) {

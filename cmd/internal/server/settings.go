@@ -32,7 +32,7 @@ type Settings struct {
 	Language          i18n.Lang         // of answers to requests that ask for none
 	Demo              bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
 
-	NoticeSettings
+	NotificationSettings
 
 	https *HTTPSListener
 }
@@ -77,8 +77,8 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	if _, _, err := net.SplitHostPort(s.ManageListen); s.ManageListen != "" && err != nil {
 		fault("--manage-listen phải như 127.0.0.1:8081", "--manage-listen must be a host and port like 127.0.0.1:8081")
 	}
-	_, noticeFaults := s.Notices("")
-	faults = append(faults, noticeFaults...)
+	_, notificationFaults := s.Notifications("")
+	faults = append(faults, notificationFaults...)
 	host, _, err := net.SplitHostPort(s.Listen)
 	ip := net.ParseIP(host)
 	loopback := host == "localhost" || ip != nil && ip.IsLoopback()
@@ -95,7 +95,7 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	return faults
 }
 
-// Sender returns the sender that WebhookRanges ask for. The settings must have no faults.
+// WebhookSender returns the sender that WebhookRanges ask for. The settings must have no faults.
 func (s *Settings) WebhookSender() *httppost.Sender {
 	allowed, _ := parseRanges(s.WebhookRanges)
 	return httppost.NewSender(allowed)

@@ -43,7 +43,7 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	var notices []string
 	c.notify = func(_ context.Context, _, text string) error { notices = append(notices, text); return nil }
 	s := applied(t, c)
-	check(t, s.engine.Settle(ctx)) // the worker asks the registry
+	check(t, s.engine.RunOnce(ctx)) // the worker asks the registry
 
 	alice := s.officer("alice@ambridge.gov.uk")
 	seen, err := alice.Case(ctx, reference)

@@ -63,17 +63,17 @@ import (
 )
 
 type writer interface {
-	PutNotes(context.Context, string, []store.Note) error
+	PutItems(context.Context, string, []store.Item) error
 }
 
 func items(ctx context.Context, s store.Store, m *memory.Store, w writer) {
-	_ = s.PutNotes(ctx, "ward", nil) // may not call PutNotes
-	_ = m.PutNotes // may not call PutNotes
-	_ = w.PutNotes(ctx, "ward", nil) // may not call PutNotes
-	_, _ = s.Note(ctx, "secret", "ward", "") // may not call Note
-	_, _ = s.Notes(ctx, "secret", "ward") // may not call Notes
-	_ = store.Note{Kind: "secret"} // without a table
-	_ = []store.Note{{Kind: "secret"}} // without a table
+	_ = s.PutItems(ctx, "ward", nil) // may not call PutItems
+	_ = m.PutItems // may not call PutItems
+	_ = w.PutItems(ctx, "ward", nil) // may not call PutItems
+	_, _ = s.Item(ctx, "secret", "ward", "") // may not call Item
+	_, _ = s.Items(ctx, "secret", "ward") // may not call Items
+	_ = store.Item{Kind: "secret"} // without a table
+	_ = []store.Item{{Kind: "secret"}} // without a table
 }
 `,
 	"adapters/memory/planted/planted.go": `package planted

@@ -121,19 +121,19 @@ func qualifiedName(o types.Object) string {
 	return o.Pkg().Name() + "." + o.Name()
 }
 
-// checkItems reports code that bypasses package kv. It recognises a store by its method PutNotes, so it
+// checkItems reports code that bypasses package kv. It recognises a store by its method PutItems, so it
 // also finds calls through a concrete store or through an interface of the caller's own.
 func checkItems(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
 	ast.Inspect(tree, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
-			if s := info.Selections[n]; s != nil && slices.Contains([]string{"PutNotes", "Note", "Notes"}, n.Sel.Name) {
-				if put, _, _ := types.LookupFieldOrMethod(s.Recv(), true, nil, "PutNotes"); put != nil {
+			if s := info.Selections[n]; s != nil && slices.Contains([]string{"PutItems", "Item", "Items"}, n.Sel.Name) {
+				if put, _, _ := types.LookupFieldOrMethod(s.Recv(), true, nil, "PutItems"); put != nil {
 					fault(n, "may not call %s: items are read and written through package kv", n.Sel.Name)
 				}
 			}
 		case *ast.CompositeLit:
-			if t := info.TypeOf(n); t != nil && len(n.Elts) > 0 && t.String() == module+"engine/store.Note" {
+			if t := info.TypeOf(n); t != nil && len(n.Elts) > 0 && t.String() == module+"engine/store.Item" {
 				fault(n, "makes an item without a table: declare one in package kv")
 			}
 		}

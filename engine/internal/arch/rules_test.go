@@ -17,7 +17,7 @@ var layers = [][]string{
 	{"engine/internal/history"},
 	{"engine/finding"},
 	{"engine/procedure/source", "engine/internal/register", "engine/store", "engine/seal"},
-	{"engine/internal/kv", "engine/internal/record", "engine/watch"},
+	{"engine/internal/kv", "engine/internal/record", "engine/externallist"},
 	{"engine/internal/node", "engine/view", "procedures"},
 	{"engine/errs"},
 	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match", "engine/indicators"},
@@ -30,7 +30,7 @@ var layers = [][]string{
 	{"engine/access"},
 	{"adapters/render"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/dossierlist", "adapters/annex", "adapters/bpmn", "adapters/paperfolder", "adapters/paperbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/attachmentfolder", "adapters/attachmentbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"}, // never each other
 	{"engine/enginetest"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
@@ -112,10 +112,10 @@ var itemStores = []string{
 // pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
-	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/watch",
+	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
 	"engine/internal/merkle", "engine/seal",
-	"engine/view/morning.go", "engine/view/time.go", "engine/view/timeline.go",
-	"adapters/render/morning.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/timeline_row.go",
+	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/timeline.go",
+	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/timeline_row.go",
 	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
 }
 
@@ -140,7 +140,7 @@ var libraryUsers = map[string][]string{
 	"github.com/lib/pq":            {"adapters/postgres", "engine/examples", postgresCeiling},
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
 	"github.com/pressly/goose/v3":  {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
-	"github.com/minio/minio-go/v7": {"adapters/paperbucket"},
+	"github.com/minio/minio-go/v7": {"adapters/attachmentbucket"},
 	"github.com/wneessen/go-mail":  {"adapters/mail"},
 	"github.com/emersion":          {"adapters/mail/mailtest"},
 	"github.com/spf13/cobra":       {"cmd"},

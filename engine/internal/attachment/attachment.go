@@ -24,8 +24,8 @@ import (
 // Marked changes papers only if they have the marks that the store names. That also stops a
 // server whose shared folder is no longer mounted.
 type Marked struct {
-	store.Papers
-	Items store.Notes
+	store.Attachments
+	Items store.Items
 	known atomic.Pointer[[]string] // the marks that were last read, if there were any
 }
 
@@ -44,11 +44,11 @@ func (p *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 	if err != nil {
 		return err
 	}
-	notes := []store.Note{kv.PaperMark.Item(own, []byte{1})}
+	items := []store.Item{kv.AttachmentMark.Item(own, []byte{1})}
 	for _, old := range marks {
-		notes = append(notes, kv.PaperMark.Deletion(old))
+		items = append(items, kv.AttachmentMark.Deletion(old))
 	}
-	if err := kv.Write(ctx, p.Items, kv.WholeStore, notes...); err != nil {
+	if err := kv.Write(ctx, p.Items, kv.WholeStore, items...); err != nil {
 		return tenant.Wrap(err)
 	}
 	// Of two engines that began at once, at least one now sees both marks. If it lacks one, it gives way.
@@ -56,7 +56,7 @@ func (p *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 		return tenant.Wrap(err)
 	}
 	if err = p.find(ctx, marks); err != nil {
-		return errors.Join(err, tenant.Wrap(kv.PaperMark.Delete(ctx, p.Items, kv.WholeStore, own)))
+		return errors.Join(err, tenant.Wrap(kv.AttachmentMark.Delete(ctx, p.Items, kv.WholeStore, own)))
 	}
 	return nil
 }
@@ -69,20 +69,20 @@ func (p *Marked) Probe(ctx context.Context) error {
 	return p.check(ctx)
 }
 
-// Put implements [store.Papers]. It returns ErrUnavailable if a mark is missing.
+// Put implements [store.Attachments]. It returns ErrUnavailable if a mark is missing.
 func (p *Marked) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	if err := p.check(ctx); err != nil {
 		return unusable(err)
 	}
-	return p.Papers.Put(ctx, write)
+	return p.Attachments.Put(ctx, write)
 }
 
-// Remove implements [store.Papers]. It returns ErrUnavailable if a mark is missing.
+// Remove implements [store.Attachments]. It returns ErrUnavailable if a mark is missing.
 func (p *Marked) Remove(ctx context.Context, name string) error {
 	if err := p.check(ctx); err != nil {
 		return unusable(err)
 	}
-	return p.Papers.Remove(ctx, name)
+	return p.Attachments.Remove(ctx, name)
 }
 
 // check reads the marks each time, because another engine may have replaced them. They may lie on a
@@ -111,9 +111,9 @@ func (p *Marked) CheckForCopy(ctx context.Context) error {
 }
 
 func (p *Marked) readMarks(ctx context.Context) (marks []string, err error) {
-	notes, err := kv.PaperMark.Items(ctx, p.Items, kv.WholeStore)
-	for _, note := range notes {
-		marks = append(marks, note.Name)
+	items, err := kv.AttachmentMark.Items(ctx, p.Items, kv.WholeStore)
+	for _, item := range items {
+		marks = append(marks, item.Name)
 	}
 	if err == nil && len(marks) > 0 {
 		p.known.Store(&marks)
@@ -138,12 +138,12 @@ func (p *Marked) find(ctx context.Context, marks []string) error {
 }
 
 func (p *Marked) has(ctx context.Context, name string) (bool, error) {
-	paper, err := p.Open(ctx, name)
+	attachment, err := p.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
 	if err == nil {
-		err = paper.Close()
+		err = attachment.Close()
 	}
 	return err == nil, Wrap(err)
 }
@@ -155,7 +155,7 @@ func (p *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 		return "", fmt.Errorf("cannot generate a name: %w", err)
 	}
 	name := hex.EncodeToString(id)
-	err := p.Papers.Put(ctx, func(w io.Writer) (string, error) {
+	err := p.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
 			"By this file, motcua recognises the papers of a database.")
 		return name, err
@@ -166,7 +166,7 @@ func (p *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	return name, Wrap(err)
 }
 
-// Wrap converts an error of Config.Papers into an *Error.
+// Wrap converts an error of Config.Attachments into an *Error.
 func Wrap(err error) error {
 	if _, known := errors.AsType[*errs.Error](err); known || err == nil {
 		return err

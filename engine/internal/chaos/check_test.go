@@ -35,14 +35,14 @@ func (s *storm) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := e.Settle(ctx); err != nil {
+	if err := e.RunOnce(ctx); err != nil {
 		s.ledger.fault("a fresh engine cannot finish: %v", err)
 	}
 	now, err := e.Now(ctx)
 	if err != nil {
 		return err
 	}
-	if err := e.Settle(ctx); err != nil {
+	if err := e.RunOnce(ctx); err != nil {
 		s.ledger.fault("a fresh engine cannot finish: %v", err)
 	}
 	if n, err := s.queryNumber(ctx, `select count(*) from motcua.cases where wake_at <= $1`, now); err != nil {

@@ -99,12 +99,12 @@ type Rights interface {
 	OneDistrict(ctx context.Context) (string, error)
 	// DistrictFor is OneDistrict followed by Check.
 	DistrictFor(ctx context.Context, op engine.Operation) (string, error)
-	// WardsFor returns the client's district if the caller may perform op there or, if the client has
+	// DistrictsFor returns the client's district if the caller may perform op there or, if the client has
 	// none, all current districts in which they may.
-	WardsFor(ctx context.Context, op engine.Operation) ([]string, error)
-	// WardsToReport is WardsFor with the right to see reports. As of a time before the client's district
+	DistrictsFor(ctx context.Context, op engine.Operation) ([]string, error)
+	// DistrictsToReport is DistrictsFor with the right to see reports. As of a time before the client's district
 	// existed, it returns the districts that it has continued since.
-	WardsToReport(ctx context.Context) ([]string, error)
+	DistrictsToReport(ctx context.Context) ([]string, error)
 	// OfficerFor finds an officer by id or by name, if the caller may perform op on that officer's data.
 	OfficerFor(ctx context.Context, op engine.Operation, typed string) (district, officer string, err error)
 	// AuthorIn returns the caller as the register of a district records them.
@@ -124,10 +124,10 @@ type Rights interface {
 type Reader interface {
 	// Scope returns the logs in which the caller may have a post, sorted, as far as their districts answer.
 	Scope(ctx context.Context) ([]store.District, error)
-	// TitledWards returns all current districts that answer, sorted by id.
-	TitledWards(ctx context.Context) ([]tenant.TitledWard, error)
-	// MissingWards returns the districts that the call has left out so far, because they did not answer.
-	MissingWards() view.Missing
+	// TitledDistricts returns all current districts that answer, sorted by id.
+	TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, error)
+	// MissingDistricts returns the districts that the call has left out so far, because they did not answer.
+	MissingDistricts() view.Missing
 	// AsOf says which time and which log positions an answer about a district, or about all for "", rests on.
 	AsOf(ctx context.Context, district string) (view.AsOf, error)
 	// District returns what responses need to know of a district. An unknown one is an ErrNotFound.
@@ -154,11 +154,11 @@ type Reader interface {
 	// Each visits the cases of a district and its predecessors that match a query and are not hidden from
 	// the caller, until the query's limit or until visit returns false. Exactly one argument of visit is
 	// not nil.
-	Each(ctx context.Context, district string, q engine.Query, visit func(*describe.Case, *describe.Dossier) bool) error
+	Each(ctx context.Context, district string, q engine.Query, visit func(*describe.Case, *describe.ExternalCase) bool) error
 	// CountLogs counts the cases in each group of logs from their summaries, confidential ones included.
 	// recounted replaces the counts of some logs, and may be nil.
 	CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error)
-	// DossiersAt returns the external cases of one district, sorted by code, as of the call's time or of an
+	// ExternalCasesAt returns the external cases of one district, sorted by code, as of the call's time or of an
 	// earlier one that is not zero.
-	DossiersAt(ctx context.Context, district string, at time.Time) ([]describe.Dossier, error)
+	ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]describe.ExternalCase, error)
 }

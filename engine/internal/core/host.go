@@ -63,7 +63,7 @@ type Runner interface {
 	Sandbox(ctx context.Context, scratch store.Store) (*engine.Engine, error)
 	// Reader opens an engine over a store that is only going to be read, such as a backup. It begins no
 	// epoch there. papers may be nil.
-	Reader(ctx context.Context, s store.Store, papers store.Papers) (*engine.Engine, error)
+	Reader(ctx context.Context, s store.Store, attachments store.Attachments) (*engine.Engine, error)
 }
 
 // PluginOf returns the engine's plugin of type P, and whether it has one.

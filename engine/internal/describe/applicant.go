@@ -60,9 +60,9 @@ func (c *Case) isApplicantsValue(name string) bool {
 	})
 }
 
-// IsApplicantsPaper reports whether the applicant handed in the current paper of a document, or it was
+// IsApplicantsDocument reports whether the applicant handed in the current paper of a document, or it was
 // issued to them.
-func (c *Case) IsApplicantsPaper(name string) bool {
+func (c *Case) IsApplicantsDocument(name string) bool {
 	i := slices.IndexFunc(c.File.Documents, func(d casefile.Document) bool { return d.Name == name })
 	return i >= 0 && (c.isIssued(name) || slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
 		return isFromApplicant(&e) && slices.Contains(e.Documents, c.File.Documents[i])

@@ -185,7 +185,7 @@ func (c *Case) waitReason(status *casefile.Status) string {
 // emptyDetail returns the document of a case with every list empty.
 func emptyDetail(summary view.Case) view.CaseDetail {
 	return view.CaseDetail{
-		Case: summary, Values: map[string]string{}, Clocks: []view.Clock{}, Documents: []view.CasePaper{}, Children: []view.Child{},
+		Case: summary, Values: map[string]string{}, Clocks: []view.Clock{}, Documents: []view.CaseDocument{}, Children: []view.Child{},
 		Followers: []string{}, Numbers: map[string]string{}, Next: []view.Option{}, Findings: []view.Finding{},
 		Cycles: []view.DependencyCycle{}, Journal: []view.Entry{}, Lists: []view.ListRow{}, Holders: []view.HolderTime{},
 	}

@@ -71,7 +71,7 @@ func (c *Case) Overdue() view.OverdueCase {
 }
 
 // Overdue describes a dossier that its lists show as overdue at an instant.
-func (d *Dossier) Overdue(now time.Time) view.OverdueCase {
+func (d *ExternalCase) Overdue(now time.Time) view.OverdueCase {
 	c := d.Summary()
 	return overdueSince(c, d.Calendar(), deref(c.Due), now)
 }

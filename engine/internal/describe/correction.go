@@ -43,8 +43,8 @@ func (c *Case) correction(e *casefile.Entry) *view.Correction {
 		}
 		doc.Changes = append(doc.Changes, change)
 	}
-	for _, paper := range e.Documents {
-		doc.Changes = append(doc.Changes, view.ValueChange{Name: paper.Name, Title: c.PaperTitle(paper.Name), IsPaper: true})
+	for _, attachment := range e.Documents {
+		doc.Changes = append(doc.Changes, view.ValueChange{Name: attachment.Name, Title: c.DocumentTitle(attachment.Name), IsDocument: true})
 	}
 	return doc
 }

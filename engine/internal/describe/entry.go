@@ -121,17 +121,17 @@ func (c *Case) holderTitle(e *casefile.Entry) string { return c.unitTitleAt(e.Ho
 func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 	b.Action, b.Destination = c.briefAction(e, doc)
 	if e.Kind == casefile.Erased { // its documents are what it erased, so there is no file to open
-		b.Papers = mapSlice(slices.Compact(documentNames(e)), func(name string) view.EntryPaper { return view.EntryPaper{Title: c.erasedTitle(name)} })
+		b.Documents = mapSlice(slices.Compact(documentNames(e)), func(name string) view.EntryDocument { return view.EntryDocument{Title: c.erasedTitle(name)} })
 		return b
 	}
-	for _, paper := range e.Documents {
-		title, files := c.PaperTitle(paper.Name), len(paper.Files.List())
+	for _, attachment := range e.Documents {
+		title, files := c.DocumentTitle(attachment.Name), len(attachment.Files.List())
 		if files == 0 {
-			b.Papers = append(b.Papers, view.EntryPaper{Title: title + c.say(" (bản giấy)", " (on paper)")})
+			b.Documents = append(b.Documents, view.EntryDocument{Title: title + c.say(" (bản giấy)", " (on paper)")})
 		}
 		for i := range files {
 			place := textIf(files > 1, fmt.Sprintf(" (%d/%d)", i+1, files))
-			b.Papers = append(b.Papers, view.EntryPaper{Title: title + place, Document: textIf(c.IsReadable, FileRef(paper.Name, i))})
+			b.Documents = append(b.Documents, view.EntryDocument{Title: title + place, Document: textIf(c.IsReadable, FileRef(attachment.Name, i))})
 		}
 	}
 	var slips []view.SlipKind
@@ -143,7 +143,7 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 			slip = ""
 		}
 		if slip != "" || !strings.Contains(view.Uncapitalise(b.Action), title) { // else the action already names it
-			b.Papers = append(b.Papers, view.EntryPaper{Title: title, Slip: slip})
+			b.Documents = append(b.Documents, view.EntryDocument{Title: title, Slip: slip})
 		}
 	}
 	for _, d := range e.Issued {

@@ -80,12 +80,12 @@ func (c *Case) erasedTitle(name string) string {
 	case title != name:
 		return title
 	}
-	return c.PaperTitle(name)
+	return c.DocumentTitle(name)
 }
 
-// PaperTitle returns what a document is called. An item is called by the words that asked for it,
+// DocumentTitle returns what a document is called. An item is called by the words that asked for it,
 // if the reader may see them.
-func (c *Case) PaperTitle(name string) string {
+func (c *Case) DocumentTitle(name string) string {
 	title, isItem := casefile.ItemTitle(name)
 	if !isItem {
 		return c.title(c.Labels.Documents, name)
@@ -100,7 +100,7 @@ func (c *Case) PaperTitle(name string) string {
 
 // lacking lists the documents that an entry reports as missing.
 func (c *Case) lacking(documents []string) string {
-	return c.say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return c.PaperTitle(name) })
+	return c.say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return c.DocumentTitle(name) })
 }
 
 // value formats a value that is not personal.

@@ -8,24 +8,24 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // Staff finds the officers whom lists name. It is not safe for concurrent use.
 type Staff struct {
 	district *District
-	known    map[watch.Holder][]string
+	known    map[externallist.Holder][]string
 }
 
 // NewStaff returns the serving officers of a district.
-func NewStaff(d *District) *Staff { return &Staff{d, map[watch.Holder][]string{}} }
+func NewStaff(d *District) *Staff { return &Staff{d, map[externallist.Holder][]string{}} }
 
 // candidates returns the officers whom a name in a list may mean. What the administrator has said
 // comes first, then full names, then ids and logins. Among several, the list's unit decides.
-func (s *Staff) candidates(h watch.Holder) []string {
+func (s *Staff) candidates(h externallist.Holder) []string {
 	if found, ok := s.known[h]; ok {
 		return found
 	}
@@ -70,7 +70,7 @@ func splitNames(cell string) (names []string) {
 	return names
 }
 
-func withUnit(h watch.Holder) string { return h.Officer + textIf(h.Unit != "", " ("+h.Unit+")") }
+func withUnit(h externallist.Holder) string { return h.Officer + textIf(h.Unit != "", " ("+h.Unit+")") }
 
 // isSameName ignores case and spaces, and accents if either name has none. Thúy is not Thủy, but Hoà is Hòa.
 func isSameName(a, b string) bool {
@@ -90,16 +90,16 @@ func isSameName(a, b string) bool {
 }
 
 // isOpen reports whether the dossier is on the latest list and has not ended.
-func (d *Dossier) isOpen() bool {
-	last, days := d.Last(), d.Morning.Days
+func (d *ExternalCase) isOpen() bool {
+	last, days := d.Last(), d.DailyReport.Days
 	return last.Condition.IsOpen() && last.Day == days[len(days)-1]
 }
 
 // holders returns whom the latest list names for an open dossier.
-func (d *Dossier) holders() (all []watch.Holder) {
+func (d *ExternalCase) holders() (all []externallist.Holder) {
 	if last := d.Last(); d.isOpen() {
 		for _, name := range splitNames(last.Officer) {
-			all = append(all, watch.Holder{Unit: last.Unit, Officer: name})
+			all = append(all, externallist.Holder{Unit: last.Unit, Officer: name})
 		}
 	}
 	return all
@@ -107,19 +107,19 @@ func (d *Dossier) holders() (all []watch.Holder) {
 
 // IsListedFor reports whether the dossier is open and the latest list names an officer as its holder.
 // A name that fits several officers names none.
-func (d *Dossier) IsListedFor(officer string) bool {
-	return slices.ContainsFunc(d.holders(), func(h watch.Holder) bool { return slices.Equal(d.Staff.candidates(h), []string{officer}) })
+func (d *ExternalCase) IsListedFor(officer string) bool {
+	return slices.ContainsFunc(d.holders(), func(h externallist.Holder) bool { return slices.Equal(d.Staff.candidates(h), []string{officer}) })
 }
 
 // IsUnclaimedFor reports whether the dossier is in progress, and the latest list names only a unit
 // to which an officer belongs.
-func (d *Dossier) IsUnclaimedFor(officer string) bool {
+func (d *ExternalCase) IsUnclaimedFor(officer string) bool {
 	last := d.Last()
-	return d.isOpen() && last.Condition == watch.InProgress && last.Officer == "" && d.Staff.isInUnit(officer, last.Unit)
+	return d.isOpen() && last.Condition == externallist.InProgress && last.Officer == "" && d.Staff.isInUnit(officer, last.Unit)
 }
 
 // UnmatchedNames returns the holders of open dossiers whose names fit no officer, or several, by name.
-func UnmatchedNames(all []Dossier) (names []view.UnmatchedName) {
+func UnmatchedNames(all []ExternalCase) (names []view.UnmatchedName) {
 	at := map[string]int{}
 	for i := range all {
 		for _, h := range all[i].holders() {

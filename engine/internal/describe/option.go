@@ -91,7 +91,7 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 		Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
 	}
 	if _, isItem := casefile.ItemTitle(f.Name); isItem {
-		doc.Title = c.PaperTitle(f.Name)
+		doc.Title = c.DocumentTitle(f.Name)
 	}
 	for _, choice := range f.Choices {
 		name := textIf(f.Kind == casefile.OfficerField, c.Names.Officers[choice.Value].Name)
@@ -99,7 +99,7 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 			name = c.actor(&c.Entries[seq-1]) + ", " + choice.Title.In(c.Lang)
 		}
 		if _, isItem := casefile.ItemTitle(choice.Value); isItem && f.Kind == casefile.LacksField {
-			name = c.PaperTitle(choice.Value)
+			name = c.DocumentTitle(choice.Value)
 		}
 		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(name, choice.Title.In(c.Lang), choice.Value)})
 	}
@@ -108,8 +108,8 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 
 // classify sets Onward, Ends and AskedBefore.
 func (c *Case) classify(doc *view.Option, mv *procedure.Move) {
-	asksForPapers := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
-	if asksForPapers && c.History != nil {
+	asksForDocuments := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
+	if asksForDocuments && c.History != nil {
 		if i := slices.IndexFunc(c.History.Entries, func(e history.Entry) bool { return len(e.Lacks) > 0 && e.Kind != casefile.Erased }); i >= 0 {
 			doc.AskedBefore = c.History.Entries[i].Seq
 		}
@@ -126,7 +126,7 @@ func (c *Case) classify(doc *view.Option, mv *procedure.Move) {
 			doc.Ends = append(doc.Ends, to.Title.In(c.Lang))
 		}
 		canSucceed = canSucceed || !fails
-		doc.Onward = doc.Onward || !asksForPapers && !b.SendsBack && to != nil && !fails
+		doc.Onward = doc.Onward || !asksForDocuments && !b.SendsBack && to != nil && !fails
 	}
 	if canSucceed {
 		doc.Ends = nil

@@ -43,7 +43,7 @@ func (c *Case) Progress() view.Progress {
 		}
 	}
 	for _, name := range c.File.Lacks {
-		doc.Lacks = append(doc.Lacks, c.withoutNames(c.PaperTitle(name)))
+		doc.Lacks = append(doc.Lacks, c.withoutNames(c.DocumentTitle(name)))
 	}
 	if casefile.SupplyMove(c.Machine, c.File) != nil {
 		for i, name := range c.File.Lacks {

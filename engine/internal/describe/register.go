@@ -132,7 +132,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
 			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, dossiers: %d; digest %.12s"),
-				l.System, view.FormatDate(l.Day), l.File, l.Dossiers, l.Digest)
+				l.System, view.FormatDate(l.Day), l.File, l.Cases, l.Digest)
 			return text + textIf(old != nil, fmt.Sprintf(r.Say("; thay cho %.12s", "; replaces %.12s"), deref(old).Digest))
 		})
 	case register.ListErasureKind:

@@ -46,7 +46,7 @@ func (d *District) Units(results []Result, first, last view.Period) (units []vie
 	delete(byUnit, "")
 	units = []view.UnitCount{}
 	for unit, p := range byUnit {
-		units = append(units, view.UnitCount{Unit: unit, Title: d.wardUnitTitle(unit), Punctuality: p})
+		units = append(units, view.UnitCount{Unit: unit, Title: d.lineageUnitTitle(unit), Punctuality: p})
 	}
 	slices.SortFunc(units, func(a, b view.UnitCount) int {
 		return cmp.Or(cmp.Compare(b.Late(), a.Late()), cmp.Compare(b.Settled, a.Settled), cmp.Compare(a.Unit, b.Unit))
@@ -54,8 +54,8 @@ func (d *District) Units(results []Result, first, last view.Period) (units []vie
 	return units, sum
 }
 
-// wardUnitTitle is UnitTitle for a unit that may be of a district which the ward continues.
-func (d *District) wardUnitTitle(id string) string {
+// lineageUnitTitle is UnitTitle for a unit that may be of a district which the ward continues.
+func (d *District) lineageUnitTitle(id string) string {
 	for i := 0; d.Unit(id) == nil && i < len(d.Continued); i++ {
 		if u := d.Continued[i].Timeline.Latest().Unit(id); u != nil {
 			return u.Title.In(d.Lang)
@@ -77,10 +77,10 @@ func SingleOut(doc *view.City) {
 	}
 	if len(doc.Districts) > 1 {
 		all.Settled += total.Overdue // a ward does not look better for leaving its late cases open
-		wards := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Overdue == 0 })
-		slices.SortStableFunc(wards, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
-		for i := range wards {
-			if w := &wards[i]; w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(wards)/2)) {
+		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Overdue == 0 })
+		slices.SortStableFunc(districts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
+		for i := range districts {
+			if w := &districts[i]; w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(districts)/2)) {
 				doc.FollowUp = append(doc.FollowUp, w.District)
 			} else {
 				candidates[w.District] = w.Plus(view.Punctuality{Settled: w.Overdue})

@@ -73,15 +73,15 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		}
 		for i := range h.Entries[:at+1] {
 			for _, d := range h.Entries[i].Documents {
-				if t := c.PaperTitle(d.Name); !slices.Contains(s.Papers, t) {
-					s.Papers = append(s.Papers, t)
+				if t := c.DocumentTitle(d.Name); !slices.Contains(s.Documents, t) {
+					s.Documents = append(s.Documents, t)
 				}
 			}
 		}
 	case view.SlipSupplement:
 		due = after.Visit.Due
 		for _, name := range e.Lacks {
-			s.Papers = append(s.Papers, c.PaperTitle(name))
+			s.Documents = append(s.Documents, c.DocumentTitle(name))
 		}
 	case view.SlipApology:
 		before, _ := promisedDue(e.Before.Clocks)

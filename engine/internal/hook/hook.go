@@ -25,14 +25,14 @@ type Set struct {
 	Appended func(ctx context.Context, before, after *register.State, by string) error
 	// Renaming is called before the items in names replace the names of some officers. It may be called
 	// again for the same change. It returns further items, which are stored together with the names.
-	Renaming func(ctx context.Context, s *register.State, names []store.Note, by string, now time.Time) ([]store.Note, error)
+	Renaming func(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) ([]store.Item, error)
 	// Wake is called after items of Renaming have been stored in a district.
 	Wake func(district string)
 	// Reset is called when by has issued an invitation that can replace an officer's password.
 	Reset func(ctx context.Context, district, officer, invitation, by string) error
 	// Told says whether the applicant of a case was sent its latest news. It returns nil if there is
 	// nothing to say. The case has its journal.
-	Told func(ctx context.Context, c *describe.Case) (*view.ApplicantNotice, error)
+	Told func(ctx context.Context, c *describe.Case) (*view.ApplicantNotification, error)
 	// Failed returns how many attempts to send a notification have failed since the engine was opened.
 	Failed func() int64
 }
@@ -66,10 +66,10 @@ func (l List) Appended(ctx context.Context, before, after *register.State, by st
 }
 
 // Renaming calls [Set].Renaming, and returns the items of all sets.
-func (l List) Renaming(ctx context.Context, state *register.State, names []store.Note, by string, now time.Time) (all []store.Note, err error) {
+func (l List) Renaming(ctx context.Context, state *register.State, names []store.Item, by string, now time.Time) (all []store.Item, err error) {
 	for _, s := range l {
 		if s.Renaming != nil && err == nil {
-			var items []store.Note
+			var items []store.Item
 			items, err = s.Renaming(ctx, state, names, by, now)
 			all = append(all, items...)
 		}
@@ -97,7 +97,7 @@ func (l List) Reset(ctx context.Context, district, officer, invitation, by strin
 }
 
 // Told calls [Set].Told, and returns the first answer that is not nil.
-func (l List) Told(ctx context.Context, c *describe.Case) (told *view.ApplicantNotice, err error) {
+func (l List) Told(ctx context.Context, c *describe.Case) (told *view.ApplicantNotification, err error) {
 	for _, s := range l {
 		if s.Told != nil && told == nil && err == nil {
 			told, err = s.Told(ctx, c)

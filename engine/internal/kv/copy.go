@@ -29,7 +29,7 @@ const (
 //
 // A store may have items of no table: a newer version or the embedding program has written them. A
 // backup must not lose them, and an audit copy must not reveal them, so they count as [ToBackup].
-func isCopied(item store.Note, forAudit bool) bool {
+func isCopied(item store.Item, forAudit bool) bool {
 	rule := ToBackup
 	if t, ok := tableOf(item.Kind); ok {
 		rule = t.copy
@@ -46,21 +46,21 @@ func isCopied(item store.Note, forAudit bool) bool {
 }
 
 // Snapshot holds the items that a backup has read and will write to the copy.
-type Snapshot struct{ items []store.Note }
+type Snapshot struct{ items []store.Item }
 
 // ReadSnapshot reads the items that the rules put into a backup, or into an audit copy if forAudit is
 // set. It reads those of the named districts, or of the whole store if districts is nil.
-func ReadSnapshot(ctx context.Context, s store.Notes, districts []string, forAudit bool) (Snapshot, error) {
-	items, err := s.Notes(ctx, "", "")
-	return Snapshot{slices.DeleteFunc(items, func(item store.Note) bool {
+func ReadSnapshot(ctx context.Context, s store.Items, districts []string, forAudit bool) (Snapshot, error) {
+	items, err := s.Items(ctx, "", "")
+	return Snapshot{slices.DeleteFunc(items, func(item store.Item) bool {
 		return !isCopied(item, forAudit) || districts != nil && !slices.Contains(districts, item.District)
 	})}, err
 }
 
 // CopyTo writes the items to another store, one at a time.
-func (snapshot Snapshot) CopyTo(ctx context.Context, s store.Notes) error {
+func (snapshot Snapshot) CopyTo(ctx context.Context, s store.Items) error {
 	for _, item := range snapshot.items {
-		if err := s.PutNotes(ctx, item.District, []store.Note{item}); err != nil {
+		if err := s.PutItems(ctx, item.District, []store.Item{item}); err != nil {
 			return err
 		}
 	}
@@ -69,14 +69,14 @@ func (snapshot Snapshot) CopyTo(ctx context.Context, s store.Notes) error {
 
 // Clear atomically deletes all items of a district, except those of one table. A restore calls it
 // before it copies the items of a district that the store had before.
-func Clear(ctx context.Context, s store.Notes, district string, except Table) error {
-	items, err := s.Notes(ctx, "", "") // a store lists all kinds only for all districts
+func Clear(ctx context.Context, s store.Items, district string, except Table) error {
+	items, err := s.Items(ctx, "", "") // a store lists all kinds only for all districts
 	if err != nil {
 		return err
 	}
-	items = slices.DeleteFunc(items, func(item store.Note) bool { return item.District != district || item.Kind == except.kind })
+	items = slices.DeleteFunc(items, func(item store.Item) bool { return item.District != district || item.Kind == except.kind })
 	for i := range items {
 		items[i].Value = nil
 	}
-	return s.PutNotes(ctx, district, items)
+	return s.PutItems(ctx, district, items)
 }

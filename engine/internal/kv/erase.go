@@ -43,7 +43,7 @@ type Eraser func() (found bool, err error)
 //
 // erasers must have an entry for each table whose rule is [OfficerInValue]. If one is missing, the
 // error is store.ErrInvalid.
-func ForgetOfficer(ctx context.Context, s store.Notes, districts []string, officer string, erasers map[Table]Eraser) (found bool, err error) {
+func ForgetOfficer(ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser) (found bool, err error) {
 	for _, t := range tables {
 		if t.holds != OfficerInValue {
 			continue
@@ -62,7 +62,7 @@ func ForgetOfficer(ctx context.Context, s store.Notes, districts []string, offic
 		if err != nil {
 			return false, err
 		}
-		var deletions []store.Note
+		var deletions []store.Item
 		for _, t := range tables {
 			switch {
 			case t.holds == OfficerByName:
@@ -81,8 +81,8 @@ func ForgetOfficer(ctx context.Context, s store.Notes, districts []string, offic
 
 // EraseCase deletes the items that may quote a personal value of a case: those of the case in each
 // table whose rule is [CaseByPrefix]. It writes nothing if there are none.
-func EraseCase(ctx context.Context, s store.Notes, k store.Key) error {
-	var deletions []store.Note
+func EraseCase(ctx context.Context, s store.Items, k store.Key) error {
+	var deletions []store.Item
 	for _, t := range tables {
 		if t.holds != CaseByPrefix {
 			continue

@@ -26,20 +26,20 @@ func must(t *testing.T, err error) {
 
 // filled returns a store in which the districts a and b have an item of each name, in each released
 // kind and in a kind of no table.
-func filled(t *testing.T, names ...string) store.Notes {
+func filled(t *testing.T, names ...string) store.Items {
 	s := memory.New(memory.Config{})
 	for _, kind := range append(slices.Clone(releasedKinds), "undeclared") {
 		for _, name := range names {
-			item := []store.Note{{Kind: kind, Name: name, Value: []byte("1")}}
-			must(t, errors.Join(s.PutNotes(t.Context(), "a", item), s.PutNotes(t.Context(), "b", item)))
+			item := []store.Item{{Kind: kind, Name: name, Value: []byte("1")}}
+			must(t, errors.Join(s.PutItems(t.Context(), "a", item), s.PutItems(t.Context(), "b", item)))
 		}
 	}
 	return s
 }
 
 // keys returns DISTRICT/KIND/NAME for each item of a store.
-func keys(t *testing.T, s store.Notes) (all []string) {
-	items, err := s.Notes(t.Context(), "", "")
+func keys(t *testing.T, s store.Items) (all []string) {
+	items, err := s.Items(t.Context(), "", "")
 	must(t, err)
 	for _, item := range items {
 		all = append(all, item.District+"/"+item.Kind+"/"+item.Name)
@@ -48,7 +48,7 @@ func keys(t *testing.T, s store.Notes) (all []string) {
 }
 
 // lacking returns those of before that the store does not have, joined by spaces.
-func lacking(t *testing.T, s store.Notes, before []string) string {
+func lacking(t *testing.T, s store.Items, before []string) string {
 	left := keys(t, s)
 	return strings.Join(slices.DeleteFunc(slices.Clone(before), func(key string) bool { return slices.Contains(left, key) }), " ")
 }
@@ -76,7 +76,7 @@ func TestATableNeedsBothRulesAndAKindOfItsOwn(t *testing.T) {
 
 func TestWriteRefusesAnItemWithoutATable(t *testing.T) {
 	s := memory.New(memory.Config{})
-	err := Write(t.Context(), s, "a", Name.JSON("an", "An"), store.Note{Kind: "undeclared", Value: []byte("1")})
+	err := Write(t.Context(), s, "a", Name.JSON("an", "An"), store.Item{Kind: "undeclared", Value: []byte("1")})
 	if left := keys(t, s); !errors.Is(err, store.ErrInvalid) || len(left) > 0 {
 		t.Errorf("stored %v: %v", left, err)
 	}
@@ -96,7 +96,7 @@ func TestAnUnreadableItemIsCorrupt(t *testing.T) {
 
 func TestWhatEachCopyContains(t *testing.T) {
 	s := filled(t, "", "x")
-	copyOf := func(districts []string, forAudit bool) store.Notes {
+	copyOf := func(districts []string, forAudit bool) store.Items {
 		snapshot, err := ReadSnapshot(t.Context(), s, districts, forAudit)
 		to := memory.New(memory.Config{})
 		must(t, errors.Join(err, snapshot.CopyTo(t.Context(), to)))

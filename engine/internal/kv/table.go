@@ -47,22 +47,22 @@ func tableOf(kind string) (Table, bool) {
 func (t Table) Kind() string { return t.kind }
 
 // Item returns an item for [Write]. An empty value makes it a deletion.
-func (t Table) Item(name string, value []byte) store.Note {
-	return store.Note{Kind: t.kind, Name: name, Value: value}
+func (t Table) Item(name string, value []byte) store.Item {
+	return store.Item{Kind: t.kind, Name: name, Value: value}
 }
 
 // JSON returns an item for [Write] whose value is the JSON of v. The caller must know that v can be
 // encoded, as strings, numbers and the engine's own times can. Otherwise it must use [Table.Put].
-func (t Table) JSON(name string, v any) store.Note {
+func (t Table) JSON(name string, v any) store.Item {
 	value, _ := json.Marshal(v)
 	return t.Item(name, value)
 }
 
 // Deletion returns an item that makes [Write] delete the stored item of that name.
-func (t Table) Deletion(name string) store.Note { return t.Item(name, nil) }
+func (t Table) Deletion(name string) store.Item { return t.Item(name, nil) }
 
 // Put stores the JSON of v under a name, and replaces any earlier value.
-func (t Table) Put(ctx context.Context, s store.Notes, district, name string, v any) error {
+func (t Table) Put(ctx context.Context, s store.Items, district, name string, v any) error {
 	value, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -71,13 +71,13 @@ func (t Table) Put(ctx context.Context, s store.Notes, district, name string, v 
 }
 
 // PutBytes stores a value as it is. An empty value deletes the item.
-func (t Table) PutBytes(ctx context.Context, s store.Notes, district, name string, value []byte) error {
+func (t Table) PutBytes(ctx context.Context, s store.Items, district, name string, value []byte) error {
 	return Write(ctx, s, district, t.Item(name, value))
 }
 
 // Delete atomically deletes the named items of a district. A missing item is not an error.
-func (t Table) Delete(ctx context.Context, s store.Notes, district string, names ...string) error {
-	deletions := make([]store.Note, len(names))
+func (t Table) Delete(ctx context.Context, s store.Items, district string, names ...string) error {
+	deletions := make([]store.Item, len(names))
 	for i, name := range names {
 		deletions[i] = t.Deletion(name)
 	}
@@ -85,8 +85,8 @@ func (t Table) Delete(ctx context.Context, s store.Notes, district string, names
 }
 
 // Bytes returns the value of an item as it is stored, or nil if there is no such item.
-func (t Table) Bytes(ctx context.Context, s store.Notes, district, name string) ([]byte, error) {
-	value, err := s.Note(ctx, t.kind, district, name)
+func (t Table) Bytes(ctx context.Context, s store.Items, district, name string) ([]byte, error) {
+	value, err := s.Item(ctx, t.kind, district, name)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 		return nil, nil
@@ -97,30 +97,30 @@ func (t Table) Bytes(ctx context.Context, s store.Notes, district, name string) 
 }
 
 // Has reports whether a district has an item of that name.
-func (t Table) Has(ctx context.Context, s store.Notes, district, name string) (bool, error) {
+func (t Table) Has(ctx context.Context, s store.Items, district, name string) (bool, error) {
 	value, err := t.Bytes(ctx, s, district, name)
 	return value != nil, err
 }
 
 // Items returns the table's items in a district, or in all districts for "", without decoding them.
 // They are sorted by district and name.
-func (t Table) Items(ctx context.Context, s store.Notes, district string) ([]store.Note, error) {
-	return s.Notes(ctx, t.kind, district)
+func (t Table) Items(ctx context.Context, s store.Items, district string) ([]store.Item, error) {
+	return s.Items(ctx, t.kind, district)
 }
 
 // Write atomically stores and deletes items of one district. The items may belong to different tables.
 // If one belongs to no table, Write stores nothing and returns store.ErrInvalid.
-func Write(ctx context.Context, s store.Notes, district string, items ...store.Note) error {
+func Write(ctx context.Context, s store.Items, district string, items ...store.Item) error {
 	for _, item := range items {
 		if _, ok := tableOf(item.Kind); !ok {
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
 	}
-	return s.PutNotes(ctx, district, items)
+	return s.PutItems(ctx, district, items)
 }
 
 // Changed returns those of items for [Write] that differ from what a district has stored.
-func Changed(ctx context.Context, s store.Notes, district string, items ...store.Note) (changed []store.Note, err error) {
+func Changed(ctx context.Context, s store.Items, district string, items ...store.Item) (changed []store.Item, err error) {
 	for _, item := range items {
 		old, err := Table{kind: item.Kind}.Bytes(ctx, s, district, item.Name)
 		if err != nil {

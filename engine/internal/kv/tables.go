@@ -8,9 +8,9 @@ var (
 	// title under the empty name. The register commits to each name, so the engine erases a name
 	// only after the register has recorded the erasure.
 	Name = declare("name", UnnamedToAudit, ErasedByOwner)
-	// Ward holds the title of a district that no other district continues, under the empty name. It
+	// Lineage holds the title of a district that no other district continues, under the empty name. It
 	// lets the engine list all wards without reading their registers.
-	Ward = declare("ward", ToBackup, Nobody)
+	Lineage = declare("ward", ToBackup, Nobody)
 	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
 	// name. An audit compares it with the register, so an outline with other content needs a new table.
 	Outline = declare("outline", ToBackup, DerivedFromNames)
@@ -100,9 +100,9 @@ var (
 	// Restore marks a store as a backup, and holds the epoch that each district must begin, under the
 	// empty name. Every backup writes its own.
 	Restore = declare("restore", Never, Nobody)
-	// PaperMark names the files by which engines recognise that they share one store of papers. A
+	// AttachmentMark names the files by which engines recognise that they share one store of papers. A
 	// backup has papers of its own.
-	PaperMark = declare("papers", Never, Nobody)
+	AttachmentMark = declare("papers", Never, Nobody)
 	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all wards.
 	// No register can record that for a ward which never had the version.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)

@@ -15,18 +15,18 @@ type Decoded[T any] struct {
 
 // Get returns the decoded value of an item. If there is no such item, it returns the zero value,
 // and found is false.
-func Get[T any](ctx context.Context, s store.Notes, t Table, district, name string) (v T, found bool, err error) {
+func Get[T any](ctx context.Context, s store.Items, t Table, district, name string) (v T, found bool, err error) {
 	value, err := t.Bytes(ctx, s, district, name)
 	if value == nil {
 		return v, false, err
 	}
-	v, err = Decode[T](store.Note{District: district, Kind: t.kind, Name: name, Value: value})
+	v, err = Decode[T](store.Item{District: district, Kind: t.kind, Name: name, Value: value})
 	return v, err == nil, err
 }
 
 // All returns the decoded items of a table in a district, or in all districts for "". They are sorted
 // by district and name. It fails if any of them cannot be decoded.
-func All[T any](ctx context.Context, s store.Notes, t Table, district string) ([]Decoded[T], error) {
+func All[T any](ctx context.Context, s store.Items, t Table, district string) ([]Decoded[T], error) {
 	items, err := t.Items(ctx, s, district)
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func All[T any](ctx context.Context, s store.Notes, t Table, district string) ([
 
 // Decode returns the value of an item. If that is not the JSON of a T, the error is a
 // *store.CorruptError that names the item.
-func Decode[T any](item store.Note) (v T, err error) {
+func Decode[T any](item store.Item) (v T, err error) {
 	if err := json.Unmarshal(item.Value, &v); err != nil {
 		return v, item.Unreadable(err)
 	}

@@ -44,7 +44,7 @@ func (n *Node) Backup(ctx context.Context, to store.Store, districts []string, o
 		err = c.run(ctx)
 	}
 	if first.Since = c.result.At; err == nil && !opts.ForAudit {
-		err = writeRestoreNote(ctx, to, first)
+		err = writeRestoreItem(ctx, to, first)
 	}
 	if s, ok := to.(store.CopyMarker); ok && err == nil {
 		err = s.MarkAsCopy(ctx, c.result.Copy)
@@ -166,7 +166,7 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	}
 	definitions, err := c.Store.ListDefinitions(ctx, 0)
 	if err == nil && c.districts != nil {
-		definitions, err = c.wardDefinitions(ctx, definitions)
+		definitions, err = c.districtDefinitions(ctx, definitions)
 	}
 	if err == nil {
 		err = c.to.Store.PutDefinitions(ctx, definitions)
@@ -249,8 +249,8 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, total int64) 
 		if e.Kind == casefile.Erased {
 			c.erased = append(c.erased, message{from: store.Key{District: l.Name, Case: rec.Case}, entry: e})
 		}
-		if c.Papers != nil && e.Kind != casefile.Erased {
-			if err := c.copyPapers(ctx, &e); err != nil {
+		if c.Attachments != nil && e.Kind != casefile.Erased {
+			if err := c.copyAttachments(ctx, &e); err != nil {
 				return err
 			}
 		}
@@ -269,32 +269,32 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, total int64) 
 	return c.commit(ctx, l, changes, total)
 }
 
-// copyPapers copies the papers that an entry hands in. A paper without a file was erased,
+// copyAttachments copies the papers that an entry hands in. A paper without a file was erased,
 // or is stored elsewhere.
-func (c *copier) copyPapers(ctx context.Context, e *casefile.Entry) error {
-	if c.options.Papers == nil || c.options.ForAudit {
+func (c *copier) copyAttachments(ctx context.Context, e *casefile.Entry) error {
+	if c.options.Attachments == nil || c.options.ForAudit {
 		return nil
 	}
 	for _, file := range record.FilesOf(e.Documents) {
-		if err := c.copyPaper(ctx, file); err != nil {
+		if err := c.copyAttachment(ctx, file); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// copyPaper copies a paper unless an earlier backup has copied all of it. It never
+// copyAttachment copies a paper unless an earlier backup has copied all of it. It never
 // replaces a longer file, because then the original is the truncated one.
-func (c *copier) copyPaper(ctx context.Context, commitment casefile.Commitment) error {
-	name, copiedSize := PaperName(commitment), int64(-1)
-	existing, err := c.options.Papers.Open(ctx, name)
+func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitment) error {
+	name, copiedSize := AttachmentName(commitment), int64(-1)
+	existing, err := c.options.Attachments.Open(ctx, name)
 	if err == nil {
 		copiedSize, err = existing.Size, existing.Close()
 	}
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	from, err := c.Papers.Open(ctx, name)
+	from, err := c.Attachments.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
 		if copiedSize < 0 {
 			c.missing[commitment] = true
@@ -308,15 +308,15 @@ func (c *copier) copyPaper(ctx context.Context, commitment casefile.Commitment) 
 	if copiedSize >= from.Size {
 		return nil
 	}
-	err = c.options.Papers.Put(ctx, func(w io.Writer) (string, error) {
+	err = c.options.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := io.Copy(w, from)
 		return name, err
 	})
 	if err != nil {
 		return err
 	}
-	c.result.Papers++
-	return c.options.Papers.Attach(ctx, name)
+	c.result.Attachments++
+	return c.options.Attachments.Attach(ctx, name)
 }
 
 // copiedChange is a run of consecutive entries of one case with at most one command.
@@ -481,7 +481,7 @@ func (c *copier) finish(ctx context.Context) error {
 			if err := c.to.eraseOwn(ctx, m.from, &m.entry); err != nil {
 				return err
 			}
-			if err := c.to.removePapers(ctx, c.options.Papers, m.from.Case, &m.entry); err != nil {
+			if err := c.to.removeAttachments(ctx, c.options.Attachments, m.from.Case, &m.entry); err != nil {
 				return err
 			}
 			for _, file := range record.FilesOf(m.entry.Documents) {
@@ -516,15 +516,15 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 // copyLists copies the lists of official systems, for an audit without their applicants. Unlike other
 // notes they are read after the register, because a list is stored before its record.
 func (c *copier) copyLists(ctx context.Context, district string) error {
-	notes, err := kv.List.Items(ctx, c.Store, district)
-	if err != nil || len(notes) == 0 {
+	items, err := kv.List.Items(ctx, c.Store, district)
+	if err != nil || len(items) == 0 {
 		return err
 	}
-	for i := 0; c.options.ForAudit && i < len(notes); i++ {
-		list, _ := register.UnpackList(notes[i].Value) // the audit reports one that cannot be read
-		notes[i].Value = register.StoredList{Public: list.Public}.Pack()
+	for i := 0; c.options.ForAudit && i < len(items); i++ {
+		list, _ := register.UnpackList(items[i].Value) // the audit reports one that cannot be read
+		items[i].Value = register.StoredList{Public: list.Public}.Pack()
 	}
-	return kv.Write(ctx, c.to.Store, district, notes...)
+	return kv.Write(ctx, c.to.Store, district, items...)
 }
 
 // copySummaries copies the summaries that match the last copied entry of their case, and

@@ -277,21 +277,21 @@ func (n *Node) retryChildren(ctx context.Context, w *districtWorker, now time.Ti
 // openDeferredChildren opens the deferred children that a district can take now, and
 // removes their notes.
 func (n *Node) openDeferredChildren(ctx context.Context, district string) error {
-	notes, err := kv.Child.Items(ctx, n.Store, district)
+	items, err := kv.Child.Items(ctx, n.Store, district)
 	if err != nil {
 		return err
 	}
 	var errs []error
-	for _, note := range notes {
-		if err := n.openDeferredChild(ctx, note); err != nil {
-			errs = append(errs, fmt.Errorf("child %s: %w", note.Name, err))
+	for _, item := range items {
+		if err := n.openDeferredChild(ctx, item); err != nil {
+			errs = append(errs, fmt.Errorf("child %s: %w", item.Name, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
-	d, err := kv.Decode[deferredChild](note)
+func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
+	d, err := kv.Decode[deferredChild](item)
 	if err != nil {
 		return err
 	}
@@ -305,7 +305,7 @@ func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
 		}
 		break
 	}
-	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == note.Name }); i >= 0 {
+	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == item.Name }); i >= 0 {
 		req := &m.entry.ChildRequests[i]
 		if at, err := n.acceptedFrom(ctx, req, m.entry.At); err != nil || at.IsZero() {
 			return err
@@ -314,5 +314,5 @@ func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
 			return err
 		}
 	}
-	return kv.Child.Delete(ctx, n.Store, note.District, note.Name)
+	return kv.Child.Delete(ctx, n.Store, item.District, item.Name)
 }

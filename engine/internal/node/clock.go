@@ -22,7 +22,7 @@ func (n *Node) Now(ctx context.Context) (time.Time, error) {
 	if err == nil && n.doubtsClock() {
 		err = n.believe(ctx, now)
 	}
-	if err == nil && n.lineage.isOwed.Load() { // a hold has ended
+	if err == nil && n.rollbacks.isOwed.Load() { // a hold has ended
 		err = n.finishRestore(ctx)
 	}
 	if err != nil {

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// restoreNoteWait is how long a start waits for the item of [kv.Restore] from a server. Its host may be down.
-	restoreNoteWait = 2 * time.Second
+	// restoreItemWait is how long a start waits for the item of [kv.Restore] from a server. Its host may be down.
+	restoreItemWait = 2 * time.Second
 	// pollsPerComparison is how seldom the ends of all logs are compared with what the node has seen.
 	pollsPerComparison = 10
 )
@@ -31,8 +31,8 @@ type Guard struct {
 	Begun func(*register.State)
 }
 
-// lineage is what a node remembers in order to notice that its store went back in time.
-type lineage struct {
+// rollbacks is what a node remembers in order to notice that its store went back in time.
+type rollbacks struct {
 	guard *Guard // nil in a node that only copies or projects
 
 	restoring sync.Mutex
@@ -52,7 +52,7 @@ type sighting struct {
 // Guard makes the node begin an epoch whenever its store turns out to have gone back in time, and
 // does so now if it has. It must be called before the node is used. A read-only store is left alone.
 func (n *Node) Guard(ctx context.Context, g Guard) error {
-	n.lineage.guard = &g
+	n.rollbacks.guard = &g
 	server, isServer := n.Store.(store.Server)
 	if !isServer {
 		return n.finishRestore(ctx)
@@ -60,7 +60,7 @@ func (n *Node) Guard(ctx context.Context, g Guard) error {
 	if err := server.OnReconnect(ctx, n.reconnect); err != nil {
 		return err
 	}
-	if _, err := n.readRestoreNote(ctx, restoreNoteWait); errors.Is(err, store.ErrUnavailable) {
+	if _, err := n.readRestoreItem(ctx, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
 		return nil
 	}
 	return n.finishRestore(ctx)
@@ -81,13 +81,13 @@ func (n *Node) reconnect(ctx context.Context, s store.Store, r store.Rewind) err
 		e.Cause = register.Restored
 	}
 	defer n.forget()
-	n.lineage.takeSightings()
+	n.rollbacks.takeSightings()
 	return n.beginEpochs(ctx, s, e)
 }
 
-// readRestoreNote returns the epoch that a backup must begin, or ErrNotFound. If its cause is
+// readRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
 // Left, the backup is a ward on its way, which stays closed until it is restored.
-func (n *Node) readRestoreNote(ctx context.Context, wait time.Duration) (register.Epoch, error) {
+func (n *Node) readRestoreItem(ctx context.Context, wait time.Duration) (register.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	e, found, err := kv.Get[register.Epoch](ctx, n.Store, kv.Restore, kv.WholeStore, "")
@@ -97,8 +97,8 @@ func (n *Node) readRestoreNote(ctx context.Context, wait time.Duration) (registe
 	return e, err
 }
 
-// writeRestoreNote makes the next writer of a store begin an epoch in every district.
-func writeRestoreNote(ctx context.Context, s store.Notes, e register.Epoch) error {
+// writeRestoreItem makes the next writer of a store begin an epoch in every district.
+func writeRestoreItem(ctx context.Context, s store.Items, e register.Epoch) error {
 	e.Occasion = randomID()
 	return kv.Restore.Put(ctx, s, kv.WholeStore, "", e)
 }
@@ -106,16 +106,16 @@ func writeRestoreNote(ctx context.Context, s store.Notes, e register.Epoch) erro
 // finishRestore begins the epochs of a backup that has not been written to yet. If it is
 // interrupted, the note stays and the next process goes on.
 func (n *Node) finishRestore(ctx context.Context) error {
-	n.lineage.restoring.Lock()
-	defer n.lineage.restoring.Unlock()
-	e, err := n.readRestoreNote(ctx, time.Minute)
+	n.rollbacks.restoring.Lock()
+	defer n.rollbacks.restoring.Unlock()
+	e, err := n.readRestoreItem(ctx, time.Minute)
 	if err == nil && e.Cause != register.Left {
-		n.lineage.isOwed.Store(true)
+		n.rollbacks.isOwed.Store(true)
 		err = n.beginEpochs(ctx, n.Store, e)
 		n.forget()
 	}
 	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrReadOnly) {
-		n.lineage.isOwed.Store(false)
+		n.rollbacks.isOwed.Store(false)
 		return nil
 	}
 	return err
@@ -136,7 +136,7 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 		return err
 	}
 	if isHeld {
-		if err := writeRestoreNote(ctx, s, e); err != nil {
+		if err := writeRestoreItem(ctx, s, e); err != nil {
 			return err
 		}
 		e.Occasion = holdOccasion
@@ -144,7 +144,7 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 	var errs errorList
 	n.parallel(len(districts), maxParallelEpochs, func(i int) {
 		_, err := n.beginEpoch(ctx, s, districts[i].Name, e, now, func(state *register.State) bool {
-			return (!state.HasLeft() || opensWard(e.Cause)) && state.Epoch().Occasion != e.Occasion
+			return (!state.HasLeft() || opensDistrict(e.Cause)) && state.Epoch().Occasion != e.Occasion
 		})
 		if err != nil {
 			errs.add(err)
@@ -154,13 +154,13 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 		err = kv.Restore.Delete(ctx, s, kv.WholeStore, "")
 	}
 	if err == nil {
-		n.lineage.isOwed.Store(isHeld)
+		n.rollbacks.isOwed.Store(isHeld)
 	}
 	return err
 }
 
-// opensWard reports whether a cause is one for a district that has left.
-func opensWard(c register.Cause) bool { return c == register.Joined || c == register.Reopened }
+// opensDistrict reports whether a cause is one for a district that has left.
+func opensDistrict(c register.Cause) bool { return c == register.Joined || c == register.Reopened }
 
 // holdOccasion is the Occasion of an epoch that begins while the clock is in doubt.
 const holdOccasion = "hold"
@@ -208,7 +208,7 @@ func (n *Node) beginEpoch(
 		}
 		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
 		switch {
-		case opensWard(e.Cause) && !state.HasLeft() && state.Epoch().Occasion != holdOccasion:
+		case opensDistrict(e.Cause) && !state.HasLeft() && state.Epoch().Occasion != holdOccasion:
 			e.Cause = register.Restored
 		case state.HasLeft() && (e.Cause == register.Declared || e.Cause == register.Reopened):
 			e.Cause, e.Since = register.Reopened, state.Epoch().At
@@ -223,8 +223,8 @@ func (n *Node) beginEpoch(
 		if err == nil && n.Virtual { // a record counts only after its instant
 			err = s.Advance(ctx, state.At.Add(calendar.Tick))
 		}
-		if err == nil && n.lineage.guard != nil {
-			n.lineage.guard.Begun(state)
+		if err == nil && n.rollbacks.guard != nil {
+			n.rollbacks.guard.Begun(state)
 		}
 		return state, err
 	}
@@ -239,14 +239,14 @@ func randomID() string {
 }
 
 // lastSeen returns the furthest position that the node has seen in a district's log.
-func (l *lineage) lastSeen(district string) int64 {
+func (l *rollbacks) lastSeen(district string) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.seen[district].log
 }
 
 // see notes that a district's log has reached a position.
-func (l *lineage) see(state *register.State, position int64) {
+func (l *rollbacks) see(state *register.State, position int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.seen == nil {
@@ -258,7 +258,7 @@ func (l *lineage) see(state *register.State, position int64) {
 }
 
 // takeSightings returns and forgets the sightings of some districts, or of all if none is named.
-func (l *lineage) takeSightings(districts ...string) map[string]sighting {
+func (l *rollbacks) takeSightings(districts ...string) map[string]sighting {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	taken := map[string]sighting{}
@@ -274,9 +274,9 @@ func (l *lineage) takeSightings(districts ...string) map[string]sighting {
 
 // compare checks that no log or register of s is shorter than the node has seen it.
 func (n *Node) compare(ctx context.Context, s store.Store) error {
-	n.lineage.mu.Lock()
-	seen := maps.Clone(n.lineage.seen) // before the ends are read, so that none can be ahead of them
-	n.lineage.mu.Unlock()
+	n.rollbacks.mu.Lock()
+	seen := maps.Clone(n.rollbacks.seen) // before the ends are read, so that none can be ahead of them
+	n.rollbacks.mu.Unlock()
 	known := n.Districts.cached()
 	if len(known) == 0 && len(seen) == 0 {
 		return nil
@@ -290,7 +290,7 @@ func (n *Node) compare(ctx context.Context, s store.Store) error {
 		case d.Log < seen[d.Name].log:
 			err = errors.Join(err, n.shrunk(ctx, s, seen[d.Name].register))
 		case state != nil:
-			n.lineage.see(state, d.Log)
+			n.rollbacks.see(state, d.Log)
 		}
 	}
 	return err
@@ -299,7 +299,7 @@ func (n *Node) compare(ctx context.Context, s store.Store) error {
 // checkRegister explains a conflict that the case does not: the register on which a decision rested
 // may belong to a history that is lost.
 func (n *Node) checkRegister(ctx context.Context, known *register.State) error {
-	if n.lineage.guard == nil {
+	if n.rollbacks.guard == nil {
 		return nil
 	}
 	if ok, err := n.isStored(ctx, known); ok || err != nil {
@@ -319,14 +319,14 @@ func (n *Node) isStored(ctx context.Context, known *register.State) (bool, error
 // checkPosition notes a commit that won at a log position. before is what lastSeen returned before
 // the commit was sent.
 func (n *Node) checkPosition(ctx context.Context, known *register.State, before, first, last int64) {
-	if n.lineage.guard == nil {
+	if n.rollbacks.guard == nil {
 		return
 	}
 	if first > before {
-		n.lineage.see(known, last)
+		n.rollbacks.see(known, last)
 		return
 	}
-	if seen := n.lineage.takeSightings(known.District)[known.District]; seen.register != nil {
+	if seen := n.rollbacks.takeSightings(known.District)[known.District]; seen.register != nil {
 		if err := n.shrunk(ctx, n.Store, seen.register); err != nil {
 			n.logError(ctx, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
 		}
@@ -346,7 +346,7 @@ func (n *Node) shrunk(ctx context.Context, s store.Store, known *register.State)
 		})
 	}
 	if err == nil {
-		n.lineage.takeSightings(known.District)
+		n.rollbacks.takeSightings(known.District)
 		n.forget()
 	}
 	return err
@@ -359,7 +359,7 @@ var errForgotten = fmt.Errorf("%w: the store may have gone back in time", store.
 // because work that was read from a lost history must not be written into the new one.
 func (n *Node) untilForgotten(ctx context.Context) (context.Context, func()) {
 	ctx, stop := context.WithCancelCause(ctx)
-	l := &n.lineage
+	l := &n.rollbacks
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.stops == nil {
@@ -375,9 +375,9 @@ func (n *Node) untilForgotten(ctx context.Context) (context.Context, func()) {
 }
 
 func (n *Node) stopWork() {
-	n.lineage.mu.Lock()
-	defer n.lineage.mu.Unlock()
-	for stop := range n.lineage.stops {
+	n.rollbacks.mu.Lock()
+	defer n.rollbacks.mu.Unlock()
+	for stop := range n.rollbacks.stops {
 		(*stop)(errForgotten)
 	}
 }

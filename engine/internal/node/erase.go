@@ -23,7 +23,7 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 		return err
 	}
 	// Papers go first: once the private values are gone, nothing shows that work is left.
-	if err := n.removePapers(ctx, n.Papers, k.Case, e); err != nil {
+	if err := n.removeAttachments(ctx, n.Attachments, k.Case, e); err != nil {
 		return err
 	}
 	if err := kv.EraseCase(ctx, n.Store, k); err != nil && !errors.Is(err, store.ErrReadOnly) { // a projection shows no drafts

@@ -151,7 +151,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		return false, err
 	}
 	n, key, known := tx.node, tx.request.Key, tx.Loaded.register
-	if known.HasLeft() && n.lineage.guard != nil {
+	if known.HasLeft() && n.rollbacks.guard != nil {
 		if latest, err := n.Districts.Refresh(ctx, key.District); err != nil || latest != known {
 			return true, err
 		}
@@ -160,7 +160,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	if err := n.Districts.checkPins(ctx, known); err != nil {
 		return false, err
 	}
-	seen := n.lineage.lastSeen(key.District)
+	seen := n.rollbacks.lastSeen(key.District)
 	out, err := n.committer.commit(ctx, change)
 	if err != nil || out.Kind != store.Won {
 		n.cache.remove(key)

@@ -25,8 +25,8 @@ const (
 	holdRecheck = time.Second
 )
 
-// trustNote is the value of the item of [kv.Clock].
-type trustNote struct {
+// trustItem is the value of the item of [kv.Clock].
+type trustItem struct {
 	At time.Time `json:"at"`
 	// LeaptTo is what the clock showed when a running node stopped believing it. It keeps a restart,
 	// or another process, from believing the same clock.
@@ -163,11 +163,11 @@ func (n *Node) judge(ctx context.Context, seen time.Time) error {
 // readTrust returns the store's last trusted instant, which is zero for an empty store, and the
 // district that was written to last. Every entry and record was made at a trusted instant, so a
 // later one replaces the note.
-func (n *Node) readTrust(ctx context.Context) (note trustNote, last store.District, err error) {
+func (n *Node) readTrust(ctx context.Context) (note trustItem, last store.District, err error) {
 	districts, err := n.Logs(ctx)
 	missing, err := Missing(err)
 	if err != nil || len(districts) == 0 {
-		return trustNote{}, last, err
+		return trustItem{}, last, err
 	}
 	read := func(ctx context.Context, _ []string) ([]byte, error) {
 		return kv.Clock.Bytes(ctx, n.Store, kv.WholeStore, "")
@@ -187,14 +187,14 @@ func (n *Node) readTrust(ctx context.Context) (note trustNote, last store.Distri
 		}
 	}
 	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(note.At) {
-		note = trustNote{At: last.Last}
+		note = trustItem{At: last.Last}
 	}
 	return note, last, nil
 }
 
 // mayStart reports whether a process that has measured no time yet may believe the clock. Downtime
 // is counted in the calendar of the district last.
-func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustNote, last store.District) (bool, error) {
+func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustItem, last store.District) (bool, error) {
 	switch gap := seen.Sub(note.At); {
 	case note.At.IsZero():
 		return true, nil
@@ -211,14 +211,14 @@ func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustNote, las
 	return beyond == nil && days <= maxDowntime, nil
 }
 
-func (n *Node) writeTrust(ctx context.Context, note trustNote) error {
+func (n *Node) writeTrust(ctx context.Context, note trustItem) error {
 	return kv.Clock.Put(ctx, n.Store, kv.WholeStore, "", note)
 }
 
 // Trust ends a hold, here and in every node of the store, because somebody has confirmed that
 // the clock was right when it showed seen.
 func (n *Node) Trust(ctx context.Context, seen time.Time) error {
-	if err := n.writeTrust(ctx, trustNote{At: seen}); err != nil {
+	if err := n.writeTrust(ctx, trustItem{At: seen}); err != nil {
 		return err
 	}
 	n.trust.mu.Lock()
@@ -259,7 +259,7 @@ func (n *Node) renewTrust(ctx context.Context, now time.Time) {
 	n.trust.mu.Lock()
 	n.trust.anchor = newAnchor(now)
 	n.trust.mu.Unlock()
-	if err := n.writeTrust(ctx, trustNote{At: now}); err != nil {
+	if err := n.writeTrust(ctx, trustItem{At: now}); err != nil {
 		n.logError(ctx, "cannot record the last trusted instant", "", err)
 	}
 }
@@ -272,7 +272,7 @@ func (n *Node) recordLeap(ctx context.Context, hold *HoldError) {
 	if !hasLeapt {
 		return
 	}
-	if err := n.writeTrust(ctx, trustNote{At: hold.Trusted, LeaptTo: hold.Seen}); err != nil {
+	if err := n.writeTrust(ctx, trustItem{At: hold.Trusted, LeaptTo: hold.Seen}); err != nil {
 		n.logError(ctx, "cannot record that the clock has leapt", "", err)
 	}
 }

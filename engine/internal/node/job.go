@@ -9,7 +9,7 @@ import (
 )
 
 // Job is recurring background work that needs no district's lease. [Node.Run] calls it once in every
-// poll interval, and [Node.Settle] calls it too, so a job has no loop or ticker of its own.
+// poll interval, and [Node.RunOnce] calls it too, so a job has no loop or ticker of its own.
 type Job struct {
 	// Name identifies the job in the server log.
 	Name string
@@ -33,7 +33,7 @@ type Job struct {
 	MaxCalls int
 }
 
-// AddJob adds a job to the node. It must be called before [Node.Run] and [Node.Settle], and is not safe
+// AddJob adds a job to the node. It must be called before [Node.Run] and [Node.RunOnce], and is not safe
 // for concurrent use.
 func (n *Node) AddJob(job Job) { n.jobs = append(n.jobs, job) }
 
@@ -41,7 +41,7 @@ func (n *Node) AddJob(job Job) { n.jobs = append(n.jobs, job) }
 func (n *Node) allJobs() []Job {
 	return append([]Job{
 		{Name: "probe", Do: n.Directory.probe, BeforeCases: true},
-		{Name: "papers", Do: n.sweepPapers},
+		{Name: "papers", Do: n.sweepAttachments},
 	}, n.jobs...)
 }
 
@@ -74,12 +74,12 @@ func (n *Node) repeat(ctx context.Context, job Job, poll time.Duration) {
 	}
 }
 
-// Settle does the work of [Node.Run] until nothing is left, without taking the leases of districts. It
+// RunOnce does the work of [Node.Run] until nothing is left, without taking the leases of districts. It
 // calls the jobs that have BeforeCases, works on cases and calls handlers, and then calls the other jobs.
 // Summaries may be left as old as summaryLag.
 //
 // A step that fails stops no other. Settle returns the latest error of each step that failed, in order.
-func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) []error {
+func (n *Node) RunOnce(ctx context.Context, summaryLag time.Duration) []error {
 	var before, after []Job
 	for _, job := range n.allJobs() {
 		if job.BeforeCases {
@@ -88,7 +88,7 @@ func (n *Node) Settle(ctx context.Context, summaryLag time.Duration) []error {
 			after = append(after, job)
 		}
 	}
-	cases := Job{Do: func(ctx context.Context) (bool, error) { return false, n.settleCases(ctx, summaryLag) }}
+	cases := Job{Do: func(ctx context.Context) (bool, error) { return false, n.runCases(ctx, summaryLag) }}
 	steps := slices.Concat(before, []Job{cases}, after)
 	errs := make([]error, len(steps))
 	for i := 0; i < len(steps); {

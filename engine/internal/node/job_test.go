@@ -44,7 +44,7 @@ func TestSettleCallsJobsInOrderUntilNoneHasMore(t *testing.T) {
 	}
 	broken := errors.New("broken")
 	n, _ := nodeWithJobs(job("fails", false, 9, broken), job("repeats", false, 1, nil), job("last", false, 0, nil), job("first", true, 0, nil))
-	if errs := n.Settle(t.Context(), 0); !slices.Equal(errs, []error{broken}) {
+	if errs := n.RunOnce(t.Context(), 0); !slices.Equal(errs, []error{broken}) {
 		t.Errorf("errors: %v", errs)
 	}
 	if got, want := strings.Join(calls, " "), "first fails repeats first fails repeats last"; got != want {

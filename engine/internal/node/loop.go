@@ -118,13 +118,13 @@ func unsignal(c <-chan struct{}) {
 	}
 }
 
-// settleCases works in all districts and calls handlers, until neither has anything left to do. It returns
+// runCases works in all districts and calls handlers, until neither has anything left to do. It returns
 // the errors of the last pass, which include every failure that lasts.
-func (n *Node) settleCases(ctx context.Context, summaryLag time.Duration) error {
+func (n *Node) runCases(ctx context.Context, summaryLag time.Duration) error {
 	for {
-		again, err := n.settleDistricts(ctx, summaryLag)
+		again, err := n.runDistricts(ctx, summaryLag)
 		if !again {
-			handled, handlerErr := n.SettleSubscriptions(ctx)
+			handled, handlerErr := n.RunSubscriptions(ctx)
 			again, err = handled && handlerErr == nil, errors.Join(err, handlerErr)
 		}
 		if !again || err != nil && ctx.Err() != nil {
@@ -133,10 +133,10 @@ func (n *Node) settleCases(ctx context.Context, summaryLag time.Duration) error 
 	}
 }
 
-// settleDistricts works once in every district that has work, without leases. again reports whether
+// runDistricts works once in every district that has work, without leases. again reports whether
 // that may have caused more work. An error in one district stops no other; all errors are
 // returned together. Summaries may be left as old as summaryLag.
-func (n *Node) settleDistricts(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
+func (n *Node) runDistricts(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
 	todo, _, planErr := n.plan(ctx, summaryLag)
 	if _, err := Missing(planErr); err != nil {
 		return false, err

@@ -8,7 +8,7 @@
 // The write path is [Txn]. The commits and row reads of concurrent callers are batched
 // into single store calls, and the rows that the node wrote last are cached.
 //
-// Background work ([Node.Run], [Node.Settle]) goes district by district: it corrects open
+// Background work ([Node.Run], [Node.RunOnce]) goes district by district: it corrects open
 // cases after a change of the register, fires timers, delivers messages between cases and
 // writes summaries. A lease gives each district to one of the nodes that share a store,
 // and all nodes use the store's clock. A node that does not believe the clock holds: see
@@ -50,8 +50,8 @@ import (
 // Config says what a Node works with.
 type Config struct {
 	Store store.Store
-	// Papers stores uploaded files. It is nil if there are none or they must not be touched.
-	Papers store.Papers
+	// Attachments stores uploaded files. It is nil if there are none or they must not be touched.
+	Attachments store.Attachments
 	// Machines, Districts and Directory are caches that another node may share. Nil creates new ones.
 	Machines  *Machines
 	Districts *Districts
@@ -77,24 +77,24 @@ type Node struct {
 	// back in time.
 	Caches cache.Group
 
-	id            uuid.UUID // identifies this node as the owner of leases
-	clock         *clock
-	trust         trust
-	lineage       lineage
-	committer     *committer
-	rows          *batcher[store.Key, store.Row]
-	cache         rowCache
-	journals      journalCache
-	caseLocks     caseLocks
-	workers       districtWorkers
-	subscriptions subscriptions
-	sweepTurns    turns        // one for each case that a sweep is settling
-	jobs          []Job        // those of AddJob
-	runs          atomic.Int32 // calls of Run in progress
-	status        status
-	wakeup        chan struct{}
-	wakeAt        atomic.Int64              // when the loop wakes by itself, in Unix microseconds
-	papersSweptAt atomic.Pointer[time.Time] // when unattached papers were last removed
+	id                 uuid.UUID // identifies this node as the owner of leases
+	clock              *clock
+	trust              trust
+	rollbacks          rollbacks
+	committer          *committer
+	rows               *batcher[store.Key, store.Row]
+	cache              rowCache
+	journals           journalCache
+	caseLocks          caseLocks
+	workers            districtWorkers
+	subscriptions      subscriptions
+	sweepTurns         turns        // one for each case that a sweep is settling
+	jobs               []Job        // those of AddJob
+	runs               atomic.Int32 // calls of Run in progress
+	status             status
+	wakeup             chan struct{}
+	wakeAt             atomic.Int64              // when the loop wakes by itself, in Unix microseconds
+	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached papers were last removed
 }
 
 // New returns a node. It starts nothing.

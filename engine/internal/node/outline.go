@@ -49,15 +49,15 @@ func (n *Node) readAllOutlines(ctx context.Context, districts []store.District) 
 	if len(wanted) <= FewDistricts {
 		return
 	}
-	notes, _ := Ask(ctx, n.Directory, "", func(ctx context.Context, _ []string) ([]store.Note, error) {
+	items, _ := Ask(ctx, n.Directory, "", func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Outline.Items(ctx, n.Store, "")
 	})
 	var decoding sync.WaitGroup
-	for some := range slices.Chunk(notes, 1+len(notes)/runtime.GOMAXPROCS(0)) {
+	for some := range slices.Chunk(items, 1+len(items)/runtime.GOMAXPROCS(0)) {
 		decoding.Go(func() {
-			for _, note := range some {
-				if d, ok := wanted[note.District]; ok {
-					n.Districts.putOutline(era, decodeOutline(note.Value, d))
+			for _, item := range some {
+				if d, ok := wanted[item.District]; ok {
+					n.Districts.putOutline(era, decodeOutline(item.Value, d))
 				}
 			}
 		})
@@ -107,14 +107,14 @@ func (n *Node) saveOutline(ctx context.Context, state *register.State) {
 	if o := decodeOutline(old, store.District{Name: state.District, Register: state.Position}); o != nil && o.Logins != nil {
 		return
 	}
-	notes, err := kv.Name.Items(ctx, n.Store, state.District)
+	items, err := kv.Name.Items(ctx, n.Store, state.District)
 	if err != nil {
 		return
 	}
 	names := map[string]register.Name{}
-	for _, note := range notes {
-		if name, err := kv.Decode[register.Name](note); err == nil && note.Name != "" {
-			names[note.Name] = name
+	for _, item := range items {
+		if name, err := kv.Decode[register.Name](item); err == nil && item.Name != "" {
+			names[item.Name] = name
 		}
 	}
 	o := state.Outline()

@@ -541,5 +541,5 @@ func (s *Overlay) SetSecret(context.Context, string, []byte) error { return stor
 // Advance is refused: the instant is fixed.
 func (s *Overlay) Advance(context.Context, time.Time) error { return store.ErrReadOnly }
 
-// PutNotes is refused.
-func (s *Overlay) PutNotes(context.Context, string, []store.Note) error { return store.ErrReadOnly }
+// PutItems is refused.
+func (s *Overlay) PutItems(context.Context, string, []store.Item) error { return store.ErrReadOnly }

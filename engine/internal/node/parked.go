@@ -45,35 +45,35 @@ type Parked struct {
 	// Request is the latest request to retry that the last attempt knew.
 	Request string `json:",omitempty"`
 
-	notes    []string // their names; several after a late write
+	items    []string // their names; several after a late write
 	isQueued bool
 }
 
 // DecodeParked returns the parked cases that sorted items of [kv.Parked] hold. Of several notes about a case, the
 // one with the earliest entry counts. If a retry was requested after the last attempt, Next is Since.
-func DecodeParked(notes []store.Note) (all []Parked, err error) {
+func DecodeParked(items []store.Item) (all []Parked, err error) {
 	type key struct{ district, subscription string }
 	requests := map[key]string{}
-	for _, note := range notes {
-		name, id, _ := strings.Cut(note.Name, " ")
+	for _, item := range items {
+		name, id, _ := strings.Cut(item.Name, " ")
 		if id == "" {
-			requests[key{note.District, name}] = string(note.Value)
+			requests[key{item.District, name}] = string(item.Value)
 			continue
 		}
 		id, _, _ = strings.Cut(id, " ")
-		row := Parked{Subscription: name, District: note.District, notes: []string{note.Name}}
+		row := Parked{Subscription: name, District: item.District, items: []string{item.Name}}
 		if row.Case, err = uuid.Parse(id); err == nil {
-			err = json.Unmarshal(note.Value, &row)
+			err = json.Unmarshal(item.Value, &row)
 		}
 		if err != nil {
-			return nil, note.Unreadable(err)
+			return nil, item.Unreadable(err)
 		}
 		if i := len(all) - 1; i >= 0 && all[i].District == row.District && all[i].Subscription == name && all[i].Case == row.Case {
 			before := all[i]
 			if before.Seq < row.Seq {
 				row = before
 			}
-			all, row.notes = all[:i], append(before.notes, note.Name)
+			all, row.items = all[:i], append(before.items, item.Name)
 		}
 		all = append(all, row)
 	}
@@ -86,8 +86,8 @@ func DecodeParked(notes []store.Note) (all []Parked, err error) {
 }
 
 // erasures returns the notes that erase those of a parked case, except one.
-func (p *Parked) erasures(except string) (all []store.Note) {
-	for _, name := range p.notes {
+func (p *Parked) erasures(except string) (all []store.Item) {
+	for _, name := range p.items {
 		if name != except {
 			all = append(all, kv.Parked.Deletion(name))
 		}
@@ -103,14 +103,14 @@ func (n *Node) RequestRetry(ctx context.Context, district, subscription string) 
 
 // ForgetParked erases the notes of a subscription that has ended in a district.
 func (n *Node) ForgetParked(ctx context.Context, district, subscription string) error {
-	notes, err := kv.Parked.Items(ctx, n.Store, district)
+	items, err := kv.Parked.Items(ctx, n.Store, district)
 	if err != nil {
 		return err
 	}
 	var names []string
-	for _, note := range notes {
-		if name, _, _ := strings.Cut(note.Name, " "); name == subscription {
-			names = append(names, note.Name)
+	for _, item := range items {
+		if name, _, _ := strings.Cut(item.Name, " "); name == subscription {
+			names = append(names, item.Name)
 		}
 	}
 	return kv.Parked.Delete(ctx, n.Store, district, names...)
@@ -131,11 +131,11 @@ func (n *Node) NoteParked(all []Parked) {
 
 // loadParked reads the parked cases of a session.
 func (p *session) loadParked(ctx context.Context) error {
-	notes, err := kv.Parked.Items(ctx, p.store, p.district)
+	items, err := kv.Parked.Items(ctx, p.store, p.district)
 	if err != nil {
 		return err
 	}
-	all, err := DecodeParked(notes)
+	all, err := DecodeParked(items)
 	p.parked = map[uuid.UUID]Parked{}
 	for _, row := range all {
 		if row.Subscription == p.sub.Name {
@@ -143,9 +143,9 @@ func (p *session) loadParked(ctx context.Context) error {
 			p.retryBy(row.Next)
 		}
 	}
-	for _, note := range notes {
-		if note.Name == p.sub.Name {
-			p.request = string(note.Value)
+	for _, item := range items {
+		if item.Name == p.sub.Name {
+			p.request = string(item.Value)
 		}
 	}
 	return err
@@ -236,7 +236,7 @@ func (p *session) retry(ctx context.Context, row Parked) error {
 // parked so far, or zero.
 func (p *session) attempt(ctx context.Context, rec store.Record, row Parked) (ok bool, err error) {
 	if row.Seq != rec.Seq {
-		row = Parked{Subscription: p.sub.Name, District: p.district, Case: rec.Case, Seq: rec.Seq, notes: row.notes}
+		row = Parked{Subscription: p.sub.Name, District: p.district, Case: rec.Case, Seq: rec.Seq, items: row.items}
 	}
 	row.Request = p.latestRequest()
 	p.handled.Store(true)
@@ -278,8 +278,8 @@ func (p *session) park(ctx context.Context, row Parked, failure error) error {
 	return nil
 }
 
-// noteName returns the name of this session's note about a case.
-func (p *session) noteName(id uuid.UUID) string { return p.sub.Name + " " + id.String() + " " + p.id }
+// itemName returns the name of this session's note about a case.
+func (p *session) itemName(id uuid.UUID) string { return p.sub.Name + " " + id.String() + " " + p.id }
 
 // putParked stores a parked case in a note of this session, and erases its other notes.
 func (p *session) putParked(ctx context.Context, row Parked) error {
@@ -287,11 +287,11 @@ func (p *session) putParked(ctx context.Context, row Parked) error {
 	if err != nil {
 		return err
 	}
-	name := p.noteName(row.Case)
+	name := p.itemName(row.Case)
 	if err := kv.Write(ctx, p.store, p.district, append(row.erasures(name), kv.Parked.Item(name, value))...); err != nil {
 		return err
 	}
-	row.notes = []string{name}
+	row.items = []string{name}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.parked[row.Case] = row

@@ -210,10 +210,10 @@ func (f *family) run(ctx context.Context, k store.Key) error {
 			}
 		}
 		if len(f.members) == 1 || next < 0 { // no order to keep, or no timer left
-			if changed, err := f.settleAll(ctx); err != nil || !changed {
+			if changed, err := f.fireAll(ctx); err != nil || !changed {
 				return err
 			}
-		} else if _, err := f.settle(ctx, next, f.members[next].wake); err != nil {
+		} else if _, err := f.fire(ctx, next, f.members[next].wake); err != nil {
 			return err
 		}
 	}
@@ -330,10 +330,10 @@ func (f *family) refresh(ctx context.Context) error {
 	return nil
 }
 
-// settle settles member i up to now.
-func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool, err error) {
+// fire settles member i up to now.
+func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, err error) {
 	m := &f.members[i]
-	res, err := f.node.settle(ctx, m.key, now)
+	res, err := f.node.fire(ctx, m.key, now)
 	if err != nil {
 		return false, err
 	}
@@ -348,14 +348,14 @@ func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool
 	return len(res.Entries) > 0, nil
 }
 
-// settleAll settles every open member up to the instant, because the register may have
+// fireAll settles every open member up to the instant, because the register may have
 // changed since its last timer.
-func (f *family) settleAll(ctx context.Context) (changed bool, err error) {
+func (f *family) fireAll(ctx context.Context) (changed bool, err error) {
 	for i := range f.members {
 		if !f.members[i].isOpen {
 			continue
 		}
-		settled, err := f.settle(ctx, i, f.until)
+		settled, err := f.fire(ctx, i, f.until)
 		if changed = changed || settled; err != nil {
 			return changed, err
 		}
@@ -363,10 +363,10 @@ func (f *family) settleAll(ctx context.Context) (changed bool, err error) {
 	return changed, nil
 }
 
-// SettleFamily settles the open descendants of a case up to now, and delivers their
+// FireFamily settles the open descendants of a case up to now, and delivers their
 // messages. A command that moves a virtual clock forward needs that, because nobody else
 // does it before the command is decided. A missing case is no error.
-func (n *Node) SettleFamily(ctx context.Context, k store.Key, now time.Time) error {
+func (n *Node) FireFamily(ctx context.Context, k store.Key, now time.Time) error {
 	row, err := n.CaseRow(ctx, k)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
@@ -391,10 +391,10 @@ func (n *Node) SettleFamily(ctx context.Context, k store.Key, now time.Time) err
 				return err
 			}
 		}
-		if err := n.SettleFamily(ctx, child, now); err != nil {
+		if err := n.FireFamily(ctx, child, now); err != nil {
 			return err
 		}
-		if _, err := n.settle(ctx, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
+		if _, err := n.fire(ctx, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
 		if err := n.deliverAll(ctx, child.District); err != nil {

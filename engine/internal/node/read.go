@@ -106,7 +106,7 @@ func (n *Node) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
 	return row, err
 }
 
-// ReadCase reads a case from the store.
+// readCase reads a case from the store.
 func (n *Node) readCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
 	row, err := n.CaseRow(ctx, k)
 	if err != nil {
@@ -177,7 +177,7 @@ func walkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, ste
 // Predecessor settles a case up to now, and returns what the opening of a case of the
 // given procedure records about it when it follows it.
 func (n *Node) Predecessor(ctx context.Context, k store.Key, procedure string, now time.Time) (casefile.Predecessor, error) {
-	if _, err := n.settle(ctx, k, now); err != nil {
+	if _, err := n.fire(ctx, k, now); err != nil {
 		return casefile.Predecessor{}, err
 	}
 	var b casefile.PredecessorBuilder
@@ -232,9 +232,6 @@ func CaseKey(district, id string) store.Key {
 	parsed, _ := uuid.Parse(id)
 	return store.Key{District: district, Case: parsed}
 }
-
-// A case is read in up to four steps, each of which costs more than the last: loadCase reads
-// the row, describe adds the names, AddJournal the history, and AddPrivate the personal values.
 
 // StoredCase is one of our own cases, as its row has it.
 type StoredCase struct {

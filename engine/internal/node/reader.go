@@ -301,7 +301,7 @@ func (p *progress) isStarted() bool {
 	return p.started
 }
 
-// IsBehind reports whether anything is left to handle up to a position.
+// isBehind reports whether anything is left to handle up to a position.
 func (p *progress) isBehind(position int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

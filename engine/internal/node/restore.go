@@ -57,15 +57,15 @@ func (n *Node) Restore(ctx context.Context, from *Node, districts []string, opts
 		return result, nil, err
 	}
 	err = atomic.Atomically(ctx, func(to store.Store) error {
-		c := from.newCopier(to, districts, store.BackupOptions{Papers: n.Papers, Progress: opts.Progress})
+		c := from.newCopier(to, districts, store.BackupOptions{Attachments: n.Attachments, Progress: opts.Progress})
 		begun, err = c.restore(ctx, n, now)
 		result = c.result
 		return err
 	})
 	if err == nil && result.IsRepeat {
-		c := from.newCopier(n.Store, districts, store.BackupOptions{Papers: n.Papers})
-		err = c.copyMissingPapers(ctx)
-		result.Papers, result.Missing, result.IsRepeat = c.result.Papers, int64(len(c.missing)), c.result.Papers == 0
+		c := from.newCopier(n.Store, districts, store.BackupOptions{Attachments: n.Attachments})
+		err = c.copyMissingAttachments(ctx)
+		result.Attachments, result.Missing, result.IsRepeat = c.result.Attachments, int64(len(c.missing)), c.result.Attachments == 0
 		return result, nil, err
 	}
 	if err != nil {
@@ -93,7 +93,7 @@ func (c *copier) restore(ctx context.Context, owner *Node, now time.Time) (begun
 	if err := Verify(ctx, c.to.Store, c.result, c.districts...); err != nil {
 		return nil, err
 	}
-	e, err := c.readRestoreNote(ctx, time.Minute)
+	e, err := c.readRestoreItem(ctx, time.Minute)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
 	}
@@ -203,22 +203,22 @@ func (c *copier) describeRepeat(ctx context.Context, districts []store.District)
 	return err
 }
 
-// copyMissingPapers copies the papers that an earlier restore did not find, unless the receiving store
+// copyMissingAttachments copies the papers that an earlier restore did not find, unless the receiving store
 // has erased them.
-func (c *copier) copyMissingPapers(ctx context.Context) error {
-	if c.Papers == nil || c.options.Papers == nil {
+func (c *copier) copyMissingAttachments(ctx context.Context) error {
+	if c.Attachments == nil || c.options.Attachments == nil {
 		return nil
 	}
 	districts, err := c.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return err
 	}
-	papers := map[casefile.Commitment]bool{} // false once erased
+	attachments := map[casefile.Commitment]bool{} // false once erased
 	for _, d := range districts {
 		err := c.to.eachEntry(ctx, d.Name, 0, func(rec store.Record, e *casefile.Entry) error {
 			for _, file := range record.FilesOf(e.Documents) {
-				if _, isSeen := papers[file]; e.Kind == casefile.Erased || !isSeen && rec.Position <= d.Log {
-					papers[file] = e.Kind != casefile.Erased
+				if _, isSeen := attachments[file]; e.Kind == casefile.Erased || !isSeen && rec.Position <= d.Log {
+					attachments[file] = e.Kind != casefile.Erased
 				}
 			}
 			return nil
@@ -227,9 +227,9 @@ func (c *copier) copyMissingPapers(ctx context.Context) error {
 			return err
 		}
 	}
-	for file, isKept := range papers {
+	for file, isKept := range attachments {
 		if isKept && err == nil {
-			err = c.copyPaper(ctx, file)
+			err = c.copyAttachment(ctx, file)
 		}
 	}
 	// People may be at work, and an erasure may have come just before its paper. So this is done even
@@ -240,7 +240,7 @@ func (c *copier) copyMissingPapers(ctx context.Context) error {
 			if e.Kind != casefile.Erased {
 				return nil
 			}
-			return c.to.removePapers(ctx, c.options.Papers, rec.Case, e)
+			return c.to.removeAttachments(ctx, c.options.Attachments, rec.Case, e)
 		}))
 	}
 	return err
@@ -283,10 +283,10 @@ func (c *copier) resume(ctx context.Context, has store.District, state *register
 	return l.sum.read(ctx, c.Store, has)
 }
 
-// wardDefinitions returns those of all that the copied districts have run, with the children that they
+// districtDefinitions returns those of all that the copied districts have run, with the children that they
 // were compiled against. It leaves out what the receiving store has in any wording, so that a ward does
 // not reword the procedures of the province that it joins.
-func (c *copier) wardDefinitions(ctx context.Context, all []store.Definition) (wanted []store.Definition, err error) {
+func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) (wanted []store.Definition, err error) {
 	isNeeded := map[versionKey]bool{}
 	for _, name := range c.districts {
 		records, err := c.Districts.Records(ctx, name, 0)

@@ -382,7 +382,7 @@ func (p *session) take(ctx context.Context, t turn) error {
 	switch {
 	case isParked && (t.isRetry || p.sub.ReadsPresent):
 		return p.retry(ctx, row)
-	case isParked && !slices.Contains(row.notes, p.noteName(t.Case)):
+	case isParked && !slices.Contains(row.items, p.itemName(t.Case)):
 		return p.putParked(ctx, row)
 	case isParked || isHandled || t.isRetry: // a retry reads the entry from the journal
 		return nil

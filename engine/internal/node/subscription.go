@@ -259,9 +259,9 @@ func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts turns) {
 	}
 }
 
-// SettleSubscriptions calls handlers until they have nothing left to do or the store fails, and reports
+// RunSubscriptions calls handlers until they have nothing left to do or the store fails, and reports
 // whether it called any.
-func (n *Node) SettleSubscriptions(ctx context.Context) (handled bool, err error) {
+func (n *Node) RunSubscriptions(ctx context.Context) (handled bool, err error) {
 	for again := true; again && err == nil; handled = handled || again {
 		again, err = n.followAll(ctx)
 	}

@@ -90,7 +90,7 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 	return changed.Load(), err
 }
 
-// settle commits whatever is due in one case at or before now.
-func (n *Node) settle(ctx context.Context, k store.Key, now time.Time) (Result, error) {
+// fire commits whatever is due in one case at or before now.
+func (n *Node) fire(ctx context.Context, k store.Key, now time.Time) (Result, error) {
 	return n.execute(ctx, Request{Key: k, At: now}, nil, nil)
 }

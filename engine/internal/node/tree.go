@@ -33,13 +33,13 @@ type logTree struct {
 	size     int64
 
 	kept   int64                  // the blocks before this one have notes
-	notes  map[int64][]byte       // by block, as read or computed
+	items  map[int64][]byte       // by block, as read or computed
 	blocks map[int64]*merkle.Tree // read for hashes inside them
 }
 
 // newLogTree returns the tree over the first size entries of a log.
 func newLogTree(ctx context.Context, s store.Store, district string, size int64) (*logTree, error) {
-	t := &logTree{ctx: ctx, store: s, district: district, size: size, notes: map[int64][]byte{}, blocks: map[int64]*merkle.Tree{}}
+	t := &logTree{ctx: ctx, store: s, district: district, size: size, items: map[int64][]byte{}, blocks: map[int64]*merkle.Tree{}}
 	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
 		if ok, err := t.isKept(t.kept - 1); ok || err != nil {
 			return t, err
@@ -51,7 +51,7 @@ func newLogTree(ctx context.Context, s store.Store, district string, size int64)
 // isKept reports whether a block has a note that was made from this log, and not from one that a
 // restore has lost.
 func (t *logTree) isKept(block int64) (bool, error) {
-	note, err := t.readNote(block)
+	note, err := t.readItem(block)
 	if note == nil {
 		return false, err
 	}
@@ -61,8 +61,8 @@ func (t *logTree) isKept(block int64) (bool, error) {
 	return false, nil
 }
 
-// readNote returns the stored note of a block, or nil if there is none of the right length.
-func (t *logTree) readNote(block int64) ([]byte, error) {
+// readItem returns the stored note of a block, or nil if there is none of the right length.
+func (t *logTree) readItem(block int64) ([]byte, error) {
 	note, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
 	if err == nil && len(note) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
 		return nil, nil
@@ -70,19 +70,19 @@ func (t *logTree) readNote(block int64) ([]byte, error) {
 	return note, err
 }
 
-// note returns the note of a complete block, and computes it unless it is kept.
-func (t *logTree) note(block int64) (note []byte, err error) {
-	if note = t.notes[block]; note == nil && block < t.kept {
-		note, err = t.readNote(block)
+// item returns the note of a complete block, and computes it unless it is kept.
+func (t *logTree) item(block int64) (note []byte, err error) {
+	if note = t.items[block]; note == nil && block < t.kept {
+		note, err = t.readItem(block)
 	}
 	if note == nil && err == nil {
-		note, err = t.computeNote(block)
+		note, err = t.computeItem(block)
 	}
-	t.notes[block] = note
+	t.items[block] = note
 	return note, err
 }
 
-func (t *logTree) computeNote(block int64) ([]byte, error) {
+func (t *logTree) computeItem(block int64) ([]byte, error) {
 	leaves, last, err := t.readBlock(block)
 	if err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func (t *logTree) readBlock(block int64) (leaves *merkle.Tree, last [32]byte, er
 
 // above returns the root of the nth subtree of 2^level blocks.
 func (t *logTree) above(level int, n int64) (tlog.Hash, error) {
-	note, err := t.note((n+1)<<level - 1)
+	note, err := t.item((n+1)<<level - 1)
 	if err != nil {
 		return tlog.Hash{}, err
 	}
@@ -166,7 +166,7 @@ func (n *Node) keepTree(ctx context.Context, w *districtWorker) error {
 		return err
 	}
 	for block := t.kept; block < end/blockSize; block++ {
-		note, err := t.note(block)
+		note, err := t.item(block)
 		if err == nil {
 			err = kv.Tree.PutBytes(ctx, n.Store, w.district, strconv.FormatInt(block, 10), note)
 		}

@@ -121,7 +121,7 @@ func TestTreeAgreesWithAnotherLibrary(t *testing.T) {
 		t.Errorf("a seal with its proof has read %d entries", s.read)
 	}
 
-	check(s.PutNotes(t.Context(), "ward", []store.Note{{Kind: kv.Tree.Kind(), Name: "7"}, {Kind: kv.Tree.Kind(), Name: "3", Value: []byte("damaged")}}))
+	check(s.PutItems(t.Context(), "ward", []store.Item{{Kind: kv.Tree.Kind(), Name: "7"}, {Kind: kv.Tree.Kind(), Name: "3", Value: []byte("damaged")}}))
 	compare(size, 1, 3*blockSize)
 
 	s.fork = 9*blockSize - 2 // after a restore, the notes of the lost blocks are not believed

@@ -214,10 +214,10 @@ func SearchWords(text string) []string {
 
 // FileSearchValues returns the search values that find the case which has the files of a
 // paper, at most MaxFiles.
-func FileSearchValues(paper casefile.Document) (found []store.PrivateValue) {
-	files := paper.Files.List()
+func FileSearchValues(attachment casefile.Document) (found []store.PrivateValue) {
+	files := attachment.Files.List()
 	for i, file := range files[:min(len(files), MaxFiles)] {
-		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fileMarks[i:i+1] + paper.Name, Value: []byte(FileSearchText(file))})
+		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fileMarks[i:i+1] + attachment.Name, Value: []byte(FileSearchText(file))})
 	}
 	return found
 }
@@ -228,11 +228,11 @@ func FileSearchText(file casefile.Commitment) string { return "\x00" + string(fi
 
 // ScanSearchValues returns the search value that finds a case by the content of a paper's first
 // file, whatever its salt, or nothing for a paper without files. No typed text matches it.
-func ScanSearchValues(paper string, files []File) []store.PrivateValue {
+func ScanSearchValues(attachment string, files []File) []store.PrivateValue {
 	if len(files) == 0 {
 		return nil
 	}
-	return []store.PrivateValue{{Name: store.SearchPrefix + "=" + paper, Value: append([]byte{1}, files[0].Digest...)}}
+	return []store.PrivateValue{{Name: store.SearchPrefix + "=" + attachment, Value: append([]byte{1}, files[0].Digest...)}}
 }
 
 // fileMarks tell the search values of a paper's files apart.
@@ -313,8 +313,8 @@ func Handle(secret []byte, procedure, applicant string) []byte {
 }
 
 // FilesOf returns the commitments to all the files of some papers.
-func FilesOf(papers []casefile.Document) (files []casefile.Commitment) {
-	for _, d := range papers {
+func FilesOf(attachments []casefile.Document) (files []casefile.Commitment) {
+	for _, d := range attachments {
 		files = append(files, d.Files.List()...)
 	}
 	return files

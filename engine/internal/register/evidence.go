@@ -31,11 +31,11 @@ func isEvidence(kind string) bool {
 
 // List identifies a list of an official system. The list itself is an item of the table kv.List, named by its digest.
 type List struct {
-	System   string        `json:"system"`
-	Day      calendar.Date `json:"day"`
-	File     string        `json:"file"`
-	Dossiers int           `json:"dossiers"`
-	Digest   string        `json:"digest"` // see [StoredList.Digest]
+	System string        `json:"system"`
+	Day    calendar.Date `json:"day"`
+	File   string        `json:"file"`
+	Cases  int           `json:"dossiers"`
+	Digest string        `json:"digest"` // see [StoredList.Digest]
 }
 
 // Key returns what a list shares with the one that it replaces.

@@ -114,13 +114,13 @@ func (s *scene) rewrite(steps []step) {
 // passes audits the ward against its seals, and returns the text of the verdict.
 func (s *scene) passes(want ...string) view.Audit {
 	s.Helper()
-	return expect(s, result(s, s.store, s.seals), "", want...)
+	return expect(s, auditOf(s, s.store, s.seals), "", want...)
 }
 
 // isCaught fails unless a check catches the ward, with or without seals.
 func (s *scene) isCaught(seals seal.Archive, by view.Check, want ...string) {
 	s.Helper()
-	expect(s, result(s, s.store, seals), by, want...)
+	expect(s, auditOf(s, s.store, seals), by, want...)
 }
 
 // onlySealsCatch is isCaught for a rewrite that is good enough to pass without seals.
@@ -207,7 +207,7 @@ var attacks = []struct {
 			_, err := backup.Write(s.Context(), s.engine, to, backup.Options{ForAudit: true})
 			return err
 		}, func(auditCopy *sqlite.Store) error {
-			expect(s, result(s, auditCopy, s.seals), "", "Unchanged since", "left out of this copy")
+			expect(s, auditOf(s, auditCopy, s.seals), "", "Unchanged since", "left out of this copy")
 			return nil
 		}))
 
@@ -236,7 +236,7 @@ var attacks = []struct {
 	{"the clock is left virtual", func(s *scene) {
 		s.db.exec(s, "insert into @clock (one) values (1)")
 		defer s.db.exec(s, "delete from @clock")
-		expect(s, result(s, s.db.open(s), nil), view.CheckClock, "began on the real clock")
+		expect(s, auditOf(s, s.db.open(s), nil), view.CheckClock, "began on the real clock")
 	}},
 	{"two officers' names are swapped", func(s *scene) {
 		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)

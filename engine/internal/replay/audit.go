@@ -46,9 +46,9 @@ type Source interface {
 	Count(district string, by store.Grouping) ([]store.Count, error)
 	// Names returns the notes with the names of a district's officers. isCurrent is false if the
 	// register has grown since the audit began, so that they may be newer.
-	Names(district string) (notes []store.Note, isCurrent bool, err error)
-	// Note returns the value of a district's item, or nil.
-	Note(table kv.Table, district, name string) ([]byte, error)
+	Names(district string) (items []store.Item, isCurrent bool, err error)
+	// Item returns the value of a district's item, or nil.
+	Item(table kv.Table, district, name string) ([]byte, error)
 	// IsLive reports whether others may write while the audit runs.
 	IsLive() bool
 	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
@@ -70,9 +70,9 @@ type Source interface {
 	Clock() (now time.Time, virtual bool, err error)
 	// Copy describes the store if it is a copy. Otherwise it returns the zero value.
 	Copy() (store.Copy, error)
-	// PaperDigest returns the SHA-256 of the paper that an entry commits to, or nil if its
+	// AttachmentDigest returns the SHA-256 of the paper that an entry commits to, or nil if its
 	// file is not available.
-	PaperDigest(to casefile.Commitment) (digest []byte, err error)
+	AttachmentDigest(to casefile.Commitment) (digest []byte, err error)
 	// Check returns a *store.CorruptError for damage that no other method would encounter.
 	Check() error
 }

@@ -28,7 +28,7 @@ type caseAudit struct {
 	position    int64                                    // in the log, of the last of them
 	redecided   []redecidedEntry                         // expected next in the journal
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
-	papers      map[casefile.Commitment]casefile.Files   // the commitments to documents
+	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
 }
 
 // redecidedEntry is an entry that deciding again produced.
@@ -45,7 +45,7 @@ func (a *audit) auditCase(row *store.Row) error {
 		c:           &casefile.Case{ID: row.Case.String(), District: row.District},
 		chain:       journal.Chain{Header: entryHeader},
 		commitments: map[int64]map[string]casefile.Commitment{},
-		papers:      map[casefile.Commitment]casefile.Files{},
+		attachments: map[casefile.Commitment]casefile.Files{},
 	}
 	for rec, err := range a.Journal(row) {
 		if err != nil {
@@ -143,7 +143,7 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		if e.Kind == casefile.Erased {
 			ca.erased[d.Commitment] = true
 		} else {
-			ca.papers[d.Commitment] = d.Files
+			ca.attachments[d.Commitment] = d.Files
 		}
 	}
 	return nil

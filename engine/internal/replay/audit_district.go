@@ -205,19 +205,19 @@ func (a *audit) auditLastInstant() error {
 // auditNames checks that the stored names of officers are exactly those to which the register
 // commits. An audit copy has none.
 func (a *audit) auditNames() error {
-	notes, isCurrent, err := a.Names(a.district.Name)
+	items, isCurrent, err := a.Names(a.district.Name)
 	if err != nil || !isCurrent {
 		return a.attribute(err, "", 0)
 	}
 	missing, names := maps.Clone(a.state.Names()), map[string]register.Name{}
-	for _, note := range notes {
+	for _, item := range items {
 		var name register.Name
-		if json.Unmarshal(note.Value, &name) != nil || name.Commitment() != missing[note.Name] {
+		if json.Unmarshal(item.Value, &name) != nil || name.Commitment() != missing[item.Name] {
 			return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("họ tên đang lưu của «%s» không phải họ tên đã ghi trong sổ đăng ký",
-				"the name that is stored for «%s» is not the one that the register has recorded", note.Name)))
+				"the name that is stored for «%s» is not the one that the register has recorded", item.Name)))
 		}
-		delete(missing, note.Name)
-		names[note.Name] = name
+		delete(missing, item.Name)
+		names[item.Name] = name
 	}
 	if len(missing) == 0 {
 		a.names = names
@@ -232,7 +232,7 @@ func (a *audit) auditNames() error {
 // auditOutline compares the stored outline with the register, unless queries ignore it because it is
 // unreadable or of another position.
 func (a *audit) auditOutline() error {
-	value, err := a.Note(kv.Outline, a.district.Name, "")
+	value, err := a.Item(kv.Outline, a.district.Name, "")
 	var got register.Outline
 	if err != nil || json.Unmarshal(value, &got) != nil || got.Position != a.state.Position {
 		return a.attribute(err, "", 0)

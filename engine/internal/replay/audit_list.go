@@ -19,12 +19,14 @@ func (a *audit) auditLists() error {
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it
 			continue
 		}
-		value, err := a.Note(kv.List, a.district.Name, l.Digest)
+		value, err := a.Item(kv.List, a.district.Name, l.Digest)
 		if err != nil {
 			return a.attribute(err, "", 0)
 		}
 		stored, err := register.UnpackList(value)
-		var list struct{ Dossiers []struct{ Code string } }
+		var list struct {
+			Cases []struct{ Code string } `json:"dossiers"`
+		}
 		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil {
 			return failed(view.CheckLists, a.discrepancy("", 0, i18n.Textf(
 				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
@@ -40,7 +42,7 @@ func (a *audit) auditLists() error {
 		}
 		earlier[day] = l
 		var taken tally
-		for _, d := range list.Dossiers {
+		for _, d := range list.Cases {
 			if system, ok := systems[d.Code]; ok && system != l.System {
 				taken.count++
 			}

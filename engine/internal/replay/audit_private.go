@@ -35,7 +35,7 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 		present[commitment] = true
-		if err := ca.auditPaper(p, commitment); err != nil {
+		if err := ca.auditAttachment(p, commitment); err != nil {
 			return err
 		}
 	}
@@ -69,17 +69,17 @@ func (ca *caseAudit) auditPrivate() error {
 	return nil
 }
 
-// auditPaper compares the files of a document, if available, with the digests that were handed
+// auditAttachment compares the files of a document, if available, with the digests that were handed
 // in. A document that a child got from its parent is checked again.
-func (ca *caseAudit) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
-	listed, isPaper := ca.papers[to]
-	if !isPaper {
+func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitment) error {
+	listed, isAttachment := ca.attachments[to]
+	if !isAttachment {
 		return nil
 	}
 	files, public, isList := record.DecodeFiles(p.Value)
 	matches, isMissing := isList && public == listed, false
 	for _, file := range files {
-		digest, err := ca.PaperDigest(file.Commitment())
+		digest, err := ca.AttachmentDigest(file.Commitment())
 		if err != nil {
 			return err
 		}
@@ -91,11 +91,11 @@ func (ca *caseAudit) auditPaper(p store.PrivateValue, to casefile.Commitment) er
 		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
 			"the file of the document %q is not the one that was submitted", p.Name))
 	case isMissing:
-		if ca.verdict.MissingPapers++; ca.verdict.FirstMissingPaper == nil {
-			ca.verdict.FirstMissingPaper = ca.discrepancy(p.Seq, i18n.Verbatim(p.Name))
+		if ca.verdict.MissingAttachments++; ca.verdict.FirstMissingAttachment == nil {
+			ca.verdict.FirstMissingAttachment = ca.discrepancy(p.Seq, i18n.Verbatim(p.Name))
 		}
 	case len(files) > 0:
-		ca.verdict.Papers++
+		ca.verdict.Attachments++
 	}
 	return nil
 }
@@ -108,9 +108,9 @@ func (ca *caseAudit) auditSearchValue(search store.PrivateValue, values []store.
 			continue
 		}
 		matches := func(w store.PrivateValue) bool { return w.Name == search.Name && bytes.Equal(w.Value, search.Value) }
-		paper := casefile.Document{Name: p.Name, Files: ca.papers[ca.commitments[p.Seq][p.Name]]}
+		attachment := casefile.Document{Name: p.Name, Files: ca.attachments[ca.commitments[p.Seq][p.Name]]}
 		files, _, _ := record.DecodeFiles(p.Value) // any other value has none
-		derived := slices.Concat(record.SearchValues(p.Name, string(p.Value)), record.FileSearchValues(paper), record.ScanSearchValues(p.Name, files))
+		derived := slices.Concat(record.SearchValues(p.Name, string(p.Value)), record.FileSearchValues(attachment), record.ScanSearchValues(p.Name, files))
 		if len(p.Value) > 0 && len(search.Value) > 0 && !slices.ContainsFunc(derived, matches) {
 			return ca.wrongSearchValue(search)
 		}

@@ -109,7 +109,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := forgeMigration(t, x.alter)
-			v := result(t, w.store, nil)
+			v := auditOf(t, w.store, nil)
 			if v.OK != x.isSound || !v.OK && v.FirstDiscrepancy.Seq != 3 {
 				t.Errorf("the audit:\n%s", render.Text(v, "en"))
 			}
@@ -117,7 +117,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 				_, err := backup.Write(t.Context(), w.engine, to, backup.Options{ForAudit: true})
 				return err
 			}, func(auditCopy *sqlite.Store) error {
-				v = result(t, auditCopy, nil)
+				v = auditOf(t, auditCopy, nil)
 				return nil
 			})
 			if (err == nil && v.OK) != x.isSound {

@@ -195,9 +195,9 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // an officer gets a colleague's name, or none
 		w := h.then(t)
-		name, err := w.store.Note(t.Context(), kv.Name.Kind(), "ward", "an")
+		name, err := w.store.Item(t.Context(), kv.Name.Kind(), "ward", "an")
 		must(t, err)
-		must(t, w.store.PutNotes(t.Context(), "ward", []store.Note{{Kind: kv.Name.Kind(), Name: "binh", Value: name[:len(name)*r.IntN(2)]}}))
+		must(t, w.store.PutItems(t.Context(), "ward", []store.Item{{Kind: kv.Name.Kind(), Name: "binh", Value: name[:len(name)*r.IntN(2)]}}))
 		return w.store
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { return virtualClock{h.then(t).store} },
@@ -239,20 +239,20 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 	for seed, done := uint64(0), 0; done < total; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		h, honest := newHistory(t, r)
-		if v := result(t, honest, h.seals); caughtBy(v) != "" || v.Seals == nil {
+		if v := auditOf(t, honest, h.seals); caughtBy(v) != "" || v.Seals == nil {
 			t.Fatalf("history %d is honest:\n%s", seed, render.Text(v, i18n.EN))
 		}
-		if v := result(t, forge(t, h.steps...).store, h.seals); caughtBy(v) != "" { // otherwise forging alone would be caught
+		if v := auditOf(t, forge(t, h.steps...).store, h.seals); caughtBy(v) != "" { // otherwise forging alone would be caught
 			t.Fatalf("history %d is forged without a change:\n%s", seed, render.Text(v, i18n.EN))
 		}
 		for i, rewrite := range rewrites {
 			forged := rewrite(t, r, &h)
-			check := caughtBy(result(t, forged, h.seals))
+			check := caughtBy(auditOf(t, forged, h.seals))
 			if check == "" {
 				t.Fatalf("history %d: rewrite %d passes", seed, i)
 			}
 			if caught[check]++; !needed[check] {
-				replay.Without(check, func() { needed[check] = caughtBy(result(t, forged, h.seals)) == "" })
+				replay.Without(check, func() { needed[check] = caughtBy(auditOf(t, forged, h.seals)) == "" })
 			}
 			done++
 		}

@@ -195,7 +195,7 @@ func erase(at time.Time, name, head string) step {
 
 // settle writes what has fallen due, and the summaries.
 func settle(at time.Time) step {
-	return step{"settle", at, func(w *ward) error { return w.engine.Settle(w.Context()) }}
+	return step{"settle", at, func(w *ward) error { return w.engine.RunOnce(w.Context()) }}
 }
 
 // witness has the witness take the seal of every district.
@@ -243,8 +243,8 @@ func (a archive) Districts() ([]string, error) { return slices.Sorted(maps.Keys(
 
 func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district], nil }
 
-// audit audits a store against seals, which may be nil.
-func result(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
+// auditOf audits a store against seals, which may be nil.
+func auditOf(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
 	t.Helper()
 	v, err := audit.Sealed(t.Context(), s, nil, seals, nil)
 	must(t, err)

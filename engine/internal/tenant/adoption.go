@@ -97,8 +97,8 @@ func jsonOf(v any) string {
 
 // RecordAdoption appends an adoption to the registers of a ward, and returns the open cases whose dues
 // have moved. The ward's own register comes last, since it tells whether anything is left to do.
-func (r *Registry) RecordAdoption(ctx context.Context, ward string, a *Adoption, by string) (_ []node.Adjustment, err error) {
-	state, err := r.Node.Districts.Refresh(ctx, ward)
+func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adoption, by string) (_ []node.Adjustment, err error) {
+	state, err := r.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, Wrap(err)
 	}
@@ -112,10 +112,10 @@ func (r *Registry) RecordAdoption(ctx context.Context, ward string, a *Adoption,
 			return nil, err
 		}
 	}
-	for _, log := range append(state.Timeline.Latest().Continues(), ward) {
+	for _, log := range append(state.Timeline.Latest().Continues(), district) {
 		l.registerUpdate, err = r.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			if cal != nil {
-				if log == ward && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
+				if log == district && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
 					return nil, errs.New(errs.ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
 				}
 				return s.RecordsForCalendar(cal, a.facts(s), by, now)
@@ -128,12 +128,12 @@ func (r *Registry) RecordAdoption(ctx context.Context, ward string, a *Adoption,
 		if err != nil {
 			return nil, err
 		}
-		if log != ward {
+		if log != district {
 			l.Continued = append(l.Continued, l.registerUpdate)
 		}
 	}
 	if cal != nil {
-		err = r.keepOverlay(ctx, ward, kept)
+		err = r.keepOverlay(ctx, district, kept)
 	}
 	err = cmp.Or(err, r.correctOpenCases(ctx, &l))
 	return l.Adjusted, err
@@ -164,7 +164,7 @@ func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Ado
 
 // applyAdoption records a planned adoption, in the ward that its district is part of by now.
 func (r *Registry) applyAdoption(ctx context.Context, p *Plan) error {
-	state, err := r.wardRegister(ctx, p.District)
+	state, err := r.lineageRegister(ctx, p.District)
 	if err == nil && !p.Adoption.IsOvertaken(state) {
 		_, err = r.RecordAdoption(ctx, state.District, p.Adoption, p.By)
 	}
@@ -207,7 +207,7 @@ func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 }
 
 func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) error {
-	before, err := r.wardRegister(ctx, p.District)
+	before, err := r.lineageRegister(ctx, p.District)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ type keptOverlay struct {
 }
 
 func (r *Registry) keepOverlay(ctx context.Context, district string, kept keptOverlay) error {
-	return r.replaceNotes(ctx, district, kv.Overlay.JSON("", kept))
+	return r.replaceItems(ctx, district, kv.Overlay.JSON("", kept))
 }
 
 // overlayOf returns what the calendar in force was made of.
@@ -116,8 +116,8 @@ func (r *Registry) loadCalendar(
 }
 
 // Rebased returns a ward's calendar with another base under its own hours and closures.
-func (r *Registry) Rebased(ctx context.Context, ward *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
-	if kept, err = r.overlayOf(ctx, ward); err != nil {
+func (r *Registry) Rebased(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
+	if kept, err = r.overlayOf(ctx, district); err != nil {
 		return nil, kept, err
 	}
 	return overlaid(data, kept.Overlay)

@@ -304,11 +304,11 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 		return slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
 	})
 	if home != file.District {
-		ward, org, err := o.registry.WardOf(o.ctx, home)
+		district, org, err := o.registry.LineageOf(o.ctx, home)
 		if err != nil {
 			return err
 		}
-		keeps = keeps && slices.Contains(o.allContinued(file), home) || DelegatedPost(officer, ward, org, register.Overseers(after)).IsAdministrator
+		keeps = keeps && slices.Contains(o.allContinued(file), home) || DelegatedPost(officer, district, org, register.Overseers(after)).IsAdministrator
 	}
 	if keeps {
 		return nil

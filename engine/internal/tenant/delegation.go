@@ -71,7 +71,7 @@ func MayBeDelegate(org *organisation.View, officer string) bool {
 // administrator, sorted. Whoever resets the officer's password or erases their login needs
 // that right in these wards too.
 func (r *Registry) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
-	ward, org, err := r.WardOf(ctx, district)
+	lineage, org, err := r.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
 		return nil, nil
 	}
@@ -82,7 +82,7 @@ func (r *Registry) DelegatingDistricts(ctx context.Context, district, officer st
 		return nil, nil
 	}
 	orgs := &organisations{registry: r, ctx: ctx}
-	return orgs.delegating(append(org.Continues(), ward), func(units map[string][]string) bool {
+	return orgs.delegating(append(org.Continues(), lineage), func(units map[string][]string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Keys(delegates(units, org, nil))), func(d delegate) bool { return d.officer == officer })
 	})
 }
@@ -90,10 +90,10 @@ func (r *Registry) DelegatingDistricts(ctx context.Context, district, officer st
 // delegating returns the other wards that delegate to the districts of one ward, and whose
 // delegated units match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
-	all, err := o.registry.AllWards(o.ctx)
-	return DistrictsOf(slices.DeleteFunc(all, func(ward *register.Outline) bool {
-		units := delegatedUnits(ward.Overseers, districts)
-		return slices.Contains(districts, ward.District) || len(units) == 0 || !match(units)
+	all, err := o.registry.AllLineages(o.ctx)
+	return DistrictsOf(slices.DeleteFunc(all, func(district *register.Outline) bool {
+		units := delegatedUnits(district.Overseers, districts)
+		return slices.Contains(districts, district.District) || len(units) == 0 || !match(units)
 	})), cmp.Or(err, Wrap(o.err))
 }
 
@@ -141,15 +141,15 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 		}
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 			for _, unit := range o.currentUnits(before.BoundUnits("", role), file.District) {
-				ward, id, isForeign := strings.Cut(unit, ":")
-				if !isForeign || slices.Contains(own, ward) || slices.Contains(after.BoundUnits("", role), unit) {
+				district, id, isForeign := strings.Cut(unit, ":")
+				if !isForeign || slices.Contains(own, district) || slices.Contains(after.BoundUnits("", role), unit) {
 					continue
 				}
-				if theirs := o.find(ward); theirs != nil && theirs.Unit(theirs.CurrentUnit(id)) != nil && !o.administers(home, officer, ward) {
+				if theirs := o.find(district); theirs != nil && theirs.Unit(theirs.CurrentUnit(id)) != nil && !o.administers(home, officer, district) {
 					return cmp.Or[error](Wrap(o.err), &errs.Error{
 						Kind: errs.ErrDenied,
 						Message: i18n.Textf("một địa phương không tự bỏ được vai trò «%s» của %v", "a district cannot take the role «%s» from %v by itself",
-							role, o.registry.DistrictTitle(o.ctx, ward)),
+							role, o.registry.DistrictTitle(o.ctx, district)),
 						Hint: i18n.T("giữ «"+unit+"» trong vai trò đó, hoặc nhờ người quản trị cả hai nơi nạp tệp",
 							"keep «"+unit+"» in that role, or ask an administrator of both districts to load the file"),
 					})
@@ -205,8 +205,8 @@ func (o *organisations) author(file *organisation.File, by string) (district, of
 
 // administers reports whether an officer of home is an administrator of a ward, there or as its
 // delegate.
-func (o *organisations) administers(home, officer, ward string) bool {
-	p, err := o.registry.PostOf(o.ctx, home, officer, ward)
+func (o *organisations) administers(home, officer, district string) bool {
+	p, err := o.registry.PostOf(o.ctx, home, officer, district)
 	if err != nil && !errors.Is(err, errs.ErrNotFound) {
 		o.err = err
 	}

@@ -12,15 +12,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// WardIDs returns the sorted names of the districts that no other district continues. It fails if any
+// Lineages returns the sorted names of the districts that no other district continues. It fails if any
 // district does.
-func (r *Registry) WardIDs(ctx context.Context) ([]string, error) {
-	all, err := r.AllWards(ctx)
+func (r *Registry) Lineages(ctx context.Context) ([]string, error) {
+	all, err := r.AllLineages(ctx)
 	return DistrictsOf(all), err
 }
 
-// WardsAmong removes the districts that another continues. It reads their registers.
-func (r *Registry) WardsAmong(ctx context.Context, districts []string) (_ []string, err error) {
+// LineagesAmong removes the districts that another continues. It reads their registers.
+func (r *Registry) LineagesAmong(ctx context.Context, districts []string) (_ []string, err error) {
 	return slices.DeleteFunc(districts, func(name string) bool {
 		state, readErr := r.Node.Districts.Get(ctx, name)
 		if readErr != nil && !errors.Is(readErr, node.ErrNoDistrict) {
@@ -75,8 +75,8 @@ func (r *Registry) ContinuedBy(ctx context.Context, district string) string {
 	return state.Timeline.Latest().ContinuedBy()
 }
 
-// WardLogs returns the logs of the ward that a district is part of now.
-func (r *Registry) WardLogs(ctx context.Context, district string) ([]string, error) {
+// LineageLogs returns the logs of the ward that a district is part of now.
+func (r *Registry) LineageLogs(ctx context.Context, district string) ([]string, error) {
 	state, err := r.Node.Districts.Recent(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
 		district = state.Timeline.Latest().ContinuedBy()
@@ -111,9 +111,9 @@ func (r *Registry) HomeOf(ctx context.Context, district string, id uuid.UUID) (s
 	return district, nil
 }
 
-// WardOf returns the district that continues a district, or else the district itself, with its
+// LineageOf returns the district that continues a district, or else the district itself, with its
 // organisation. Officers have the same id in both.
-func (r *Registry) WardOf(ctx context.Context, district string) (string, *organisation.View, error) {
+func (r *Registry) LineageOf(ctx context.Context, district string) (string, *organisation.View, error) {
 	state, err := r.Register(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
 		district = state.Timeline.Latest().ContinuedBy()
@@ -144,10 +144,10 @@ func (r *Registry) IsEmpty(ctx context.Context) (bool, error) {
 }
 
 // LogsOfEach returns the logs of each of some wards.
-func (r *Registry) LogsOfEach(ctx context.Context, wards []string) (logs [][]string, err error) {
-	logs = make([][]string, len(wards))
-	for i := 0; err == nil && i < len(wards); i++ {
-		logs[i], err = r.Logs(ctx, wards[i])
+func (r *Registry) LogsOfEach(ctx context.Context, districts []string) (logs [][]string, err error) {
+	logs = make([][]string, len(districts))
+	for i := 0; err == nil && i < len(districts); i++ {
+		logs[i], err = r.Logs(ctx, districts[i])
 	}
 	return logs, err
 }

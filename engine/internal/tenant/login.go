@@ -37,18 +37,18 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if delete(owners, ""); len(owners) == 0 {
 		return Wrap(o.err)
 	}
-	wards, err := o.registry.AllWards(o.ctx)
+	districts, err := o.registry.AllLineages(o.ctx)
 	if err != nil {
 		return err
 	}
 	home, officer := o.author(file, by)
 	fresh := slices.Sorted(maps.Keys(owners))
-	for _, ward := range wards {
-		if !slices.ContainsFunc(fresh, func(login string) bool { return ward.MayHaveLogin(login, false) }) {
+	for _, lineage := range districts {
+		if !slices.ContainsFunc(fresh, func(login string) bool { return lineage.MayHaveLogin(login, false) }) {
 			continue
 		}
-		for _, login := range o.logins(ward.District) {
-			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, ward.District) && o.err == nil {
+		for _, login := range o.logins(lineage.District) {
+			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, lineage.District) && o.err == nil {
 				return errLoginTaken(i18n.Textf("tên đăng nhập «%s» của «%s» đã có người dùng ở địa phương khác",
 					"the login «%s» of «%s» is in use in another district", login, id))
 			}

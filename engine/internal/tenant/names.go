@@ -38,16 +38,16 @@ func (r *Registry) DisplayNames(ctx context.Context, district string) (*describe
 	if n, ok := r.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
 		return &n.Names, nil
 	}
-	notes, err := kv.Name.Items(ctx, r.Store, district)
+	items, err := kv.Name.Items(ctx, r.Store, district)
 	if err != nil {
 		return nil, Wrap(err)
 	}
 	n := &cachedNames{describe.Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}}, now}
-	for _, note := range notes {
-		if note.Name == "" {
-			n.District, err = kv.Decode[i18n.Text](note)
+	for _, item := range items {
+		if item.Name == "" {
+			n.District, err = kv.Decode[i18n.Text](item)
 		} else {
-			n.Officers[note.Name], err = kv.Decode[organisation.Person](note)
+			n.Officers[item.Name], err = kv.Decode[organisation.Person](item)
 		}
 		if err != nil {
 			return nil, Wrap(err)
@@ -72,17 +72,17 @@ func (r *Registry) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
-	var notes, alerts []store.Note
+	var items, alerts []store.Item
 	update, err := r.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
 		records, err := changes(s, now)
 		if err != nil {
 			return nil, err
 		}
 		var names register.Names
-		if names, notes, err = r.renamed(ctx, s, people); err != nil {
+		if names, items, err = r.renamed(ctx, s, people); err != nil {
 			return nil, err
 		}
-		if alerts, err = r.config.Hooks.Renaming(ctx, s, notes, by, now); err != nil {
+		if alerts, err = r.config.Hooks.Renaming(ctx, s, items, by, now); err != nil {
 			return nil, err
 		}
 		return s.WithNames(records, names, by, now)
@@ -93,13 +93,13 @@ func (r *Registry) AppendWithNames(
 	if len(alerts) > 0 {
 		defer r.config.Hooks.Wake(district)
 	}
-	return update, r.putNames(ctx, district, append(notes, alerts...))
+	return update, r.putNames(ctx, district, append(items, alerts...))
 }
 
 // renamed returns the commitments to record and the notes to write, so that officers have their names.
 func (r *Registry) renamed(
 	ctx context.Context, s *register.State, people map[string]organisation.Person,
-) (changes register.Names, notes []store.Note, err error) {
+) (changes register.Names, items []store.Item, err error) {
 	stored, err := kv.Name.Items(ctx, r.Store, s.District)
 	if err != nil {
 		return nil, nil, err
@@ -112,7 +112,7 @@ func (r *Registry) renamed(
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		var name register.Name
 		_ = json.Unmarshal(old[id], &name) // one that cannot be read is replaced
-		note := kv.Name.Deletion(id)
+		item := kv.Name.Deletion(id)
 		switch {
 		case people[id] == organisation.Person{}:
 			if s.Names()[id] != "" {
@@ -126,13 +126,13 @@ func (r *Registry) renamed(
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
 			}
 			changes[id] = name.Commitment()
-			note = kv.Name.JSON(id, name)
+			item = kv.Name.JSON(id, name)
 		}
-		if !bytes.Equal(note.Value, old[id]) {
-			notes = append(notes, note)
+		if !bytes.Equal(item.Value, old[id]) {
+			items = append(items, item)
 		}
 	}
-	return changes, notes, nil
+	return changes, items, nil
 }
 
 // saveTitle stores the title that a file gives its district, and lists the ward in place of those
@@ -142,17 +142,17 @@ func (r *Registry) saveTitle(ctx context.Context, f *organisation.File) error {
 	if !f.Title.IsZero() {
 		name = kv.Name.JSON("", f.Title)
 	}
-	defer r.wardTitles.Clear()
-	err := r.replaceNotes(ctx, f.District, name, kv.Ward.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District))))
+	defer r.titles.Clear()
+	err := r.replaceItems(ctx, f.District, name, kv.Lineage.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District))))
 	for i := 0; err == nil && i < len(f.Continues); i++ {
-		err = r.replaceNotes(ctx, f.Continues[i], kv.Ward.Deletion(""))
+		err = r.replaceItems(ctx, f.Continues[i], kv.Lineage.Deletion(""))
 	}
 	return err
 }
 
-// replaceNotes is putNames for those notes that would change.
-func (r *Registry) replaceNotes(ctx context.Context, district string, notes ...store.Note) error {
-	changed, err := kv.Changed(ctx, r.Store, district, notes...)
+// replaceItems is putNames for those notes that would change.
+func (r *Registry) replaceItems(ctx context.Context, district string, items ...store.Item) error {
+	changed, err := kv.Changed(ctx, r.Store, district, items...)
 	if err != nil {
 		return Wrap(err)
 	}
@@ -161,38 +161,38 @@ func (r *Registry) replaceNotes(ctx context.Context, district string, notes ...s
 
 // cachedTitles are the titles of all wards, and when they were read.
 type cachedTitles struct {
-	byWard map[string]i18n.Text
-	readAt time.Time
+	byDistrict map[string]i18n.Text
+	readAt     time.Time
 }
 
-// Wards returns the titles of all wards that answer, by id, for those who are about to sign in. It
+// Titles returns the titles of all wards that answer, by id, for those who are about to sign in. It
 // reads no register, so it is quick however many there are. A ward that another engine has loaded
 // shows within ten seconds. The result is shared and must not be changed.
-func (r *Registry) Wards(ctx context.Context) (map[string]i18n.Text, error) {
+func (r *Registry) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	now := r.Node.LocalNow()
-	if cached, ok := r.wardTitles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
-		return cached.byWard, nil
+	if cached, ok := r.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
+		return cached.byDistrict, nil
 	}
-	notes, err := r.Items(ctx, kv.Ward, "")
+	items, err := r.Items(ctx, kv.Lineage, "")
 	if _, err := node.Missing(err); err != nil {
 		return nil, Wrap(err)
 	}
-	titles := make(map[string]i18n.Text, len(notes))
-	for _, note := range notes {
-		if titles[note.District], err = kv.Decode[i18n.Text](note); err != nil {
+	titles := make(map[string]i18n.Text, len(items))
+	for _, item := range items {
+		if titles[item.District], err = kv.Decode[i18n.Text](item); err != nil {
 			return nil, Wrap(err)
 		}
 	}
 	r.lastTitles.remember(titles)
-	r.wardTitles.Put(struct{}{}, cachedTitles{titles, now})
+	r.titles.Put(struct{}{}, cachedTitles{titles, now})
 	return titles, nil
 }
 
-// TitlesOfWards returns DistrictTitle for a caller that needs those of many wards.
-func (r *Registry) TitlesOfWards(ctx context.Context, count int) func(district string) i18n.Text {
+// TitleLookup returns DistrictTitle for a caller that needs those of many wards.
+func (r *Registry) TitleLookup(ctx context.Context, count int) func(district string) i18n.Text {
 	var titles map[string]i18n.Text
 	if count > node.FewDistricts {
-		titles, _ = r.Wards(ctx) // if it fails, each is read
+		titles, _ = r.Titles(ctx) // if it fails, each is read
 	}
 	return func(district string) i18n.Text {
 		if title, ok := titles[district]; ok {
@@ -202,18 +202,18 @@ func (r *Registry) TitlesOfWards(ctx context.Context, count int) func(district s
 	}
 }
 
-func (r *Registry) putNames(ctx context.Context, district string, notes []store.Note) error {
-	if len(notes) == 0 {
+func (r *Registry) putNames(ctx context.Context, district string, items []store.Item) error {
+	if len(items) == 0 {
 		return nil
 	}
 	defer r.names.Delete(district)
-	return Wrap(kv.Write(ctx, r.Store, district, notes...))
+	return Wrap(kv.Write(ctx, r.Store, district, items...))
 }
 
 // ForgetOfficer erases an officer's name and login in a district and those that it continues, and
 // records that by did so. It returns ErrNotFound if no name is stored.
 func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by string) error {
-	if officer == "" || store.CheckNotes(district, []store.Note{kv.Name.Deletion(officer)}) != nil {
+	if officer == "" || store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) != nil {
 		return r.noName(ctx, district, officer)
 	}
 	logs, err := r.Logs(ctx, district)

@@ -29,7 +29,7 @@ type organisations struct {
 	// These are read once, when they are needed.
 	withdrawn Withdrawals
 	published map[string][]int
-	wards     []*register.Outline
+	lineages  []*register.Outline
 }
 
 // find returns the current organisation of a district, or nil.
@@ -236,13 +236,13 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.registry.AllWards(o.ctx)
+	all, err := o.registry.AllLineages(o.ctx)
 	if err != nil {
 		return err
 	}
-	for _, ward := range all {
-		name := ward.District
-		if name == file.District || !slices.ContainsFunc(file.Continues, func(gone string) bool { return slices.Contains(ward.Bound, gone) }) {
+	for _, district := range all {
+		name := district.District
+		if name == file.District || !slices.ContainsFunc(file.Continues, func(gone string) bool { return slices.Contains(district.Bound, gone) }) {
 			continue
 		}
 		_, err = o.registry.AppendToRegister(o.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {

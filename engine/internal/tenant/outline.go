@@ -42,36 +42,36 @@ func (r *Registry) Outlines(ctx context.Context, districts []store.District) ([]
 	return past, Wrap(err)
 }
 
-// WardOutlines is outlines without the districts that another continues.
-func (r *Registry) WardOutlines(ctx context.Context, districts []store.District) ([]*register.Outline, error) {
+// LineageOutlines is outlines without the districts that another continues.
+func (r *Registry) LineageOutlines(ctx context.Context, districts []store.District) ([]*register.Outline, error) {
 	all, err := r.Outlines(ctx, districts)
 	return slices.DeleteFunc(all, func(o *register.Outline) bool { return o.ContinuedBy != "" }), err
 }
 
-// AllWards returns the outlines of all wards, sorted. It fails if any district does.
-func (r *Registry) AllWards(ctx context.Context) ([]*register.Outline, error) {
+// AllLineages returns the outlines of all wards, sorted. It fails if any district does.
+func (r *Registry) AllLineages(ctx context.Context) ([]*register.Outline, error) {
 	logs, err := r.Node.Logs(ctx)
 	if err != nil {
 		return nil, Wrap(err)
 	}
-	return r.WardOutlines(ctx, logs)
+	return r.LineageOutlines(ctx, logs)
 }
 
-// AnsweringWards is AllWards without those that do not answer.
-func (r *Registry) AnsweringWards(ctx context.Context) ([]*register.Outline, error) {
+// AnsweringLineages is AllLineages without those that do not answer.
+func (r *Registry) AnsweringLineages(ctx context.Context) ([]*register.Outline, error) {
 	logs, err := r.Node.Logs(ctx)
 	if _, err := node.Missing(err); err != nil {
 		return nil, Wrap(err)
 	}
-	return r.WardOutlines(ctx, logs)
+	return r.LineageOutlines(ctx, logs)
 }
 
-// WardsByLogin narrows the search for somebody who signs in without naming their ward. asLogin has every
+// DistrictsByLogin narrows the search for somebody who signs in without naming their ward. asLogin has every
 // ward that answers in which a serving officer has that login, and asID those in which one has it as their
 // id and has no login. Both are sorted, and may have a few wards too many; [Registry.Officers] tells.
-func (r *Registry) WardsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
-	wards, err := r.AnsweringWards(ctx)
-	for _, o := range wards {
+func (r *Registry) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
+	districts, err := r.AnsweringLineages(ctx)
+	for _, o := range districts {
 		if o.MayHaveLogin(login, false) {
 			asLogin = append(asLogin, o.District)
 		}
@@ -107,15 +107,15 @@ func DistrictsOf(outlines []*register.Outline) []string {
 	return names
 }
 
-// TitledWard is the outline of a ward, with its title in the caller's language.
-type TitledWard struct {
+// TitledDistrict is the outline of a ward, with its title in the caller's language.
+type TitledDistrict struct {
 	*register.Outline
 	Title string
 }
 
 // Adopted returns since when the ward has run its version of a procedure, or the zero time if
 // it has from the beginning.
-func (w TitledWard) Adopted(run register.Run) time.Time {
+func (w TitledDistrict) Adopted(run register.Run) time.Time {
 	if since := w.Since(run); !since.Truncate(time.Second).Equal(VirtualEpoch) {
 		return since
 	}

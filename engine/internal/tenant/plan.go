@@ -142,11 +142,11 @@ func (r *Registry) forgetUnchangedCalendar(ctx context.Context, p *Plan, distric
 
 // PutPlan stores a plan of a district under an id that begins with its date, or removes it for nil.
 func (r *Registry) PutPlan(ctx context.Context, district, id string, p *Plan) error {
-	note := kv.Plan.Deletion(id)
+	item := kv.Plan.Deletion(id)
 	if p != nil {
-		note = kv.Plan.JSON(id, p)
+		item = kv.Plan.JSON(id, p)
 	}
-	err := kv.Write(ctx, r.Store, district, note)
+	err := kv.Write(ctx, r.Store, district, item)
 	r.plans.known.Store(nil)
 	r.plans.next.Store(math.MinInt64) // check at the next opportunity
 	return Wrap(err)
@@ -290,12 +290,12 @@ func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool,
 // LoadPlans returns the plans of a district, or of all districts for "", sorted by date. With a
 // *node.MissingError it returns those of the others.
 func (r *Registry) LoadPlans(ctx context.Context, district string) ([]Plan, error) {
-	notes, readErr := r.Items(ctx, kv.Plan, district)
+	items, readErr := r.Items(ctx, kv.Plan, district)
 	if _, err := node.Missing(readErr); err != nil {
 		return nil, Wrap(err)
 	}
-	plans := make([]Plan, len(notes))
-	for i, n := range notes {
+	plans := make([]Plan, len(items))
+	for i, n := range items {
 		p, err := kv.Decode[Plan](n)
 		if err != nil {
 			return nil, Wrap(err)

@@ -16,9 +16,9 @@ import (
 // forgetInPlans erases an officer's personal values from the plans of a ward, whose districts are
 // logs, and from the plans of any district that is going to continue the ward. It reports whether a
 // plan had any. It skips other districts that do not answer.
-func (r *Registry) forgetInPlans(ctx context.Context, ward string, logs []string, officer string) (found bool, err error) {
-	r.names.Delete(ward) // another engine may have changed the name
-	names, err := r.DisplayNames(ctx, ward)
+func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []string, officer string) (found bool, err error) {
+	r.names.Delete(district) // another engine may have changed the name
+	names, err := r.DisplayNames(ctx, district)
 	if err != nil {
 		return false, err
 	}
@@ -27,7 +27,7 @@ func (r *Registry) forgetInPlans(ctx context.Context, ward string, logs []string
 		return false, Wrap(err)
 	}
 	for _, p := range plans {
-		isTheirs := slices.Contains(logs, p.District) || p.takesOver(ward, officer, names.Officers[officer])
+		isTheirs := slices.Contains(logs, p.District) || p.takesOver(district, officer, names.Officers[officer])
 		if !isTheirs || !p.forget(officer, names.Officers) {
 			continue
 		}
@@ -41,12 +41,12 @@ func (r *Registry) forgetInPlans(ctx context.Context, ward string, logs []string
 
 // takesOver reports whether the plan's district is going to continue a ward, with an officer of that
 // ward. It compares the names, because a merger may give the id of a forgotten officer to somebody else.
-func (p *Plan) takesOver(ward, officer string, person organisation.Person) bool {
-	if !bytes.Contains(p.File, []byte(ward)) { // most plans need not be parsed
+func (p *Plan) takesOver(district, officer string, person organisation.Person) bool {
+	if !bytes.Contains(p.File, []byte(district)) { // most plans need not be parsed
 		return false
 	}
 	f := source.District(p.Name, p.File).File
-	return slices.Contains(f.Continues, ward) && i18n.Fold(f.People()[officer].Name) == i18n.Fold(person.Name)
+	return slices.Contains(f.Continues, district) && i18n.Fold(f.People()[officer].Name) == i18n.Fold(person.Name)
 }
 
 // forget erases an officer's personal values from the plan, and reports whether it had any. The officer

@@ -22,7 +22,7 @@ type Post struct {
 // PostOf returns the post that an officer of the district own has in a district today. It returns
 // ErrNotFound if either district is unknown.
 func (r *Registry) PostOf(ctx context.Context, own, officer, district string) (Post, error) {
-	home, org, err := r.WardOf(ctx, own)
+	home, org, err := r.LineageOf(ctx, own)
 	if err != nil {
 		return Post{}, err
 	}
@@ -30,12 +30,12 @@ func (r *Registry) PostOf(ctx context.Context, own, officer, district string) (P
 	if district != home && district != own && !slices.Contains(org.Continues(), district) && !MayBeDelegate(org, officer) {
 		return p, nil
 	}
-	ward, wardOrg, err := r.WardOf(ctx, district)
+	lineage, lineageOrg, err := r.LineageOf(ctx, district)
 	if err != nil {
 		return Post{}, err
 	}
-	if ward != home {
-		return DelegatedPost(officer, home, org, register.Overseers(wardOrg)), nil
+	if lineage != home {
+		return DelegatedPost(officer, home, org, register.Overseers(lineageOrg)), nil
 	}
 	p.Organisation = org
 	for _, u := range org.Units() {

@@ -22,8 +22,8 @@ func (r *Registry) Register(ctx context.Context, district string) (*register.Sta
 	return state, nil
 }
 
-// wardRegister returns the current register of the ward that a district is part of.
-func (r *Registry) wardRegister(ctx context.Context, district string) (*register.State, error) {
+// lineageRegister returns the current register of the ward that a district is part of.
+func (r *Registry) lineageRegister(ctx context.Context, district string) (*register.State, error) {
 	state, err := r.Register(ctx, district)
 	if err != nil {
 		return nil, err
@@ -115,7 +115,7 @@ func (r *Registry) registerToChange(ctx context.Context, district string) (*regi
 // an audit copy. An unknown district is an ErrNotFound.
 func (r *Registry) Trees(ctx context.Context, district string) (t *node.Trees, isAuditCopy bool, err error) {
 	var found []store.District
-	if store.CheckNotes(district, nil) == nil { // otherwise no store could hold the name
+	if store.CheckItems(district, nil) == nil { // otherwise no store could hold the name
 		if found, err = r.Store.Districts(ctx, district); err != nil {
 			return nil, false, Wrap(err)
 		}

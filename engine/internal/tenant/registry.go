@@ -68,7 +68,7 @@ type Registry struct {
 type shared struct {
 	config     Config
 	names      *cache.Cache[string, *cachedNames] // by district
-	wardTitles *cache.Cache[struct{}, cachedTitles]
+	titles     *cache.Cache[struct{}, cachedTitles]
 	lists      listCache
 	lastTitles titleMemory
 }
@@ -76,10 +76,10 @@ type shared struct {
 // New returns the registry of a node, and adds to the node the job that records scheduled changes.
 func New(n *node.Node, config Config) *Registry {
 	r := &Registry{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
-		config:     config,
-		names:      cache.New[string, *cachedNames](&n.Caches),
-		wardTitles: cache.New[struct{}, cachedTitles](&n.Caches),
-		lists:      listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
+		config: config,
+		names:  cache.New[string, *cachedNames](&n.Caches),
+		titles: cache.New[struct{}, cachedTitles](&n.Caches),
+		lists:  listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
 	}}
 	n.AddJob(node.Job{Name: "plans", Do: r.applyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
 	return r
@@ -104,20 +104,20 @@ func (r *Registry) Over(overlay *node.Overlay, isPast bool) *Registry {
 
 // Items returns the items of a table in a district, or in all for "". If it has to ask them one by
 // one, its errors are those of [node.Gather], and it misses districts that are only planned.
-func (r *Registry) Items(ctx context.Context, table kv.Table, district string) ([]store.Note, error) {
-	read := func(ctx context.Context, districts []string) (all []store.Note, err error) {
+func (r *Registry) Items(ctx context.Context, table kv.Table, district string) ([]store.Item, error) {
+	read := func(ctx context.Context, districts []string) (all []store.Item, err error) {
 		for i := 0; err == nil && i < len(districts); i++ {
-			var notes []store.Note
-			notes, err = table.Items(ctx, r.Store, districts[i])
-			all = append(all, notes...)
+			var items []store.Item
+			items, err = table.Items(ctx, r.Store, districts[i])
+			all = append(all, items...)
 		}
 		return all, err
 	}
 	if district != "" || r.IsVirtual {
 		return read(ctx, []string{district})
 	}
-	if notes, err := node.Ask(ctx, r.Node.Directory, "", read); err == nil {
-		return notes, nil
+	if items, err := node.Ask(ctx, r.Node.Directory, "", read); err == nil {
+		return items, nil
 	}
 	names, err := r.Node.Directory.Names(ctx)
 	if err != nil {

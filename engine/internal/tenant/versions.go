@@ -184,18 +184,18 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 	if versions = o.withdrawals().Without(name, versions); len(versions) < 2 {
 		return slices.Max(append(versions, 0)), exists && len(versions) == 0
 	}
-	if o.wards == nil {
+	if o.lineages == nil {
 		var err error
-		o.wards, err = o.registry.AllWards(o.ctx)
+		o.lineages, err = o.registry.AllLineages(o.ctx)
 		o.err = cmp.Or(o.err, err)
 	}
 	uses, usedLast := map[int]int{}, map[int]int{}
-	for _, ward := range o.wards {
-		run := ward.Run(name)
+	for _, district := range o.lineages {
+		run := district.Run(name)
 		uses[run.Version]++
 		usedLast[run.Last]++
 	}
-	if uses[0] == len(o.wards) {
+	if uses[0] == len(o.lineages) {
 		uses = usedLast
 	}
 	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) }), false
@@ -258,8 +258,8 @@ func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictF
 
 // OpenByVersion counts the open cases of a procedure in a ward, whoever may see them. The times are
 // those of [Above].OpenCases.
-func (r *Registry) OpenByVersion(ctx context.Context, ward, procedure string, at, openedBefore time.Time) (map[int]int, error) {
-	list, err := r.config.Above.OpenCases(ctx, ward, procedure, at, openedBefore)
+func (r *Registry) OpenByVersion(ctx context.Context, district, procedure string, at, openedBefore time.Time) (map[int]int, error) {
+	list, err := r.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
 	open := map[int]int{}
 	for i := range list.Cases {
 		open[list.Cases[i].Version]++

@@ -31,11 +31,11 @@ func (w Withdrawals) Without(procedure string, versions []int) []int {
 
 // Withdrawals returns the versions that were withdrawn from all wards. Its errors are those of [node.Ask].
 func (r *Registry) Withdrawals(ctx context.Context) (Withdrawals, error) {
-	notes, err := node.Ask(ctx, r.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Note, error) {
+	items, err := node.Ask(ctx, r.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Withdrawal.Items(ctx, r.Store, kv.WholeStore)
 	})
 	all := Withdrawals{}
-	for _, n := range notes {
+	for _, n := range items {
 		all[n.Name] = true
 	}
 	return all, err

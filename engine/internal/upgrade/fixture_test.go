@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/paperfolder"
+	"github.com/motcua/motcua/adapters/attachmentfolder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sealfolder"
@@ -145,7 +145,7 @@ func (b backend) migrate(t *testing.T, address string) store.Store {
 	return s
 }
 
-func (f fixture) files() *paperfolder.Folder { return paperfolder.New(f.attachments) }
+func (f fixture) files() *attachmentfolder.Folder { return attachmentfolder.New(f.attachments) }
 
 func gunzip(t *testing.T, path string) []byte {
 	file, err := os.Open(path)

@@ -33,11 +33,11 @@ type installation struct {
 func start(t *testing.T, f fixture, s store.Store) *installation {
 	r := &receiver{webhookSecret: f.want.WebhookSecret}
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: s, Papers: f.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Store: s, Attachments: f.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
 		Language: i18n.EN, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: r}), notification.New(notification.Config{Mail: r})},
 	})
 	must(t, err)
-	must(t, admin.CheckPapers(t.Context(), eng))
+	must(t, admin.CheckAttachments(t.Context(), eng))
 	must(t, eng.On(t.Context(), "archive", r.handle))
 	return &installation{fixture: f, store: s, eng: eng, receiver: r}
 }
@@ -119,7 +119,7 @@ func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) e
 	return r.record(&r.got.Posts, entryName(post.Data.Number, post.Data.Entry.Seq))
 }
 
-func (r *receiver) SendNotice(_ context.Context, n view.Notice) error {
+func (r *receiver) SendNotification(_ context.Context, n view.Notification) error {
 	if !slices.Contains(n.Topics, view.TopicDigest) {
 		return nil
 	}

@@ -27,8 +27,8 @@ func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
 		return audit, errors.New(audit.FirstDiscrepancy.Message.In(i18n.EN))
 	case audit.Seals == nil || audit.Seals.Count == 0 || audit.Seals.Unchecked > 0 || len(audit.Seals.Unsealed) > 0:
 		return audit, fmt.Errorf("the seals do not cover every district: %+v", audit.Seals)
-	case audit.MissingPapers > 0:
-		return audit, fmt.Errorf("%d attachments are missing", audit.MissingPapers)
+	case audit.MissingAttachments > 0:
+		return audit, fmt.Errorf("%d attachments are missing", audit.MissingAttachments)
 	}
 	return audit, nil
 }
@@ -37,8 +37,8 @@ func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
 // same history and as many attachments as the release's own audit did.
 func (f fixture) replayUnchanged(t *testing.T, s store.Store) error {
 	audit, err := f.replay(t, s)
-	if err == nil && (audit.Fingerprint != f.want.Fingerprint || audit.Papers != f.want.Attachments) {
-		err = fmt.Errorf("got fingerprint %s and %d attachments, want %s and %d", audit.Fingerprint, audit.Papers, f.want.Fingerprint, f.want.Attachments)
+	if err == nil && (audit.Fingerprint != f.want.Fingerprint || audit.Attachments != f.want.Attachments) {
+		err = fmt.Errorf("got fingerprint %s and %d attachments, want %s and %d", audit.Fingerprint, audit.Attachments, f.want.Fingerprint, f.want.Attachments)
 	}
 	return err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/motcua/motcua/adapters/paperfolder"
+	"github.com/motcua/motcua/adapters/attachmentfolder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
@@ -72,7 +72,7 @@ func (in *installation) checkAttachments(t *testing.T) {
 		{"bundle-filed", "an", "declaration", "bundle-filed"},
 		{"birth-part", "chi", "birth_notice", "bundle-in-birth"},
 	} {
-		file, err := in.as(a.officer).Paper(t.Context(), in.want.Cases[a.name], a.document)
+		file, err := in.as(a.officer).Attachment(t.Context(), in.want.Cases[a.name], a.document)
 		must(t, err)
 		content, err := io.ReadAll(file)
 		must(t, errors.Join(err, file.Close()))
@@ -80,9 +80,9 @@ func (in *installation) checkAttachments(t *testing.T) {
 	}
 
 	// The database still remembers which folder holds its attachments.
-	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Papers: paperfolder.New(t.TempDir())})
+	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: attachmentfolder.New(t.TempDir())})
 	must(t, err)
-	if err := admin.CheckPapers(t.Context(), other); !errors.Is(err, engine.ErrInvalid) {
+	if err := admin.CheckAttachments(t.Context(), other); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)
 	}
 }
@@ -140,13 +140,13 @@ func (in *installation) checkOfficialList(t *testing.T) {
 		t.Errorf("the ward has lost its indicators:\n%s", file.File)
 	}
 
-	stored, err := external.For(mai).List(t.Context(), in.want.ListDigest)
+	stored, err := external.For(mai).ExternalList(t.Context(), in.want.ListDigest)
 	must(t, err)
 	equal(t, "the list's day", stored.List.Day.String(), "2026-11-10")
-	_, err = external.For(mai).Morning(t.Context())
+	_, err = external.For(mai).DailyReport(t.Context())
 	must(t, err)
 
-	overdue, err := mai.Cases(t.Context(), engine.Query{Watched: true, Overdue: true})
+	overdue, err := mai.Cases(t.Context(), engine.Query{External: true, Overdue: true})
 	must(t, err)
 	var codes []string
 	for _, c := range overdue.Cases {
@@ -196,11 +196,11 @@ func (in *installation) moveOpenCases(t *testing.T) {
 			unmoved[name] = true
 		}
 	}
-	must(t, in.eng.Settle(t.Context()))
+	must(t, in.eng.RunOnce(t.Context()))
 	for _, m := range in.want.Moves {
 		_, err := in.as(m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Values: m.Values})
 		must(t, err)
-		must(t, in.eng.Settle(t.Context()))
+		must(t, in.eng.RunOnce(t.Context()))
 		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)
 		delete(unmoved, m.Case)
 	}
@@ -209,7 +209,7 @@ func (in *installation) moveOpenCases(t *testing.T) {
 
 // checkDigests checks that the morning digest, which the release had sent, is not sent again until the next day.
 func (in *installation) checkDigests(t *testing.T) {
-	must(t, in.eng.Settle(t.Context()))
+	must(t, in.eng.RunOnce(t.Context()))
 	equal(t, "the digests of the same day", in.receiver.digests, nil)
 
 	now, err := in.eng.Now(t.Context())
@@ -235,7 +235,7 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 // checkDeliveries checks that the release and this version together delivered each entry exactly
 // once. That includes the entry that the release had not reached, and the post that it had parked.
 func (in *installation) checkDeliveries(t *testing.T) {
-	must(t, in.eng.Settle(t.Context()))
+	must(t, in.eng.RunOnce(t.Context()))
 	hooks, err := webhook.For(in.as("yen")).List(t.Context())
 	must(t, err)
 	if h := hooks.Webhooks; len(h) != 1 || h[0].URL != webhookURL || h[0].Parked != 0 || h[0].Behind != 0 {

@@ -7,7 +7,7 @@ import (
 
 // Framework reads an indicator framework. file is used only to label faults. check finds the
 // faults that need knowledge of the detectors; its types are finding.FrameworkData and finding.Fault.
-// Most programs want engine.Read instead. The error is an *Error with all faults. The keys are:
+// Most programs want indicators.Read instead. The error is an *Error with all faults. The keys are:
 //
 //	language: 1
 //	framework: standard               # name

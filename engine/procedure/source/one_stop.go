@@ -226,10 +226,10 @@ func (s *shortForm) addEndings(last step, examiner string) {
 	})
 
 	d := s.def
-	var papers []procedure.Need
+	var attachments []procedure.Need
 	for _, p := range d.Documents {
 		if hasNeed(s.needs, p.Name) {
-			papers = append(papers, procedure.Need{Name: p.Name, Optional: true})
+			attachments = append(attachments, procedure.Need{Name: p.Name, Optional: true})
 		}
 	}
 	final := func(name, vi, en string, outcome procedure.Outcome, status procedure.NationalStatus) procedure.StateDef {
@@ -240,7 +240,7 @@ func (s *shortForm) addEndings(last step, examiner string) {
 			Name: supplementState, NationalStatus: 5, Owner: deskRole, WaitsFor: procedure.WaitsForApplicant, Within: procedure.Within(30, calendar.Day),
 			Duty: i18n.Text{VI: "Theo dõi việc bổ sung hồ sơ", EN: "Follow up what is missing"},
 			Moves: []procedure.MoveDef{
-				{Event: "supplied", Title: i18n.Text{VI: "Đã bổ sung", EN: "Supplied"}, By: deskOrApplicant, Needs: papers,
+				{Event: "supplied", Title: i18n.Text{VI: "Đã bổ sung", EN: "Supplied"}, By: deskOrApplicant, Needs: attachments,
 					Issues: []procedure.IssuedDocument{procedure.Receipt}, To: examiner},
 				{Event: "lapse", Title: i18n.Text{VI: "Hết hạn bổ sung", EN: "Never supplied"}, After: &procedure.Trigger{Kind: procedure.TriggerExpiry},
 					Issues: []procedure.IssuedDocument{procedure.Notice}, To: "lapsed"},

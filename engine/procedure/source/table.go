@@ -21,7 +21,7 @@ type Table struct {
 	Codes                []string
 	Basis, Unverified    []string
 	Steps                []TableStep
-	Papers, Fields       []TableItem
+	Documents, Fields    []TableItem
 	// Roles are the titles of the roles of the file and of the template. File ignores them.
 	Roles []string
 
@@ -78,7 +78,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		}
 		t.Steps = append(t.Steps, s)
 	}
-	t.Papers, t.Fields = t.items(root, "documents"), t.items(root, "data")
+	t.Documents, t.Fields = t.items(root, "documents"), t.items(root, "data")
 	return t
 }
 

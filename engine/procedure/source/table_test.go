@@ -67,11 +67,11 @@ func TestTableEdits(t *testing.T) {
 		"a step after the hand-over": {1, func(x *source.Table) { x.Steps = append(x.Steps, source.TableStep{Who: "Văn thư", Duty: "Lưu"}) }, "step_5:;step_6:", "collect:"},
 		"a known role":               {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
 		"papers and fields": {2, func(x *source.Table) {
-			x.Papers = append(x.Papers[:1], source.TableItem{Title: "Ảnh", IsOptional: true})
+			x.Documents = append(x.Documents[:1], source.TableItem{Title: "Ảnh", IsOptional: true})
 			x.Fields = append(x.Fields, source.TableItem{Title: "Diện tích (m²)", Type: "decimal"})
 		}, `needs: [application, "anh_1?", applicant_name, dien_tich];type: decimal`, "draft:;[draft]"},
 		"a paper joins the list": {1, func(x *source.Table) {
-			x.Papers[1].IsOptional, x.Papers[2] = false, source.TableItem{Title: "Bản vẽ"}
+			x.Documents[1].IsOptional, x.Documents[2] = false, source.TableItem{Title: "Bản vẽ"}
 		},
 			"needs: [application, registration, supply_contract, shop_name, ban_ve];result_of", "premises"},
 		"the top": {2, func(x *source.Table) {
@@ -124,7 +124,7 @@ func FuzzTable(f *testing.F) {
 		}
 		table.Title, table.Total, table.Basis = typed, typed, []string{typed}
 		table.Steps = append(table.Steps, source.TableStep{Who: typed, Within: typed, Duty: "a"})
-		table.Papers = append(table.Papers, source.TableItem{Title: typed, IsOptional: true})
+		table.Documents = append(table.Documents, source.TableItem{Title: typed, IsOptional: true})
 		written := table.File(sortRole)
 		again := source.ReadTable(written, i18n.VI)
 		isPlain := strings.Trim(typed, "abcdefghijklmnopqrstuvwxyz0123456789:\"#{[,' ") == "" && strings.Join(strings.Fields(typed), " ") == typed
@@ -141,11 +141,11 @@ func TestNextVersionKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
 		"long 5 [application]  true":                              []byte("procedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A}\nopen: {to: a}\n"),
 	} {
 		_, d, faults := source.Procedure("", source.NextVersion([]byte(draft), published), nil)
-		var papers []string
+		var attachments []string
 		for _, p := range d.Documents {
-			papers = append(papers, p.Name)
+			attachments = append(attachments, p.Name)
 		}
-		if got := fmt.Sprintf("%s %d %v %s %v", d.Name, d.Version, papers, d.Fee.VI, d.Confidential); got != want || faults.ErrorCount() > 0 {
+		if got := fmt.Sprintf("%s %d %v %s %v", d.Name, d.Version, attachments, d.Fee.VI, d.Confidential); got != want || faults.ErrorCount() > 0 {
 			t.Errorf("got %s, want %s: %v", got, want, faults)
 		}
 	}

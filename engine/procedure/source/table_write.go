@@ -239,7 +239,7 @@ func (t *Table) putItems(root *node) {
 	for _, section := range []struct {
 		key, noun string
 		items     []TableItem
-	}{{"documents", "paper", t.Papers}, {"data", "field", t.Fields}} {
+	}{{"documents", "paper", t.Documents}, {"data", "field", t.Fields}} {
 		before := t.items(root, section.key)
 		m := cmp.Or(root.get(section.key), &node{kind: mapNode})
 		root.put(section.key, m)

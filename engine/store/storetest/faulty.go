@@ -295,16 +295,16 @@ func (s proxy) SetSecret(ctx context.Context, district string, secret []byte) er
 	return do(ctx, s.of(district), "SetSecret", func() error { return s.inner.SetSecret(ctx, district, secret) })
 }
 
-func (s proxy) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	return do(ctx, s.of(district), "PutNotes", func() error { return s.inner.PutNotes(ctx, district, notes) })
+func (s proxy) PutItems(ctx context.Context, district string, items []store.Item) error {
+	return do(ctx, s.of(district), "PutItems", func() error { return s.inner.PutItems(ctx, district, items) })
 }
 
-func (s proxy) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
-	return get(ctx, s.of(district), "Note", func() ([]byte, error) { return s.inner.Note(ctx, kind, district, name) })
+func (s proxy) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
+	return get(ctx, s.of(district), "Item", func() ([]byte, error) { return s.inner.Item(ctx, kind, district, name) })
 }
 
-func (s proxy) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
-	return get(ctx, s.of(district), "Notes", func() ([]store.Note, error) { return s.inner.Notes(ctx, kind, district) })
+func (s proxy) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	return get(ctx, s.of(district), "Items", func() ([]store.Item, error) { return s.inner.Items(ctx, kind, district) })
 }
 
 func (s proxy) Cursor(ctx context.Context, district, reader string) (int64, error) {

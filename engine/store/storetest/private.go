@@ -233,8 +233,8 @@ var definitionChecks = []Check{
 	}},
 }
 
-// RunPapers checks the promises of [store.Papers]. p must be empty.
-func RunPapers(t *testing.T, p store.Papers) {
+// RunAttachments checks the promises of [store.Attachments]. p must be empty.
+func RunAttachments(t *testing.T, p store.Attachments) {
 	a, b, c := strings.Repeat("a1", 32), strings.Repeat("b2", 32), strings.Repeat("c3", 32)
 	put := func(name, text string) {
 		t.Helper()
@@ -243,7 +243,7 @@ func RunPapers(t *testing.T, p store.Papers) {
 			return name, err
 		}))
 	}
-	wantPaper := func(name, text string, kept bool) {
+	wantAttachment := func(name, text string, kept bool) {
 		t.Helper()
 		got, err := p.Open(ctx, name)
 		ok(t, err)
@@ -268,7 +268,7 @@ func RunPapers(t *testing.T, p store.Papers) {
 	put(a, "scan")
 	put(b, strings.Repeat("long", 1<<18))
 	put(a, "scan") // a retry after a lost response
-	wantPaper(a, "scan", false)
+	wantAttachment(a, "scan", false)
 	wantUnattached(soon, a, b)
 	wantUnattached(soon.Add(-time.Hour))
 
@@ -288,7 +288,7 @@ func RunPapers(t *testing.T, p store.Papers) {
 
 	ok(t, p.Attach(ctx, a))
 	ok(t, p.Attach(ctx, a))
-	wantPaper(a, "scan", true)
+	wantAttachment(a, "scan", true)
 	wantUnattached(soon, b)
 	wantError(t, p.Attach(ctx, c), store.ErrNotFound)
 

@@ -102,7 +102,7 @@ func Checks() []Check {
 	var all []Check
 	for _, port := range [][]Check{
 		commitChecks, replayChecks, batchChecks, readChecks, listChecks, registerChecks, dueChecks, logChecks,
-		privateChecks, noteChecks, definitionChecks, cursorChecks, summaryChecks, numberChecks, leaseChecks, clockChecks, raceChecks, modelChecks,
+		privateChecks, itemChecks, definitionChecks, cursorChecks, summaryChecks, numberChecks, leaseChecks, clockChecks, raceChecks, modelChecks,
 	} {
 		all = append(all, port...)
 	}

@@ -81,7 +81,7 @@ func growWard(ctx context.Context, p database, entries int) error {
 	if err := (&fixture{districts: []string{auditedWard}}).writeHistory(ctx, e, entries); err != nil {
 		return err
 	}
-	return errors.Join(e.Settle(ctx), p.vacuum(ctx))
+	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
 // takeSeal seals the ward with a new engine, and returns the time that it took.
@@ -142,9 +142,9 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 		rates, floors, ratios = append(rates, rate), append(floors, floor), append(ratios, rate/floor)
 	}
 	row.PerSecond, row.Floor, row.Ratio = median(rates), median(floors), median(ratios)
-	watched, before := &heapWatcher{Store: s}, liveHeap() // in an audit of its own, because collecting takes time
-	_, err = audit.Sealed(ctx, watched, nil, oneSeal{Seal: sealed, Received: time.Now()}, nil)
-	row.Heap = watched.most - before
+	listed, before := &heapWatcher{Store: s}, liveHeap() // in an audit of its own, because collecting takes time
+	_, err = audit.Sealed(ctx, listed, nil, oneSeal{Seal: sealed, Received: time.Now()}, nil)
+	row.Heap = listed.most - before
 	return row, err
 }
 

@@ -51,13 +51,13 @@ func measureCountry(ctx context.Context, o Options, p database, steps *progress)
 	if err := p.vacuum(ctx); err != nil {
 		return r, err
 	}
-	papers, err := os.MkdirTemp("", "motcua-papers-")
+	attachments, err := os.MkdirTemp("", "motcua-papers-")
 	if err != nil {
 		return r, err
 	}
-	defer os.RemoveAll(papers)
+	defer os.RemoveAll(attachments)
 	w := &client{http: &http.Client{}}
-	program, err := w.start(ctx, o.Program, p.address(), papers)
+	program, err := w.start(ctx, o.Program, p.address(), attachments)
 	if err != nil {
 		return r, err
 	}

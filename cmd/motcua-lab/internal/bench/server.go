@@ -94,13 +94,13 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 		return s, err
 	}
 	steps.step()
-	papers, err := os.MkdirTemp("", "motcua-papers-")
+	attachments, err := os.MkdirTemp("", "motcua-papers-")
 	if err != nil {
 		return s, err
 	}
-	defer os.RemoveAll(papers)
+	defer os.RemoveAll(attachments)
 	began := time.Now()
-	program, err := w.start(ctx, o.Program, p.address(), papers)
+	program, err := w.start(ctx, o.Program, p.address(), attachments)
 	if err != nil {
 		return s, err
 	}
@@ -163,7 +163,7 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 			return 0, err
 		}
 	}
-	if err := c.engine.Settle(ctx); err != nil {
+	if err := c.engine.RunOnce(ctx); err != nil {
 		return 0, err
 	}
 	made, err := c.store.Summaries(ctx, store.SummaryQuery{District: first, Limit: 1})

@@ -67,7 +67,7 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 		err = loadDistrict(ctx, e, fmt.Sprint("subscribed-", i), districtFile)
 	}
 	if err == nil {
-		err = e.Settle(ctx) // the summaries of the last round
+		err = e.RunOnce(ctx) // the summaries of the last round
 	}
 	var mu sync.Mutex
 	handled := func() int {

@@ -77,7 +77,7 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 		if err := seedCases(ctx, e, s, districts, fill.procedure, fill.n); err != nil {
 			return t, err
 		}
-		if err := e.Settle(ctx); err != nil { // lets the readers catch up before anything is timed
+		if err := e.RunOnce(ctx); err != nil { // lets the readers catch up before anything is timed
 			return t, err
 		}
 		steps.step()
@@ -90,7 +90,7 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 	}
 	clock.Store(noon.Add(62*time.Minute + time.Second).UnixMicro())
 	from := time.Now()
-	if err := e.Settle(ctx); err != nil {
+	if err := e.RunOnce(ctx); err != nil {
 		return t, err
 	}
 	t.Seconds = time.Since(from).Seconds()
@@ -99,7 +99,7 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 	if t.EmptyAfter, err = emptySweepLater(ctx, e, s, districts, &clock); err != nil {
 		return t, err
 	}
-	if t.Round, err = medianMillis(func() error { return e.Settle(ctx) }); err != nil {
+	if t.Round, err = medianMillis(func() error { return e.RunOnce(ctx) }); err != nil {
 		return t, err
 	}
 	release, err := p.holdSnapshot(ctx)
@@ -110,7 +110,7 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 		defer release()
 	}
 	clock.Store(noon.Add(122*time.Minute + time.Second).UnixMicro())
-	if err := e.Settle(ctx); err != nil {
+	if err := e.RunOnce(ctx); err != nil {
 		return t, err
 	}
 	held, err := emptySweepLater(ctx, e, s, districts, &clock)
@@ -127,7 +127,7 @@ const sweepOverlap = 10 * time.Minute
 // emptySweepLater advances the clock until the fired timers are outside the overlap, and then times an empty sweep.
 func emptySweepLater(ctx context.Context, e *engine.Engine, s store.Store, districts []string, clock *atomic.Int64) (float64, error) {
 	now := time.UnixMicro(clock.Add((2 * sweepOverlap).Microseconds())).UTC()
-	if err := e.Settle(ctx); err != nil {
+	if err := e.RunOnce(ctx); err != nil {
 		return 0, err
 	}
 	return emptySweep(ctx, s, districts, now.Add(-sweepOverlap))

@@ -1,0 +1,259 @@
+// Package attachmentbucket keeps papers in a bucket of a server that speaks S3. Any number of machines
+// and databases may share it. The server must show every write to all readers at once.
+//
+// A paper has the key that it has in package attachmentfolder once it is attached, such as "3f/3fa9…",
+// so any tool can copy a folder into a bucket, and back. While a paper is unattached, there is also
+// an empty object "new/3fa9…". No content is ever copied or moved, so none can return after it
+// was erased.
+//
+//	papers, err := attachmentbucket.New("s3://papers/province?endpoint=https://s3.example", os.Getenv)
+package attachmentbucket
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+)
+
+var _ store.Attachments = (*Bucket)(nil)
+
+// Bucket is the papers under one prefix of a bucket, which must exist.
+type Bucket struct {
+	client *minio.Client
+	// writer sends no request twice. An attempt that was given up may still take effect, even after
+	// the paper was erased. So the upload fails instead, and what arrives late stays unattached.
+	writer       *minio.Client
+	name, prefix string
+	exists       atomic.Bool // the bucket has been seen
+}
+
+// Limits of a request. A server that does not answer fails it within a minute.
+const (
+	attempts      = 3
+	answerTimeout = 10 * time.Second
+	writeTimeout  = 45 * time.Second
+)
+
+// New returns the papers at an address like s3://bucket/prefix?endpoint=URL&region=NAME. It does not
+// connect yet. getenv supplies AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, and
+// in place of the parameters AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, and AWS_REGION. There is no
+// default endpoint, because a forgotten setting must not send papers abroad.
+//
+// The error is an [i18n.Error] that does not repeat the address.
+func New(address string, getenv func(string) string) (*Bucket, error) {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "s3" || s3utils.CheckValidBucketName(u.Hostname()) != nil || u.Port() != "" {
+		return nil, addressError{VI: "địa chỉ phải có dạng s3://bucket/prefix", EN: "the address must look like s3://bucket/prefix"}
+	}
+	query := u.Query()
+	endpoint := cmp.Or(query.Get("endpoint"), getenv("AWS_ENDPOINT_URL_S3"), getenv("AWS_ENDPOINT_URL"))
+	region := cmp.Or(query.Get("region"), getenv("AWS_REGION"))
+	query.Del("endpoint")
+	query.Del("region")
+	if u.User != nil || len(query) > 0 {
+		return nil, addressError{
+			VI: "địa chỉ chỉ nhận endpoint và region; đặt khóa trong AWS_ACCESS_KEY_ID và AWS_SECRET_ACCESS_KEY",
+			EN: "the address takes only endpoint and region; give the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+		}
+	}
+	noServer := addressError{
+		VI: "nêu máy chủ S3 bằng ?endpoint=https://s3.example, hoặc trong AWS_ENDPOINT_URL",
+		EN: "name the S3 server with ?endpoint=https://s3.example, or in AWS_ENDPOINT_URL",
+	}
+	server, err := url.Parse(endpoint)
+	if err != nil || server.Scheme != "https" && server.Scheme != "http" || server.User != nil || strings.Trim(server.Path, "/") != "" {
+		return nil, noServer
+	}
+	newClient := func(attempts int, timeout time.Duration) (*minio.Client, error) {
+		transport := http.DefaultTransport.(*http.Transport).Clone()
+		transport.ResponseHeaderTimeout, transport.DisableCompression = timeout, true
+		return minio.New(server.Host, &minio.Options{
+			Creds:  credentials.NewStaticV4(getenv("AWS_ACCESS_KEY_ID"), getenv("AWS_SECRET_ACCESS_KEY"), getenv("AWS_SESSION_TOKEN")),
+			Secure: server.Scheme == "https", Region: region, Transport: transport, MaxRetries: attempts,
+		})
+	}
+	b := &Bucket{name: u.Host, prefix: strings.Trim(u.Path, "/")}
+	if b.client, err = newClient(attempts, answerTimeout); err == nil {
+		b.writer, err = newClient(1, writeTimeout)
+	}
+	if err != nil {
+		return nil, noServer
+	}
+	return b, nil
+}
+
+// addressError says what is wrong with an address.
+type addressError i18n.Text
+
+func (e addressError) Error() string   { return e.EN }
+func (e addressError) Text() i18n.Text { return i18n.Text(e) }
+
+// contentKey returns the key of a paper's content.
+func (b *Bucket) contentKey(name string) string { return path.Join(b.prefix, name[:2], name) }
+
+// markKey returns the key of the object that marks a paper as unattached.
+func (b *Bucket) markKey(name string) string { return path.Join(b.prefix, "new") + "/" + name }
+
+// Put implements [store.Attachments]. The content passes through a temporary file, because its key is
+// known only at its end.
+func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
+	file, err := os.CreateTemp("", "motcua-paper-")
+	if err != nil {
+		return unavailable(err)
+	}
+	if os.Remove(file.Name()) != nil { // Windows removes no open file; elsewhere even a kill leaves none
+		defer os.Remove(file.Name())
+	}
+	defer file.Close()
+	name, err := write(file)
+	if err == nil {
+		err = store.CheckAttachmentName(name)
+	}
+	if err != nil {
+		return err
+	}
+	info, err := file.Stat()
+	if err != nil {
+		return unavailable(err)
+	}
+	// The mark goes first, so that Unattached finds whatever is left of an interrupted Put.
+	if err := b.put(ctx, b.markKey(name), strings.NewReader(""), 0); err != nil {
+		return err
+	}
+	return b.put(ctx, b.contentKey(name), io.NewSectionReader(file, 0, info.Size()), info.Size())
+}
+
+// put writes an object in one request, whose checksum the server verifies.
+func (b *Bucket) put(ctx context.Context, key string, content io.Reader, size int64) error {
+	_, err := b.writer.PutObject(ctx, b.name, key, content, size, minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true})
+	return unavailable(err)
+}
+
+// Open implements [store.Attachments]. The content is fetched as it is read, for as long as ctx lasts.
+func (b *Bucket) Open(ctx context.Context, name string) (*store.Attachment, error) {
+	info, err := b.statContent(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	_, err = b.stat(ctx, b.markKey(name))
+	attached := errors.Is(err, store.ErrNotFound)
+	if err != nil && !attached {
+		return nil, err
+	}
+	content, err := b.client.GetObject(ctx, b.name, info.Key, minio.GetObjectOptions{})
+	if err != nil {
+		return nil, unavailable(err)
+	}
+	return &store.Attachment{ReadSeekCloser: content, Size: info.Size, Stored: info.LastModified, Attached: attached}, nil
+}
+
+// Attach implements [store.Attachments].
+func (b *Bucket) Attach(ctx context.Context, name string) error {
+	if _, err := b.statContent(ctx, name); err != nil {
+		return err
+	}
+	return b.remove(ctx, b.markKey(name))
+}
+
+// Remove implements [store.Attachments].
+func (b *Bucket) Remove(ctx context.Context, name string) error {
+	if err := store.CheckAttachmentName(name); err != nil {
+		return err
+	}
+	if err := b.remove(ctx, b.contentKey(name)); err != nil {
+		return err
+	}
+	return b.remove(ctx, b.markKey(name))
+}
+
+// remove deletes an object with its earlier versions. In a bucket that keeps versions, a plain
+// delete would only hide it.
+func (b *Bucket) remove(ctx context.Context, key string) error {
+	for {
+		info, err := b.stat(ctx, key)
+		if errors.Is(err, store.ErrNotFound) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		err = b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{VersionID: info.VersionID})
+		if err != nil || info.VersionID == "" {
+			return unavailable(err)
+		}
+	}
+}
+
+// Unattached implements [store.Attachments].
+func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
+	for mark := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.markKey("")}) {
+		if mark.Err != nil {
+			return nil, unavailable(mark.Err)
+		}
+		name := path.Base(mark.Key)
+		if !mark.LastModified.Before(before) || store.CheckAttachmentName(name) != nil {
+			continue
+		}
+		switch _, err = b.statContent(ctx, name); {
+		case err == nil:
+			names = append(names, name)
+		case errors.Is(err, store.ErrNotFound):
+			err = b.remove(ctx, mark.Key)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return names, unavailable(ctx.Err())
+}
+
+func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo, error) {
+	if err := store.CheckAttachmentName(name); err != nil {
+		return minio.ObjectInfo{}, err
+	}
+	return b.stat(ctx, b.contentKey(name))
+}
+
+// stat describes an object, or returns ErrNotFound. The server gives the same answer if the whole
+// bucket is missing, which must not pass for an erased paper.
+func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error) {
+	info, err := b.client.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
+	if err == nil || minio.ToErrorResponse(err).StatusCode != http.StatusNotFound {
+		return info, unavailable(err)
+	}
+	if !b.exists.Load() {
+		exists, err := b.client.BucketExists(ctx, b.name)
+		if err == nil && !exists {
+			err = fmt.Errorf("there is no bucket %q", b.name)
+		}
+		if err != nil {
+			return info, unavailable(err)
+		}
+		b.exists.Store(true)
+	}
+	return info, fmt.Errorf("paper %.8s: %w", path.Base(key), store.ErrNotFound)
+}
+
+// unavailable wraps an error in ErrUnavailable, unless it is nil.
+func unavailable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+}

@@ -1,0 +1,207 @@
+// Package attachmentfolder keeps each paper as a file: unattached papers in the subfolder "new",
+// attached ones in one of 256 others. Several machines and databases may share the folder, because
+// names are unique. No file ever changes, so any program can back it up at any time.
+//
+// It keeps only the files; which case refers to a paper is recorded in the database.
+//
+//	papers := attachmentfolder.New("/var/lib/motcua/papers")
+package attachmentfolder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+var _ store.Attachments = (*Folder)(nil)
+
+// Folder is a folder of papers. It is created by the first Put.
+type Folder struct{ dir string }
+
+// New returns the papers in dir, which need not exist.
+func New(dir string) *Folder { return &Folder{dir} }
+
+const (
+	incoming   = "new"
+	partSuffix = ".part" // ends the name of an incomplete upload
+)
+
+// Put implements [store.Attachments].
+func (f *Folder) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
+	if err := os.MkdirAll(f.dir, 0o700); err != nil {
+		return translate(err)
+	}
+	return f.withRoot(func(r *os.Root) error {
+		if err := ensureDir(r, incoming); err != nil {
+			return translate(err)
+		}
+		draft := path.Join(incoming, uuid.NewString()+partSuffix)
+		file, err := r.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return translate(err)
+		}
+		name, err := write(file)
+		if err == nil {
+			err = store.CheckAttachmentName(name)
+		}
+		if err == nil {
+			err = translate(file.Sync())
+		}
+		if err = errors.Join(err, translate(file.Close())); err == nil {
+			err = translate(r.Rename(draft, path.Join(incoming, name)))
+		}
+		if err != nil {
+			return errors.Join(err, r.Remove(draft))
+		}
+		return translate(syncDir(r, incoming))
+	})
+}
+
+// Open implements [store.Attachments].
+func (f *Folder) Open(ctx context.Context, name string) (p *store.Attachment, err error) {
+	err = f.find(name, func(r *os.Root, relPath string, attached bool) error {
+		file, err := r.Open(relPath)
+		if err != nil {
+			return err
+		}
+		info, err := file.Stat()
+		if err != nil {
+			return errors.Join(err, file.Close())
+		}
+		p = &store.Attachment{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: attached}
+		return nil
+	})
+	return p, err
+}
+
+// Attach implements [store.Attachments].
+func (f *Folder) Attach(ctx context.Context, name string) error {
+	return f.find(name, func(r *os.Root, relPath string, attached bool) error {
+		if _, err := r.Stat(relPath); err != nil || attached {
+			return err
+		}
+		if err := ensureDir(r, shard(name)); err != nil {
+			return err
+		}
+		if err := r.Rename(relPath, path.Join(shard(name), name)); err != nil {
+			return err
+		}
+		return syncDir(r, shard(name))
+	})
+}
+
+// Remove implements [store.Attachments].
+func (f *Folder) Remove(ctx context.Context, name string) error {
+	for {
+		err := f.find(name, func(r *os.Root, relPath string, _ bool) error { return r.Remove(relPath) })
+		if errors.Is(err, store.ErrNotFound) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// Unattached implements [store.Attachments].
+func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
+	err = f.withRoot(func(r *os.Root) error {
+		files, err := fs.ReadDir(r.FS(), incoming)
+		for _, file := range files {
+			info, err := file.Info()
+			if errors.Is(err, fs.ErrNotExist) || err == nil && !info.ModTime().Before(before) {
+				continue
+			}
+			if err != nil {
+				return translate(err)
+			}
+			if strings.HasSuffix(file.Name(), partSuffix) {
+				err = r.Remove(path.Join(incoming, file.Name()))
+			} else if store.CheckAttachmentName(file.Name()) == nil {
+				names = append(names, file.Name())
+			}
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return translate(err)
+			}
+		}
+		return translate(err)
+	})
+	if errors.Is(err, store.ErrNotFound) { // the folder has not been created yet
+		err = nil
+	}
+	return names, err
+}
+
+// find calls do with the unattached path of a paper and, if that does not exist, with the attached
+// one. In this order it also finds a paper that is being attached concurrently.
+func (f *Folder) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {
+	if err := store.CheckAttachmentName(name); err != nil {
+		return err
+	}
+	return f.withRoot(func(r *os.Root) error {
+		err := do(r, path.Join(incoming, name), false)
+		if errors.Is(err, fs.ErrNotExist) {
+			err = do(r, path.Join(shard(name), name), true)
+		}
+		return translate(err)
+	})
+}
+
+// withRoot calls do with the folder opened as a root, which no path can escape.
+func (f *Folder) withRoot(do func(*os.Root) error) error {
+	r, err := os.OpenRoot(f.dir)
+	if err != nil {
+		return translate(err)
+	}
+	defer r.Close()
+	return do(r)
+}
+
+// shard returns the subfolder of an attached paper.
+func shard(name string) string { return name[:2] }
+
+// ensureDir durably creates a subfolder unless it exists.
+func ensureDir(r *os.Root, name string) error {
+	err := r.Mkdir(name, 0o700)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	if err == nil {
+		err = syncDir(r, ".")
+	}
+	return err
+}
+
+// syncDir flushes a folder's entries to disk.
+func syncDir(r *os.Root, name string) error {
+	if runtime.GOOS == "windows" { // Windows cannot sync a folder, and does not need to
+		return nil
+	}
+	d, err := r.Open(name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(d.Sync(), d.Close())
+}
+
+// translate wraps a file system error in an error of package store.
+func translate(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
+	}
+	return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+}

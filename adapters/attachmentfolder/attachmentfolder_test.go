@@ -1,0 +1,24 @@
+package attachmentfolder
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/motcua/motcua/engine/store/storetest"
+)
+
+func TestAttachments(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "papers")
+	storetest.RunAttachments(t, New(dir))
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			t.Errorf("%s is left behind", name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}

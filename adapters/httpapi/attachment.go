@@ -1,0 +1,94 @@
+package httpapi
+
+import (
+	"context"
+	"mime"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const (
+	// maxAttachmentBytes limits an upload. A scan of many pages takes tens of megabytes.
+	maxAttachmentBytes = 256 << 20
+	// attachmentTimeout limits an upload or download, allowing for a slow connection.
+	attachmentTimeout = 15 * time.Minute
+)
+
+// binaryContent describes a request or response body that is a file of any type.
+var binaryContent = map[string]*huma.MediaType{"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}
+
+// mountUpload mounts the upload of a paper. The body is streamed, never held in memory.
+func mountUpload(s *server, op huma.Operation) {
+	op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
+	op.DefaultStatus = http.StatusCreated
+	handle((*call).uploadAttachment)(s, op)
+}
+
+func (c *call) uploadAttachment(in *struct {
+	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
+}) (doc view.UploadedAttachment, err error) {
+	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
+		p := newProblem(web.CodeContentType, c.lang)
+		p.Detail = i18n.T(
+			"gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP",
+			"send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
+		return doc, p
+	}
+	control := http.NewResponseController(c.w)
+	_ = control.SetReadDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
+	_ = control.SetWriteDeadline(time.Now().Add(attachmentTimeout))
+	p, err := c.client.Upload(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxAttachmentBytes))
+	if err != nil {
+		return doc, c.readProblem(err)
+	}
+	if name, err := url.PathUnescape(in.Name); err == nil {
+		in.Name = name
+	}
+	p = p.Named(in.Name)
+	return view.UploadedAttachment{Document: p.ID, Type: p.Type, Size: p.Size}, nil
+}
+
+// mountDownload mounts the download of a paper, byte for byte as it was uploaded. A
+// browser cannot execute the response: its type comes from a short allow list, and its
+// Content-Security-Policy permits nothing.
+func mountDownload(s *server, op huma.Operation) {
+	op.Responses["200"] = &huma.Response{
+		Description: "The file, as an image, a PDF, an office document or application/octet-stream", Content: binaryContent,
+	}
+	huma.Register(s.api, op, func(ctx context.Context, in *struct {
+		CaseParam
+		Name string `path:"name" maxLength:"67" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on" example:"original"`
+	}) (*huma.StreamResponse, error) {
+		c := ctx.Value(callKey{}).(*call)
+		attachment, err := c.client.Attachment(ctx, in.Case, in.Name)
+		if err != nil {
+			return nil, c.toProblem(err)
+		}
+		return &huma.StreamResponse{Body: func(ctx huma.Context) {
+			defer attachment.Close()
+			r, w := humago.Unwrap(ctx)
+			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
+			h := w.Header()
+			h.Set("Content-Type", attachment.Type)
+			h.Set("Content-Security-Policy", "sandbox; default-src 'none'")
+			if attachment.Type == "application/pdf" { // Chromium does not display a PDF in a sandbox
+				h.Set("Content-Security-Policy", "default-src 'none'; object-src 'self'")
+			}
+			disposition := "attachment"
+			if attachment.Inline {
+				disposition = "inline"
+			}
+			h.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": attachment.SaveAs}))
+			http.ServeContent(w, r, "", time.Time{}, attachment)
+		}}, nil
+	})
+}

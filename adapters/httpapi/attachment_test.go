@@ -1,0 +1,59 @@
+package httpapi_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// A scan can be uploaded, attached to a case and downloaded by authorised officers. No
+// upload can execute in a browser.
+func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
+	w := newFixture(t)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "--x\r\n\r\n%PDF-1.7\r\n--x--", "Content-Type: multipart/form-data; boundary=x").expect(http.StatusUnsupportedMediaType)
+	for text, kind := range map[string]string{
+		"%PDF-1.7 a scan":                     "application/pdf inline",
+		"<html><script>alert(1)</script>":     "application/octet-stream attachment",
+		"GIF89a<script>alert(1)</script>":     "image/gif inline",
+		"<svg onload='alert(1)'></svg>":       "application/octet-stream attachment",
+		strings.Repeat("a long scan", 300000): "application/octet-stream attachment",
+	} {
+		var sent view.UploadedAttachment
+		var c view.Answer
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", text).expect(http.StatusCreated, &sent)
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
+			`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.Document+`"}}`).expect(http.StatusCreated, &c)
+		at := "/api/v1/cases/" + c.Number + "/documents/"
+		got := w.send(t, "xa-a/an", http.MethodGet, at+"declaration", "").expect(http.StatusOK)
+		h := got.Header()
+		kind += "; filename=" + c.Number + "-declaration" + map[string]string{"application/pdf inline": ".pdf", "image/gif inline": ".gif"}[kind]
+		if is := h.Get("Content-Type") + " " + h.Get("Content-Disposition"); is != kind || h.Get("X-Content-Type-Options") != "nosniff" || !strings.Contains(h.Get("Content-Security-Policy"), "default-src 'none'") {
+			t.Errorf("%.20s is given back as %v", text, h)
+		}
+		if got.Body.String() != text {
+			t.Errorf("%.20s came back as %.20s", text, got.Body)
+		}
+		w.send(t, "xa-a/an", http.MethodGet, at+"passport", "").expect(http.StatusNotFound)
+		w.send(t, "xa-a/chi", http.MethodGet, at+"declaration", "").expect(http.StatusForbidden) // the case never was in their unit
+		w.send(t, "xa-b/an", http.MethodGet, at+"declaration", "").expect(http.StatusNotFound)
+	}
+}
+
+func TestAAttachmentHasNamedFilesInOrder(t *testing.T) {
+	w := newFixture(t)
+	var first, second view.UploadedAttachment
+	var c view.Answer
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "%PDF-1.7").expect(http.StatusCreated, &first)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"},
+		"documents": {"declaration": "`+first.Document+","+second.Document+`"}}`).expect(http.StatusCreated, &c)
+	var doc view.CaseDetail
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number, "").expect(http.StatusOK, &doc)
+	file := doc.Documents[0].Files[1]
+	got := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number+"/documents/"+file.Ref, "").expect(http.StatusOK)
+	if is := got.Header().Get("Content-Disposition"); *file.Name != "tờ khai.docx" || got.Body.String() != "PK" || is != "attachment; filename="+c.Number+"-declaration-2.docx" {
+		t.Errorf("%s came back as %s: %s", *file.Name, is, got.Body)
+	}
+}

@@ -1,0 +1,166 @@
+package listfile
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Patterns for what a list says about itself, in lower case. A bare number after "tổng" counts
+// dossiers only if it is too small to be a sum of fees.
+var (
+	totalLine = regexp.MustCompile(`(?:^|trong |/ ?|[(.,;] ?)tổng(?: cộng| số)?(?: hồ sơ| bản ghi)?(?: có| là)?[ :]*` +
+		`(?:(\d{1,3}(?:[.,]?\d{3})?) (?:hồ sơ|bản ghi|dòng|kết quả|mục)|(\d{1,3})(?:[ )]|$))`)
+	rangeLine = regexp.MustCompile(`hiển thị (?:từ )?\d+ ?(?:-|–|đến) ?\d+ ?(?:/|trên|của|trong) ?(\d{1,3}(?:[.,]?\d{3})?)`)
+	pageLine  = regexp.MustCompile(`(?:^|[ (])trang:? (\d+) ?(?:/|trên|của) ?(\d+)`)
+	madeLine  = regexp.MustCompile(`^\(?(?:(?:số liệu |tính )?đến|ngày xuất|xuất lúc|xuất ngày|thời điểm|thời gian xuất)`)
+	monthDay  = regexp.MustCompile(`^(?:0?[1-9]|1[0-2])/(?:1[3-9]|2\d|3[01])/\d{2}`)
+)
+
+// evidence is what a file shows about its own reliability.
+type evidence struct {
+	rows     int   // rows of dossiers, including repeated and malformed ones
+	totals   []int // the numbers of dossiers that the file states
+	lastPage int   // the highest page number in the file
+	pages    int   // the number of pages that the file states
+
+	hidden        map[string]bool // codes that are only in hidden rows
+	otherDue      []string        // codes whose rows disagree on the due or on whether it runs
+	otherHolder   []string        // codes whose rows disagree on the holder
+	unreadableDue map[string]bool
+
+	// The dues, counted by how they are stored and by whether their day could be a month.
+	lowCells, highCells, lowTexts, highTexts int
+	hasMonthFirst                            bool // a due such as 12/17/2026
+}
+
+// readRemark reads what a row that is no dossier says about the list.
+func (r *parser) readRemark(cells []string) {
+	line := strings.TrimSpace(strings.Join(cells, " "))
+	if len(line) > 400 || !strings.ContainsAny(line, "0123456789") {
+		return
+	}
+	line = strings.ToLower(office.Clean(line))
+	number := func(s string) int {
+		n, _ := strconv.Atoi(strings.NewReplacer(".", "", ",", "").Replace(s))
+		return n
+	}
+	if at := totalLine.FindStringSubmatch(line); at != nil {
+		r.seen.totals = append(r.seen.totals, number(at[1]+at[2]))
+	} else if at := rangeLine.FindStringSubmatch(line); at != nil {
+		r.seen.totals = append(r.seen.totals, number(at[1]))
+	}
+	if at := pageLine.FindStringSubmatch(line); at != nil {
+		r.seen.lastPage, r.seen.pages = max(r.seen.lastPage, number(at[1])), number(at[2])
+	}
+	if r.layout == nil && madeLine.MatchString(line) {
+		r.list.made, _, _ = findDate(line)
+	}
+}
+
+// addDue records how a due is written.
+func (e *evidence) addDue(raw string, due externallist.Moment) {
+	if due.IsZero() {
+		e.hasMonthFirst = e.hasMonthFirst || monthDay.MatchString(strings.TrimSpace(raw))
+		return
+	}
+	_, _, day := due.Date.Civil()
+	_, err := strconv.ParseFloat(raw, 64)
+	switch isCell := err == nil || strings.Contains(raw, "T"); { // an XML spreadsheet writes date cells as 2026-12-17T16:30
+	case isCell && day <= 12:
+		e.lowCells++
+	case isCell:
+		e.highCells++
+	case day <= 12:
+		e.lowTexts++
+	default:
+		e.highTexts++
+	}
+}
+
+// addRepeated compares two rows of one code.
+func (e *evidence) addRepeated(a, b *externallist.Case) {
+	switch {
+	case a.Condition != externallist.InProgress && b.Condition != externallist.InProgress:
+	case a.Condition != b.Condition || a.Due != b.Due:
+		e.otherDue = append(e.otherDue, a.Code)
+	case a.Unit != b.Unit || a.Officer != b.Officer:
+		e.otherHolder = append(e.otherHolder, a.Code)
+	}
+}
+
+// areDatesSwapped reports whether the dues have been through a spreadsheet that puts the month first.
+// It turns the dates that it can read its way into date cells, and leaves the others as text.
+func (e *evidence) areDatesSwapped() bool {
+	return e.hasMonthFirst || e.lowCells > 0 && e.highTexts > 0 && e.highCells == 0 && e.lowTexts == 0
+}
+
+// isTotalWrong reports whether the file states totals and none of them, nor their sum, is the number
+// of its rows or of its dossiers. Several smaller totals may be those of some units only.
+func (e *evidence) isTotalWrong(rows int) bool {
+	sum := 0
+	for _, n := range e.totals {
+		if sum += n; n == e.rows || n == rows {
+			return false
+		}
+	}
+	return len(e.totals) > 0 && sum != e.rows && sum != rows && (len(e.totals) == 1 || slices.Max(e.totals) > e.rows)
+}
+
+// doubts returns the ways in which the file contradicts itself.
+func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
+	if e.isTotalWrong(len(rows)) {
+		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
+			"Danh sách ghi tổng số %d hồ sơ nhưng có %d dòng. Hãy xuất lại đủ các trang.",
+			"The list gives a total of %d dossiers but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)})
+	} else if e.lastPage < e.pages && len(e.totals) == 0 {
+		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
+			"Danh sách dừng ở trang %d trong %d trang. Hãy xuất lại đủ các trang.",
+			"The list ends with page %d of %d. Export it again with all pages.", e.lastPage, e.pages)})
+	}
+	var swapped, hidden []string
+	for _, d := range rows {
+		if d.Condition != externallist.InProgress {
+			continue
+		}
+		if _, ambiguous := d.Due.Swapped(); e.areDatesSwapped() && (ambiguous || e.unreadableDue[d.Code]) {
+			swapped = append(swapped, d.Code)
+		}
+		if e.hidden[d.Code] {
+			hidden = append(hidden, d.Code)
+		}
+	}
+	for _, d := range []externallist.Doubt{
+		externallist.SwappedDates(swapped),
+		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.Text{
+			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về hạn hoặc trạng thái. Hãy xem trên hệ thống chính thức.",
+			EN: "Rows of one code disagree on the due or the status. Look it up in the official system."}},
+		{Kind: externallist.DoubtHolder, Codes: e.otherHolder, Message: i18n.Text{
+			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về người giữ. Hãy xem trên hệ thống chính thức.",
+			EN: "Rows of one code disagree on who has it. Look it up in the official system."}},
+		{Kind: externallist.DoubtHolder, Codes: hidden, Message: i18n.Text{
+			VI: "Có dòng bị ẩn hoặc bị lọc, có thể là dòng cũ. Hãy bỏ ẩn, bỏ lọc hoặc xóa các dòng ấy.",
+			EN: "Some rows are hidden or filtered out, and may be old. Show them or delete them."}},
+	} {
+		if len(d.Codes) > 0 {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// setDay dates the list, and doubts it if its title gives another day.
+func (l *List) setDay(day calendar.Date) {
+	if l.Day = day; l.made != 0 && l.made != day {
+		l.Doubts = append(l.Doubts, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
+			"Tệp mang ngày %s nhưng tiêu đề danh sách ghi ngày %s. Hãy xuất danh sách mới, hoặc sửa ngày trong tên tệp.",
+			"The file is dated %s but the list's title says %s. Export a new list, or correct the date in the file's name.", view.FormatDate(day), view.FormatDate(l.made))})
+	}
+}

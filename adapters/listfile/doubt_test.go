@@ -1,0 +1,73 @@
+package listfile
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// Each way in which a file contradicts itself, and its honest twin.
+func TestAFileThatContradictsItself(t *testing.T) {
+	const head = "Mã hồ sơ;Cán bộ xử lý;Trạng thái;Hẹn trả\n"
+	const one, two = "A-261201-0001;Lan;Đang xử lý;17/12/2026\n", "A-261201-0002;Lan;Đang xử lý;18/12/2026\n"
+	workbook := func(rows ...string) string {
+		return workbookOf(t, func(w io.Writer) { io.WriteString(w, listHead+strings.Join(rows, "")) })
+	}
+	open := func(n, due string) string { return inline("A-261201-000"+n, "Đang xử lý", due) }
+	hidden := func(row string) string { return strings.Replace(row, "<row>", `<row hidden="1">`, 1) }
+	hiddenSheet := `<Worksheet Name="Cũ"><Table><Row><Cell><Data>A-261201-0001</Data></Cell></Row></Table>` +
+		`<WorksheetOptions><Visible>SheetHidden</Visible></WorksheetOptions></Worksheet></Workbook>`
+	for name, c := range map[string]struct{ file, want string }{
+		"the right total":           {head + one + two + ";Tổng cộng: 2 hồ sơ\n", ""},
+		"totals of units":           {head + one + "Tổng 1\n" + two + "Tổng 1\n", ""},
+		"a sum of fees":             {head + one + "Tổng cộng;50.000\nTổng số hồ sơ quá hạn: 7\n", ""},
+		"a larger total":            {head + one + two + "Tổng số: 1.200 hồ sơ\n", "list[]"},
+		"a smaller total":           {head + one + two + "Tổng cộng;1\n", "list[]"},
+		"the first rows":            {head + one + "Hiển thị 1 - 1 trong tổng số 30 hồ sơ\n", "list[]"},
+		"the first page":            {head + one + "Trang 1/3\n", "list[]"},
+		"every page":                {head + one + "Trang 1/2\n" + two + "Trang 2/2\n", ""},
+		"the title's day":           {"(Đến 08 giờ 00 ngày 17/12/2026)\n" + head + one, ""},
+		"a period":                  {"(Từ ngày 01/12/2026 đến ngày 31/12/2026)\n" + head + one, ""},
+		"yesterday's title":         {"(Đến 08 giờ 00 ngày 16/12/2026)\n" + head + one, "list[]"},
+		"a row twice":               {head + one + one, ""},
+		"ended and open":            {head + strings.Replace(one, "Đang xử lý", "Đã trả kết quả", 1) + one, "due[A-261201-0001]"},
+		"two holders":               {head + strings.Replace(one, "Lan", "Nam", 1) + one, "holder[A-261201-0001]"},
+		"month first":               {head + "A-261201-0001;Lan;x;12/17/2026\nA-261201-0002;Lan;x;01/05/2027\n", "due[A-261201-0001 A-261201-0002]"},
+		"cells up to the 12th":      {workbook(open("1", "46508"), open("2", "17/12/2026")), "due[A-261201-0001]"},
+		"cells of any day":          {workbook(open("1", "46508"), open("2", "46373")), ""},
+		"a hidden row":              {workbook(open("1", "17/12/2026"), hidden(open("2", "17/12/2026"))), "holder[A-261201-0002]"},
+		"a hidden row of old":       {workbook(listRow, hidden(open("1", "14/12/2026"))), ""},
+		"a hidden row on a page":    {strings.Replace(page(head+one), "<tr><td>A", `<tr style="display: none"><td>A`, 1), "holder[A-261201-0001]"},
+		"a hidden sheet of old":     {strings.Replace(spreadsheet(head+one), "</Workbook>", hiddenSheet, 1), ""},
+		"the same sheet, displayed": {strings.Replace(spreadsheet(head+one), "</Workbook>", strings.Replace(hiddenSheet, "Hidden", "Visible", 1), 1), "due[A-261201-0001]"},
+	} {
+		l, err := parseFile([]byte(c.file), nil)
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		l.setDay(calendar.DateOf(2026, 12, 17))
+		got := ""
+		for _, d := range l.Doubts {
+			got += fmt.Sprint(d.Kind, d.Codes)
+		}
+		if got = strings.Replace(got, " [", "[", 1); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAHiddenSheetIsLeftOut(t *testing.T) {
+	b, err := readBook([]byte(workbookOf(t, func(w io.Writer) { io.WriteString(w, listHead+listRow) })))
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.Sheets = append(b.Sheets, office.Sheet{Name: "Cũ", IsHidden: true, Rows: []office.Row{{Line: 1, Cells: []string{"A-261201-0001", "Đang xử lý", "03/12/2026"}}}})
+	l, err := parse(b, nil)
+	if err != nil || l.Cases[0].Status != "Tạm dừng" || len(l.Warnings) != 1 || l.Warnings[0].Sheet != "Cũ" {
+		t.Errorf("%v %+v", err, l)
+	}
+}

@@ -1,0 +1,272 @@
+package listfile
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unique"
+
+	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// codePattern matches an official code: office, day of filing, serial number.
+var codePattern = regexp.MustCompile(`^\S+-\d{6}-\d{4,7}$`)
+
+// List is a file that was read as a list.
+type List struct {
+	externallist.List
+	Columns  []Column  // of the headers that have dossiers, from the left
+	Warnings []Warning // in file order
+
+	made calendar.Date // the day that its title gives, or 0
+}
+
+// Warning is something in a list that could not be read. The rest of the list still
+// counts.
+type Warning struct {
+	Sheet string // "" in a file without sheets
+	Line  int    // from 1
+	Text  i18n.Text
+}
+
+// NoListError means that a file has no header row of a list of dossiers.
+type NoListError struct {
+	Columns []string // the row that looks most like a header
+}
+
+func (e *NoListError) Error() string { return e.Text().EN }
+
+// Text describes what was expected and what was found.
+func (e *NoListError) Text() i18n.Text {
+	if len(e.Columns) == 0 {
+		return i18n.Text{VI: "tệp không có bảng nào", EN: "the file has no table"}
+	}
+	return i18n.Textf("không phải danh sách hồ sơ: cần cột mã hồ sơ và ít nhất hai cột quen thuộc khác. Các cột có: %s",
+		"not a list of dossiers: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
+}
+
+// misplacedCodes means that the codes stand under another heading than that for codes.
+type misplacedCodes struct{ found, expected string }
+
+func (e *misplacedCodes) Error() string { return e.Text().EN }
+
+// Text names both headings, and the correction.
+func (e *misplacedCodes) Text() i18n.Text {
+	return i18n.Textf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`,
+		`the codes are in column %q, not %q; add --column "%s=code"`, e.found, e.expected, e.found)
+}
+
+// parser finds the dossiers in the rows of a file.
+type parser struct {
+	corrections Corrections
+	layout      *layout // nil before the first header
+	list        *List
+	indexByCode map[string]int // into list.Dossiers
+	epoch       int
+	notCodes    bool   // the code column holds something else in some rows
+	codeHeading string // another heading under which codes were seen
+	seen        evidence
+	// Caches by raw text: the same few texts and dates recur in every row.
+	texts map[string]string
+	dates map[string]externallist.Moment
+}
+
+// parse finds the dossiers in a file. The error is a *NoListError, or a hint if the
+// codes are under another heading.
+func parse(b *office.Book, corrections Corrections) (*List, error) {
+	r := &parser{
+		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, epoch: b.Epoch,
+		texts: map[string]string{}, dates: map[string]externallist.Moment{}, seen: evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
+	}
+	for i := range b.Sheets {
+		r.parseSheet(&b.Sheets[i])
+	}
+	r.list.Doubts = r.seen.doubts(r.list.Cases)
+	empty := len(r.list.Cases) == 0
+	if empty && r.codeHeading != "" {
+		return nil, &misplacedCodes{found: r.codeHeading, expected: r.layout.columns[r.layout.at[Code]].Heading}
+	}
+	if r.layout == nil || empty && r.notCodes {
+		return nil, &NoListError{likelyHeadings(b)}
+	}
+	if empty {
+		r.list.addColumns(r.layout)
+	}
+	return r.list, nil
+}
+
+// addColumns adds the columns of a layout that the list does not have yet.
+func (l *List) addColumns(under *layout) {
+	for _, c := range under.columns {
+		if c.Heading != "" && !slices.Contains(l.Columns, c) {
+			l.Columns = append(l.Columns, c)
+		}
+	}
+}
+
+// parseSheet reads a sheet. A hidden one is left out, with a warning if it has dossiers.
+func (r *parser) parseSheet(s *office.Sheet) {
+	var above []string
+	for _, row := range s.Rows {
+		if !s.IsHidden {
+			r.parseRow(s, row, above)
+		} else if slices.ContainsFunc(row.Cells, codePattern.MatchString) {
+			r.warn(s.Name, row.Line, "trang tính bị ẩn nên không được đọc", "the sheet is hidden and is left out")
+			return
+		}
+		above = row.Cells
+	}
+}
+
+func (r *parser) parseRow(sheet *office.Sheet, row office.Row, above []string) {
+	if r.layout != nil {
+		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
+		if codePattern.MatchString(code) {
+			if !r.layout.hasCases {
+				r.layout.hasCases = true
+				r.list.addColumns(r.layout)
+			}
+			r.addCase(code, sheet, row)
+			return
+		}
+	}
+	if l := findLayout(above, row.Cells, r.corrections); l != nil {
+		r.layout = l
+		return
+	}
+	r.readRemark(row.Cells)
+	if r.layout == nil {
+		r.findPlace(row.Cells)
+		return
+	}
+	for i, c := range row.Cells {
+		if i < len(r.layout.columns) && codePattern.MatchString(c) {
+			r.codeHeading, r.notCodes = r.layout.columns[i].Heading, true
+		}
+	}
+	code := r.layout.value(row.Cells, Code)
+	if _, err := strconv.Atoi(code); err == nil {
+		r.notCodes = true
+	} else if due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
+		r.seen.rows++
+		r.warn(sheet.Name, row.Line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
+			"the code "+strconv.Quote(code)+" is malformed; the row is skipped")
+	}
+}
+
+func (r *parser) warn(sheet string, line int, vi, en string) {
+	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
+}
+
+// addCase adds the dossier in a row. Among rows with the same code, the last counts,
+// but a hidden row never replaces a visible one.
+func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
+	date := func(w Meaning) externallist.Moment {
+		m, ok := r.date(r.layout.raw(row.Cells, w))
+		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
+			s := strconv.Quote(r.layout.value(row.Cells, w))
+			r.warn(sheet.Name, row.Line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
+		}
+		return m
+	}
+	text := func(w Meaning) string { return r.text(r.layout.raw(row.Cells, w)) }
+	d := externallist.Case{
+		Code: unique.Make(code).Value(), Unit: text(Unit), Officer: text(Officer), Status: text(Status), Procedure: text(Procedure), Field: text(Field),
+		Applicant: text(Applicant), Phone: text(Phone),
+		Due: date(Due), Received: date(Received), Filed: date(Filed), Ended: date(Ended),
+	}
+	d.Condition = externallist.ConditionOf(d.Status, d.Ended)
+	r.seen.rows++
+	r.seen.addDue(r.layout.raw(row.Cells, Due), d.Due)
+	if d.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
+		r.seen.unreadableDue[d.Code] = true
+	}
+	isHidden := sheet.Hidden[row.Line]
+	if i, ok := r.indexByCode[code]; ok {
+		if isHidden == r.seen.hidden[code] {
+			r.seen.addRepeated(&r.list.Cases[i], &d)
+		} else if isHidden {
+			return
+		}
+		r.list.Cases[i], r.seen.hidden[d.Code] = d, isHidden
+		return
+	}
+	r.seen.hidden[d.Code] = isHidden
+	r.indexByCode[d.Code] = len(r.list.Cases)
+	r.list.Cases = append(r.list.Cases, d)
+}
+
+// text cleans and interns a text, so that all lists share one copy and none retains the
+// line that it came from.
+func (r *parser) text(raw string) string {
+	s, ok := r.texts[raw]
+	if !ok {
+		s = unique.Make(office.Clean(raw)).Value()
+		r.texts[raw] = s
+	}
+	return s
+}
+
+func (r *parser) date(raw string) (externallist.Moment, bool) {
+	m, ok := r.dates[raw]
+	if !ok {
+		if m, ok = parseMoment(office.Clean(raw), r.epoch); ok {
+			r.dates[raw] = m
+		}
+	}
+	return m, ok
+}
+
+// committee lists the folded ways to write "People's Committee".
+var committee = []string{"ubnd", "ủybannhândân", "uỷbannhândân"}
+
+// findPlace looks for the name of the office in a title row. An office is often printed
+// below its superior, so the last one counts.
+func (r *parser) findPlace(cells []string) {
+	for i := range cells {
+		title := cell(cells, i)
+		name := fold(title)
+		if len(title) < 200 && slices.ContainsFunc(committee, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+			r.list.Place = title
+		}
+	}
+}
+
+// likelyHeadings returns the texts of the row that looks most like a header: the one
+// with the most short cells without digits.
+func likelyHeadings(b *office.Book) []string {
+	var best []string
+	for _, s := range b.Sheets {
+		for _, row := range s.Rows[:min(len(s.Rows), 100)] {
+			var texts []string
+			for i := range row.Cells {
+				if c := cell(row.Cells, i); c != "" && len(c) < 100 && !strings.ContainsFunc(c, unicode.IsDigit) {
+					texts = append(texts, c)
+				}
+			}
+			if len(texts) > len(best) && len(texts) <= 40 {
+				best = texts
+			}
+		}
+	}
+	return best
+}
+
+// hasHeadings reports whether a file has a header row, ignoring corrections.
+func hasHeadings(b *office.Book) bool {
+	for _, s := range b.Sheets {
+		var above []string
+		for _, row := range s.Rows {
+			if findLayout(above, row.Cells, nil) != nil {
+				return true
+			}
+			above = row.Cells
+		}
+	}
+	return false
+}

@@ -1,0 +1,114 @@
+package listfile
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// maxLine is the most bytes in a line of text.
+const maxLine = 1 << 20
+
+// readBook reads a file, detecting the format from its content, not its name.
+func readBook(b []byte) (*office.Book, error) {
+	switch {
+	case len(b) > office.MaxFile:
+		return nil, office.ErrLarge
+	case bytes.HasPrefix(b, []byte("PK")):
+		return office.ReadXLSX(b)
+	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")):
+		return office.ReadXLS(b)
+	}
+	text := office.Decode(b)
+	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
+	switch {
+	case strings.ContainsRune(start, 0):
+		return nil, i18n.NewError("tệp không phải danh sách; hãy xuất lại thành .xlsx hoặc .csv", "the file is not a list; export it again as .xlsx or .csv")
+	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
+		!strings.Contains(start, "<html"):
+		return office.ReadXML(text)
+	case strings.HasPrefix(start, "<"):
+		return office.ReadHTML(text)
+	}
+	return readCSV(text)
+}
+
+// readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
+// first of semicolon, comma, tab and bar that yields a header row.
+func readCSV(text string) (*office.Book, error) {
+	separators := ";,\t|"
+	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
+		separators, text = first[4:5], rest
+	}
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
+	for line := range strings.Lines(text) {
+		if len(line) > maxLine {
+			return nil, office.ErrLarge
+		}
+	}
+	var best *office.Book
+	for _, separator := range separators {
+		b, truncated, err := splitCSV(text, separator)
+		if err != nil {
+			return nil, err
+		}
+		if best == nil || b.Size() > best.Size() {
+			best = b
+		}
+		if hasHeadings(b) {
+			if truncated { // the missing dossiers would be reported as closed
+				return nil, office.ErrDamaged
+			}
+			return b, nil
+		}
+	}
+	return best, nil
+}
+
+// splitCSV also reports whether the text ends inside a row.
+func splitCSV(text string, separator rune) (out *office.Book, truncated bool, err error) {
+	out = &office.Book{}
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.ReuseRecord = separator, -1, true, true
+	width := 0
+	for {
+		cells, err := r.Read()
+		if errors.Is(err, io.EOF) {
+			return out, truncated && !strings.HasSuffix(text, "\n"), nil
+		}
+		if err != nil {
+			return nil, false, office.ErrDamaged
+		}
+		truncated = len(cells) < width &&
+			(slices.ContainsFunc(cells, codePattern.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")
+		width = len(cells)
+		line, _ := r.FieldPos(0)
+		for i, c := range cells {
+			if inner, ok := strings.CutPrefix(c, `="`); ok { // Excel's way to keep text from becoming a number
+				c = strings.TrimSuffix(inner, `"`)
+			}
+			if err := out.Put(line, i, c); err != nil {
+				return nil, false, err
+			}
+		}
+	}
+}
+
+// fold reduces a heading to its lower-case letters and digits.
+func fold(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, i18n.Plain(s))
+}

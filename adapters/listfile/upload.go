@@ -1,0 +1,46 @@
+package listfile
+
+import (
+	"cmp"
+	"errors"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// MaxFile is the size of the largest file that is read, in bytes.
+const MaxFile = office.MaxFile
+
+// copyNumber matches what a browser adds to the name of a second download: "list (1).xlsx".
+var copyNumber = regexp.MustCompile(` ?\(\d{1,3}\)(\.\w+)$`)
+
+// Add reads a file that was uploaded, and adds it to Lists or to Skipped. Its day is the date in its
+// name, or else in its title, or else today. A second download gets the name of the first, so that it
+// replaces it.
+func (f *Folder) Add(name string, content []byte, today calendar.Date, corrections Corrections) {
+	name = office.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
+	l, err := parseFile(content, corrections)
+	if misplaced, ok := errors.AsType[*misplacedCodes](err); ok { // an upload has no flags
+		err = i18n.NewError("mã hồ sơ nằm dưới cột %q; hãy đổi tiêu đề cột ấy thành %q và xóa cột cùng tên",
+			"the codes are in column %q; give it the heading %q, and delete the column that has it", misplaced.found, misplaced.expected)
+	}
+	if err != nil {
+		f.Skipped = append(f.Skipped, FileError{File: name, Err: err})
+		return
+	}
+	l.File = copyNumber.ReplaceAllString(name, "$1")
+	day, _ := dateInName(strings.TrimSuffix(l.File, path.Ext(l.File)))
+	l.setDay(cmp.Or(day, l.made, today))
+	f.Lists = append(f.Lists, *l)
+	slices.SortStableFunc(f.Lists, func(a, b List) int { return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.File, b.File)) })
+}
+
+// KeepApplicants returns the corrections that keep the names of applicants, under their usual headings.
+func KeepApplicants() Corrections {
+	return Corrections{"Chủ hồ sơ": Applicant, "Tên chủ hồ sơ": Applicant, "Người nộp": Applicant, "Chủ sử dụng": Applicant}
+}

@@ -1,0 +1,113 @@
+package render_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// read returns the morning of a single list, at an hour of its day.
+func read(t *testing.T, day calendar.Date, hour int, place string, externalCases ...externallist.Case) view.DailyReport {
+	t.Helper()
+	cal, err := procedures.Calendar("vietnam")
+	if err != nil {
+		t.Fatal(err)
+	}
+	year, month, d := day.Civil()
+	now := time.Date(year, month, d, hour-7, 0, 0, 0, time.UTC)
+	m, err := externallist.Read([]externallist.List{{Day: day, File: "a.csv", Place: place, Cases: externalCases}}, cal, listIndicators(t), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return view.NewDailyReport(m)
+}
+
+func listIndicators(t testing.TB) *finding.Framework {
+	t.Helper()
+	framework, err := indicators.Framework("lists")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return framework
+}
+
+func on(d calendar.Date) externallist.Moment { return externallist.Moment{Date: d} }
+
+func TestDailyReportMessage(t *testing.T) {
+	friday := calendar.DateOf(2026, time.December, 18)
+	m := read(t, friday, 8, "UBND XÃ ĐỒNG GIÓ",
+		externallist.Case{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: on(friday - 1)},
+		externallist.Case{Code: "H99.31-261201-0002", Unit: "Văn phòng", Officer: "Lê An", Due: on(friday - 7)},
+		externallist.Case{Code: "H99.31-261201-0003", Unit: "Văn phòng", Officer: "Lê An", Due: on(friday)},
+		externallist.Case{Code: "H99.31-261201-0004", Unit: "Tổ Thẩm định", Due: on(friday + 3)},
+		externallist.Case{Code: "H99.31-261201-0005", Unit: "Tổ Thẩm định", Due: on(friday + 9)},
+	)
+	for l, want := range map[i18n.Lang]string{
+		i18n.VI: `Xã Đồng Gió, thứ sáu 18/12/2026
+2 hồ sơ trễ, 1 phải xong hôm nay, 1 hạn thứ hai.
+
+Trễ:
+- Lê An: H99.31-261201-0002 (trễ 5 ngày)
+- Văn phòng: H99.31-261201-0001 (trễ 1 ngày)
+
+Hôm nay:
+- Lê An: H99.31-261201-0003
+
+Thứ hai:
+- Tổ Thẩm định: H99.31-261201-0004
+`,
+		i18n.EN: `Xã Đồng Gió, Friday 18 Dec 2026
+2 dossiers late, 1 due today, 1 due Monday.
+
+Late:
+- Lê An: H99.31-261201-0002 (5 days late)
+- Văn phòng: H99.31-261201-0001 (1 day late)
+
+Today:
+- Lê An: H99.31-261201-0003
+
+Monday:
+- Tổ Thẩm định: H99.31-261201-0004
+`} {
+		if got := render.ChatMessage(m, l); got != want {
+			t.Errorf("%s:\n%s\nwant\n%s", l, got, want)
+		}
+	}
+}
+
+// The message fits into a chat, however many dossiers are late.
+func TestALongMessageCounts(t *testing.T) {
+	day := calendar.DateOf(2026, time.December, 18)
+	for n, want := range map[int]string{
+		20:  "- Lan: A-261201-0000 (trễ 1 ngày), A-261201-0001 (trễ 1 ngày), ",
+		100: "A-261201-0009 (trễ 1 ngày) và 90 khác\n",
+	} {
+		var all []externallist.Case
+		for i := range n {
+			all = append(all, externallist.Case{Code: fmt.Sprintf("A-261201-%04d", i), Officer: "Lan", Due: on(day - 1)})
+		}
+		text := render.ChatMessage(read(t, day, 8, "", all...), i18n.VI)
+		if !strings.Contains(text, want) || utf8.RuneCountInString(text) > 2000 {
+			t.Errorf("%d: %s", n, text)
+		}
+	}
+}
+
+func TestAMessageWithoutAPlaceBeginsWithTheDate(t *testing.T) {
+	day := calendar.DateOf(2026, time.December, 17)
+	m := read(t, day, 16, "", externallist.Case{Code: "H99.31-261201-0001", Due: externallist.Moment{Date: day, Clock: 14 * 60}})
+	if text := render.ChatMessage(m, i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ trễ, hôm nay không hồ sơ nào đến hạn.\n") {
+		t.Errorf("without a place it begins %q", text)
+	}
+}

@@ -1,0 +1,24 @@
+package render
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// notificationSettingsText returns the addresses, and each topic with whether it is chosen.
+func notificationSettingsText(s view.NotificationSettings, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.Table("", 2,
+		[]string{"E-mail:", s.Email + textIf(s.Email == "", "-")},
+		[]string{p.Say("Điện thoại:", "Telephone:"), s.Phone + textIf(s.Phone == "", "-")},
+		[]string{p.Say("Ngôn ngữ:", "Language:"), string(s.Language)})
+	p.Table("", 3, mapSlice(view.OfficerTopics, func(t view.Topic) []string {
+		if slices.Contains(s.Topics, t) {
+			return []string{string(t), p.Say("bật", "on"), t.Title().In(lang)}
+		}
+		return []string{string(t), p.Say("tắt", "off"), t.Title().In(lang)}
+	})...)
+	return p.String()
+}

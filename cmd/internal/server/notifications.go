@@ -1,0 +1,65 @@
+package server
+
+import (
+	"errors"
+	"net/netip"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/mail"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
+)
+
+// NotificationSettings say how a server sends notices. Without SMTP and Gateway it sends none.
+type NotificationSettings struct {
+	SMTP, From      string // as [mail.NewSender] takes them
+	Gateway, Secret string // the address of a program that passes notices on, and the key that signs them
+}
+
+// isInternal reports whether applicants cannot open the pages: the server has no address outside its own network,
+// or a certificate that their browsers do not trust. The applicants of a demo sit at its machine.
+func (s *Settings) isInternal() bool {
+	public, ok := httpapi.ParsePublicURL(s.PublicURL)
+	if s.Demo || !ok || s.https != nil && s.https.root != nil {
+		return !s.Demo
+	}
+	host := strings.ToLower(public.Hostname())
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return ip.IsPrivate() || !ip.IsGlobalUnicast()
+	}
+	return !strings.Contains(host, ".") || slices.Contains([]string{".local", ".localhost", ".internal", ".lan"}, path.Ext(host))
+}
+
+// Notifications returns the senders that the settings ask for, with links to site, and the faults of those settings.
+// A fault quotes no secret.
+func (s *Settings) Notifications(site string) (n notification.Config, faults []i18n.Text) {
+	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
+	n.URL, n.IsInternal = site, s.isInternal()
+	switch sender, err := mail.NewSender(s.SMTP, s.From); {
+	case s.SMTP+s.From == "":
+	case errors.Is(err, mail.ErrFrom):
+		fault("--smtp cần --mail-from, như motcua@phuong.example", "--smtp needs --mail-from, like motcua@ward.example")
+	case err != nil:
+		fault("--smtp phải như smtp://tên:mật-khẩu@mail.phuong.example:587, hoặc smtps://…; các dấu /, # và ? trong mật khẩu phải mã hóa như trong URL",
+			"--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
+	default:
+		n.Mail = sender
+	}
+	switch gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret); {
+	case s.Gateway+s.Secret == "":
+	case gateway == nil:
+		fault("--notice-gateway cần --notice-secret: whsec_ và một khóa viết bằng base64", "--notice-gateway needs --notice-secret: whsec_ and a key in base64")
+	case err != nil:
+		fault("--notice-gateway phải là địa chỉ https:// công khai, hoặc địa chỉ có trong --allow-webhook",
+			"--notice-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
+	default:
+		n.Gateway = gateway
+	}
+	if s.Demo && (n.Mail != nil || n.Gateway != nil) {
+		fault("--demo không gửi thông báo: bỏ --smtp và --notice-gateway", "--demo sends no notices; omit --smtp and --notice-gateway")
+	}
+	return n, faults
+}

@@ -1,0 +1,147 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/attachmentbucket/s3test"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/cmd/internal/cli"
+)
+
+// startServer runs `motcua serve` in a folder of its own until the test ends, and returns the line that it prints.
+// It adds "log", the file that has its standard error.
+func startServer(t *testing.T, args ...string) (started map[string]string) {
+	t.Helper()
+	log, err := os.Create(filepath.Join(t.TempDir(), "serve.log"))
+	must(t, err)
+	defer log.Close()
+	c := exec.CommandContext(t.Context(), "motcua", append([]string{"serve", "--json", "--listen", "127.0.0.1:0"}, args...)...)
+	c.Dir, c.Stderr = t.TempDir(), log
+	out, err := c.StdoutPipe()
+	must(t, err)
+	must(t, c.Start())
+	t.Cleanup(func() { _ = c.Wait() }) // it is killed
+	if err := json.NewDecoder(bufio.NewReader(out)).Decode(&started); err != nil {
+		status := c.Wait()
+		logged, _ := os.ReadFile(log.Name())
+		t.Fatalf("the server does not start: %v: %s", status, logged)
+	}
+	started["log"] = log.Name()
+	return started
+}
+
+// wantOutput runs the program in the working directory, and checks its status and that it prints a text.
+func wantOutput(t *testing.T, status int, text string, args ...string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	c := exec.CommandContext(ctx, "motcua", append(args, "--lang", "en")...)
+	out, _ := c.CombinedOutput() // the status tells
+	if c.ProcessState.ExitCode() != status || !strings.Contains(string(out), text) {
+		t.Fatalf("%v: want exit %d and %q, got %v: %s", args, status, text, c.ProcessState, out)
+	}
+}
+
+func TestServersShareAFolder(t *testing.T) { serversShareAttachments(t, t.TempDir()) }
+
+func TestServersShareABucket(t *testing.T) {
+	server := s3test.Start(t)
+	for name, value := range server.Env {
+		t.Setenv(name, value)
+	}
+	bucket := server.NewBucket(t)
+	serversShareAttachments(t, "s3://"+bucket+"/province")
+	if keys := server.Keys(t, bucket); len(keys) != 4 {
+		t.Errorf("want the mark, the paper that was not erased and two restored ones, got %v", keys)
+	}
+	wantOutput(t, cli.StatusFailed, "missing", "serve", "--listen", "127.0.0.1:0", "--db", "ward.db", "--papers", "s3://missing")
+}
+
+// serversShareAttachments hands a paper in through two servers, and then audits, backs up, restores and erases it.
+func serversShareAttachments(t *testing.T, place string) {
+	t.Setenv("MOTCUA_DB", pgtest.Start(t))
+	t.Setenv("MOTCUA_PAPERS", place)
+	t.Chdir(t.TempDir())
+	wantOutput(t, 0, "", "district", "load", "phuong-hoan-kiem")
+	token, err := exec.Command("motcua", "token", "new", "--as", "diep").Output()
+	must(t, err)
+	first, second := startServer(t), startServer(t)
+	ask := func(server map[string]string, method, path, body string, status int) string {
+		t.Helper()
+		r, err := http.NewRequestWithContext(t.Context(), method, server["url"]+"/api/v1"+path, strings.NewReader(body))
+		must(t, err)
+		r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
+		r.Header.Set("Idempotency-Key", "1")
+		a, err := http.DefaultClient.Do(r)
+		must(t, err)
+		defer a.Body.Close()
+		got, err := io.ReadAll(a.Body)
+		if must(t, err); a.StatusCode != status {
+			t.Fatalf("%s %s: %d %s", method, path, a.StatusCode, got)
+		}
+		return string(got)
+	}
+	upload := func(content string) string {
+		var attachment struct{ Document string }
+		must(t, json.Unmarshal([]byte(ask(first, http.MethodPost, "/documents", content, http.StatusCreated)), &attachment))
+		return attachment.Document
+	}
+	scan := strings.Repeat("a scan ", 1<<19)
+	ask(second, http.MethodPost, "/cases", `{"procedure": "certified-copy", "values": {"requester": "A", "copies": "2"},
+		"documents": {"original": "`+upload(scan)+`", "copy": "`+upload("a copy")+`"}}`, http.StatusCreated)
+	if ask(first, http.MethodGet, "/cases/0001/documents/original", "", http.StatusOK) != scan {
+		t.Error("the paper has changed")
+	}
+	wantOutput(t, 0, `"documents": 2`, "audit", "replay", "--json")
+	must(t, os.Mkdir("safe", 0o700))
+	wantOutput(t, 0, `"documents": 2`, "backup", "safe/today.db", "--json")
+	wantOutput(t, 0, "a copy", "case", "paper", "0001", "copy", "--db", "safe/today.db", "--papers", "")
+	wantOutput(t, 0, `"documents": 2`, "restore", "safe/today.db", "--db", "restored.db", "--papers", place+"/restored", "--json")
+	wantOutput(t, 0, "a copy", "case", "paper", "0001", "copy", "--db", "restored.db", "--papers", place+"/restored")
+
+	const elsewhere = "the papers of this database are not in"
+	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--papers", "own")
+	wantOutput(t, cli.StatusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--papers", "own", "--doc", "copy=safe/today.db")
+	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--papers", "own")
+	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--papers", "own", "--district", "phuong-hoan-kiem", "--leave")
+	if left, _ := filepath.Glob("safe/*ward.db*"); len(left) > 0 {
+		t.Errorf("a refused backup wrote %v", left)
+	}
+	wantOutput(t, 0, "", "backup", "safe/audit.db", "--papers", "own", "--for-audit")
+	wantOutput(t, 0, "", "district", "new", "joining")
+	wantOutput(t, 0, "", "district", "load", "joining.yaml", "--db", "joining.db", "--papers", "")
+	wantOutput(t, 0, "", "case", "open", "certified-copy", "--db", "joining.db", "--papers", "", "--as", "diep",
+		"--set", "requester=A", "--set", "copies=1", "--doc", "original=joining.yaml", "--doc", "copy=joining.yaml")
+	wantOutput(t, cli.StatusFailed, elsewhere, "restore", "joining.db", "--district", "joining", "--papers", "own")
+
+	wantOutput(t, 0, "", "case", "erase", "0001", "original", "--as", "diep", "--reason", "another person's")
+	ask(second, http.MethodGet, "/cases/0001/documents/original", "", http.StatusNotFound)
+	wantOutput(t, 0, `"documents": 1`, "audit", "replay", "--json")
+
+	logged, err := os.ReadFile(startServer(t, "--papers", t.TempDir(), "--adopt-papers")["log"])
+	if must(t, err); !strings.Contains(string(logged), "may lack earlier ones") {
+		t.Errorf("the server that adopts a place does not warn: %s", logged)
+	}
+	ask(first, http.MethodPost, "/documents", "for the old place", http.StatusServiceUnavailable)
+	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0")
+}
+
+func TestAFaultyBucketAddressIsNotPrinted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, verb := range [][]string{{"serve"}, {"case", "list"}} {
+		status, _, errs := runEnglish("", append(verb, "--papers", "s3://key:hunter2@papers")...)
+		if status != cli.StatusBadInput || !strings.Contains(errs, "AWS_SECRET_ACCESS_KEY") || strings.Contains(errs, "hunter2") {
+			t.Errorf("%v: exit %d: %s", verb, status, errs)
+		}
+	}
+}

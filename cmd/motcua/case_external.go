@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/external"
+)
+
+func caseExternalCmd(a *app) *cobra.Command {
+	lists := &listReader{app: a}
+	var district, system, as string
+	var dryRun bool
+	c := &cobra.Command{
+		Use:   "watch FILE|FOLDER...",
+		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Track dossiers of official systems from the lists they export"),
+		Long: a.Say(`Đọc danh sách như motcua today và ghi lại, để hồ sơ của các hệ thống chính thức đứng cạnh hồ sơ của mình trong case list,
+case show và report. Không lệnh nào chuyển được các hồ sơ ấy. Đọc lại cùng danh sách không đổi gì; danh sách đến muộn cũng được.
+Sổ đăng ký ghi người nạp và mã băm của mỗi danh sách; danh sách bị thay vẫn được giữ.
+Tên, điện thoại, địa chỉ của người dân không được lưu. Chỉ ai cần mới lưu: --column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`,
+			`Read lists as motcua today does and store them, so that the dossiers of official systems appear with
+your own cases in case list, case show and report. They are read-only: no command moves them.
+Reading a list again changes nothing, and lists may be read in any order. The register records
+the author and the digest of each, and a list that is replaced is kept.
+
+Citizens' names, telephone numbers and addresses are not stored unless you map their columns:
+--column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`),
+		Example: `  motcua case watch "Danh sách" --district ward
+  motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: a.update(func(ctx context.Context, s *session, names []string) error {
+			district, err := s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, district)
+			if err != nil {
+				return err
+			}
+			if as != "" {
+				if err := s.viewAs(ctx, district, as); err != nil {
+					return err
+				}
+			}
+			folder, err := lists.read(names, 0)
+			if err != nil {
+				return err
+			}
+			if dryRun {
+				return a.PrintResult(external.For(s.Within(district)).CheckLists(ctx, system, folder.ListsToStore()))
+			}
+			return a.PrintResult(external.For(s.Within(district)).Load(ctx, system, folder.ListsToStore()))
+		}),
+	}
+	p := a.Flags(c)
+	p.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
+		"Name the system that exported the lists, the same each time (default: from the dossier codes)")
+	p.Add(&as, "--as OFFICER", "người nạp: quản trị viên hoặc người có vai trò list_keeper (mặc định: dòng lệnh)",
+		"Record this administrator or list_keeper as the author (default: the command line)")
+	p.Add(&dryRun, "--dry-run", "chỉ kiểm tra danh sách, không ghi gì", "Only check the lists; store nothing")
+	lists.addFlags(p)
+	return c
+}

@@ -1,0 +1,60 @@
+package main
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func notificationsCmd(a *app) *cobra.Command {
+	var officer officerFlags
+	var topics, language, phone *string
+	c := &cobra.Command{
+		Use:   "notices",
+		Short: a.Say("Xem, chọn các thông báo mà một công chức nhận", "Show or choose what an officer is told"),
+		Long: a.Say(`Máy chủ gửi thông báo khi chạy với --smtp hoặc --notice-gateway. E-mail của công chức ghi trong tệp địa phương.
+Mỗi người cũng tự chọn được ở trang /notices.`,
+			`A server sends notices if it runs with --smtp or --notice-gateway. An officer's e-mail address is in
+the district file. Each officer can also choose on the page /notices.`),
+		Example: "  motcua notices --as an\n  motcua notices --as an --topics digest,reminder --write-in en",
+		Args:    cobra.NoArgs,
+		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
+			if err := s.within(ctx, &officer.district); err != nil {
+				return err
+			}
+			doc, err := notification.For(s.Client).Settings(ctx, officer.as)
+			if topics != nil {
+				doc.Topics = nil
+				for topic := range strings.FieldsSeq(strings.ReplaceAll(*topics, ",", " ")) {
+					doc.Topics = append(doc.Topics, view.Topic(topic))
+				}
+			}
+			if language != nil {
+				doc.Language = i18n.Lang(*language)
+			}
+			if phone != nil {
+				doc.Phone = *phone
+			}
+			if err == nil && (topics != nil || language != nil || phone != nil) {
+				doc, err = notification.For(s.Client).SetSettings(ctx, doc)
+			}
+			if err != nil {
+				return err
+			}
+			return a.Print(doc)
+		}),
+	}
+	officer.add(a, c)
+	f := a.Flags(c)
+	f.Add(&topics, "--topics KIND,...", `chỉ nhận các loại này: reminder, returned, due, digest, late; "" là không nhận gì`,
+		`Send only these: reminder, returned, due, digest, late; "" for none`)
+	f.Add(&language, "--write-in vi|en", "ngôn ngữ của thông báo", "Write the notices in this language")
+	f.Add(&phone, "--phone VALUE", `nhận qua tin nhắn ở số này, thay cho e-mail; "" để xóa`, `Send to this number by chat or SMS instead of e-mail; "" removes it`)
+	return c
+}

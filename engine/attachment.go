@@ -1,0 +1,467 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/attachment"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// OnPaper, as a value of Command.Documents, is an officer's word that the document was received
+// on paper. It satisfies a move's needs as a file does.
+const OnPaper = "on_paper"
+
+// Attachment is an uploaded file.
+type Attachment struct {
+	// ID is the value for Command.Documents. Only the uploader can hand it in, unless that is the
+	// operator. Anyone who has it can prove the paper's content, so it must not appear in URLs or logs.
+	ID string
+	// Name is the name that it was given with [Paper.Named], or "". It is personal.
+	Name string
+	// Type is the media type that its first bytes show, if it is a picture or PDF, which browsers
+	// display without running anything, or that of an office document if its name says so.
+	// Otherwise it is "application/octet-stream".
+	Type string
+	Size int64 // in bytes
+	// Inline is set if a browser may display it. Otherwise it must be offered as a download.
+	Inline bool
+}
+
+// Named returns the paper with the name of its file, which the new ID carries into the command.
+// Folders and control characters are dropped, and only the last 200 characters are kept.
+func (p Attachment) Named(name string) Attachment {
+	p.ID, _, _ = strings.Cut(p.ID, ".")
+	if p.Name = cleanFileName(name); p.Name != "" {
+		p.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(p.Name))
+	}
+	if !p.Inline {
+		p.Type = cmp.Or(officeTypes[extension(p.Name)], unknownType)
+	}
+	return p
+}
+
+func cleanFileName(name string) string {
+	name = norm.NFC.String(strings.TrimSpace(name[strings.LastIndexAny(name, `/\`)+1:]))
+	letters := slices.DeleteFunc([]rune(name), func(r rune) bool { return !unicode.IsGraphic(r) })
+	return string(letters[max(0, len(letters)-200):])
+}
+
+// extension returns the end of a file's name, such as ".docx", or "" if it has no plain one.
+func extension(name string) string {
+	ext := strings.ToLower(path.Ext(name))
+	if len(ext) < 2 || len(ext) > 9 || strings.Trim(ext[1:], "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
+		return ""
+	}
+	return ext
+}
+
+const unknownType = "application/octet-stream"
+
+// officeTypes are the types of documents that a browser saves and never displays, by extension.
+var officeTypes = map[string]string{
+	".doc":  "application/msword",
+	".docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+	".odt":  "application/vnd.oasis.opendocument.text",
+	".xls":  "application/vnd.ms-excel",
+	".xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+}
+
+// AttachmentFile is an open paper. The caller must close it.
+type AttachmentFile struct {
+	Attachment
+	io.ReadSeekCloser
+	// Case is the id of its case.
+	Case string
+	// SaveAs is the name under which to save it, such as "H29-261201-0001-form.docx", or
+	// "…-card-2.jpg" for the second of several files. It names no person.
+	SaveAs string
+}
+
+// Upload uploads a paper, whose ID a command then hands in. It reads r to its end, so the
+// caller must enforce any size limit; an error of r is returned unchanged, and nothing is
+// stored. The file's name in the store reveals nothing of its content. A retried command
+// needs no new upload. A paper that no command hands in within a day is removed. A client for
+// another instant stores nothing; its id serves [Client.Options] only. An officer who exceeds
+// Config.UploadQuota gets ErrQuota.
+func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
+	ctx, q, err := c.admitOutsiders().begin(ctx)
+	if err == nil {
+		err = q.Check(ctx, OpCaseDo, c.who.District, "")
+	}
+	if err != nil {
+		return Attachment{}, err
+	}
+	attachments := c.engine.config.Attachments
+	if c.isRewound() {
+		attachments = nil
+	}
+	if attachments != nil && !c.isOperator {
+		return q.receiveWithinQuota(ctx, c.who.District+"/"+c.who.key(), q.config.UploadQuota, r, c.who.person())
+	}
+	return receive(ctx, r, attachments, c.engine.config.Random, anyUploader)
+}
+
+// receive writes a paper to a store of papers, or nowhere if that is nil. Only the uploader may hand it in.
+func receive(ctx context.Context, r io.Reader, attachments store.Attachments, random io.Reader, uploader string) (Attachment, error) {
+	salt := make([]byte, sha256.Size)
+	if _, err := io.ReadFull(random, salt); err != nil {
+		return Attachment{}, fmt.Errorf("cannot generate a salt: %w", err)
+	}
+	p := record.File{Salt: bindSalt(salt, uploader)}
+	source := &errorReader{Reader: r}
+	var head fileHead
+	var size int64
+	write := func(w io.Writer) (_ string, err error) {
+		sum := sha256.New()
+		if size, err = io.Copy(io.MultiWriter(w, sum, &head), source); err != nil {
+			return "", err
+		}
+		if size == 0 {
+			return "", errs.New(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty")
+		}
+		p.Digest = sum.Sum(nil)
+		return node.AttachmentName(p.Commitment()), nil
+	}
+	var err error
+	if attachments == nil {
+		_, err = write(io.Discard)
+	} else {
+		err = attachments.Put(ctx, write)
+	}
+	if source.err != nil {
+		return Attachment{}, source.err
+	}
+	out := Attachment{ID: base64.RawURLEncoding.EncodeToString(slices.Concat(p.Salt, p.Digest)), Size: size}
+	out.Type, out.Inline = head.contentType()
+	return out, attachment.Wrap(err)
+}
+
+// errorReader remembers the error of a reader, to tell it from an error of the paper store.
+type errorReader struct {
+	io.Reader
+	err error
+}
+
+func (r *errorReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	if err != nil && !errors.Is(err, io.EOF) {
+		r.err = err
+	}
+	return n, err
+}
+
+// fileHead keeps the first bytes written to it.
+type fileHead struct {
+	b [12]byte
+	n int
+}
+
+func (h *fileHead) Write(b []byte) (int, error) {
+	h.n += copy(h.b[h.n:], b)
+	return len(b), nil
+}
+
+// inlineTypes are the types that browsers display without running anything, by their magic
+// bytes. A dot matches any byte.
+var inlineTypes = []struct{ magic, name string }{
+	{"\xff\xd8\xff", "image/jpeg"},
+	{"\x89PNG\r\n\x1a\n", "image/png"},
+	{"GIF87a", "image/gif"},
+	{"GIF89a", "image/gif"},
+	{"RIFF....WEBP", "image/webp"},
+	{"%PDF-", "application/pdf"},
+}
+
+func (h *fileHead) contentType() (name string, inline bool) {
+	for _, s := range inlineTypes {
+		prefix := h.b[:min(len(s.magic), h.n)]
+		fits := len(prefix) == len(s.magic)
+		for i := range prefix {
+			fits = fits && (prefix[i] == s.magic[i] || s.magic[i] == '.')
+		}
+		if fits {
+			return s.name, true
+		}
+	}
+	return unknownType, false
+}
+
+// parseAttachment returns the files in a value of Command.Documents; OnPaper has none. The ID of a file
+// holds its salt and digest and, after a dot, its name.
+func parseAttachment(text string) (files []record.File, ok bool) {
+	if text == OnPaper {
+		return []record.File{}, true
+	}
+	for id := range strings.SplitSeq(text, ",") {
+		id, encodedName, _ := strings.Cut(strings.TrimSpace(id), ".")
+		b, err := base64.RawURLEncoding.Strict().DecodeString(id)
+		name, nameErr := base64.RawURLEncoding.Strict().DecodeString(encodedName)
+		if err != nil || nameErr != nil || len(b) != 2*sha256.Size {
+			return nil, false
+		}
+		files = append(files, record.File{Salt: b[:sha256.Size], Digest: b[sha256.Size:], Name: cleanFileName(string(name))})
+	}
+	return files, true
+}
+
+// files yields every file of the command with the name of its document. It skips a malformed
+// document, which prepare reports.
+func (r *request) files() iter.Seq2[string, record.File] {
+	return func(yield func(string, record.File) bool) {
+		for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
+			files, _ := parseAttachment(r.cmd.Documents[name])
+			for _, file := range files {
+				if !yield(name, file) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// document converts one of Command.Documents, and adds the list of its files to r.private.
+func (r *request) document(name string) (attachment casefile.Document, err error) {
+	files, ok := parseAttachment(r.cmd.Documents[name])
+	switch {
+	case !ok:
+		return attachment, errs.New(ErrInvalid,
+			"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
+			WithHint("gửi tệp lên trước", "upload the file first")
+	case len(files) > record.MaxFiles:
+		most := strconv.Itoa(record.MaxFiles)
+		return attachment, errs.New(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
+			WithHint("gộp các trang vào một tệp PDF", "join its pages into one PDF")
+	case len(files) == 0 && r.cmd.Actor == Applicant:
+		return attachment, errs.New(ErrInvalid,
+			"chỉ công chức mới ghi được là đã nhận bản giấy của «"+name+"»", "only an officer can mark «"+name+"» as received on paper").
+			WithHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the paper to the desk")
+	}
+	value, public := record.EncodeFiles(files)
+	attachment = casefile.Document{Name: name, Files: public}
+	if len(files) == 0 {
+		attachment.Commitment, err = r.conceal(name, value)
+		return attachment, err
+	}
+	salt := files[0].Salt // it is secret already, and is erased with the list
+	attachment.Commitment = record.Commitment(salt, value)
+	r.private = append(append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value}), record.FileSearchValues(attachment)...)
+	if r.opening != nil { // for Client.Duplicates
+		r.private = append(r.private, record.ScanSearchValues(name, files)...)
+	}
+	return attachment, nil
+}
+
+// addItems adds Command.Items to what a command asks for, and their words to r.private. The case
+// has had some items before.
+func (r *request) addItems(cmd *casefile.Command, before int) error {
+	for _, words := range r.cmd.Items {
+		if words = norm.NFC.String(strings.TrimSpace(words)); words == "" {
+			continue // it counts as absent, like a blank value
+		}
+		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
+			return errs.New(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other papers, each in up to 300 characters").
+				WithHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each paper, and explain in the reason")
+		}
+		name := casefile.ItemName(before + len(cmd.Items) + 1)
+		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
+		if err != nil {
+			return err
+		}
+		cmd.Items = append(cmd.Items, casefile.Document{Name: name, Commitment: commitment})
+		cmd.Lacks = append(slices.Clip(cmd.Lacks), name)
+	}
+	return nil
+}
+
+// checkAttachments rejects a command with a paper that the caller has not uploaded, was handed in before,
+// or is about to be removed. The retry of an accepted command passes.
+func (c *call) checkAttachments(ctx context.Context, r *request) error {
+	if c.node.Attachments == nil {
+		return nil
+	}
+	for name, file := range r.files() {
+		if !c.mayHandIn(file) {
+			return errs.New(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was not uploaded by the one who hands it in").
+				WithHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
+		}
+		message := i18n.T("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
+			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
+		p, err := c.node.Attachments.Open(ctx, node.AttachmentName(file.Commitment()))
+		if err == nil {
+			err = p.Close()
+			if !p.Attached && c.config.Now().Sub(p.Stored) < node.AttachmentLife {
+				continue
+			}
+			if p.Attached {
+				message = i18n.T("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» has already been submitted")
+			}
+		}
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return attachment.Wrap(err)
+		}
+		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+			return tenant.Wrap(err)
+		}
+		return &Error{
+			Kind: ErrInvalid, Message: message,
+			Hint: i18n.T("gửi lại tệp", "upload the file again"),
+		}
+	}
+	return nil
+}
+
+// Attachment opens a file of a case. name is that of its document, such as "card", for the first file,
+// and "card.2" for the second. It needs the right to read personal values. It returns ErrNotFound
+// if there is no such file, if it was erased, or if it is not here, as in any audit copy.
+func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
+	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
+	if err != nil {
+		return nil, err
+	}
+	k, err := q.FindOwnCase(ctx, ref, OpCasePersonal)
+	if err != nil {
+		return nil, err
+	}
+	current, err := q.loadCase(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	d, err := q.describe(ctx, current)
+	if err == nil {
+		err = q.requirePrivate(ctx, d)
+	}
+	if err == nil && c.who.isApplicant() {
+		err = q.AddJournal(ctx, d)
+	}
+	if err != nil {
+		return nil, err
+	}
+	name, place, isLater := strings.Cut(name, ".")
+	i := slices.IndexFunc(current.Documents, func(doc casefile.Document) bool { return doc.Name == name })
+	if i < 0 || c.who.isApplicant() && !d.IsApplicantsDocument(name) {
+		return nil, errs.New(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
+	}
+	files, _, isKept := record.DecodeFiles(record.Find(d.Private, current.Documents[i].Commitment))
+	nth := 1
+	if isLater {
+		nth, _ = strconv.Atoi(place)
+	}
+	switch count := strconv.Itoa(len(files)); {
+	case !isKept:
+		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+	case len(files) == 0:
+		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» nhận bản giấy, không có tệp", "the document «"+name+"» was received on paper and has no file")
+	case nth < 1 || nth > len(files):
+		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» chỉ có tệp từ 1 đến "+count, "the document «"+name+"» has only the files 1 to "+count)
+	}
+	file, err := q.openAttachmentFile(ctx, files[nth-1].Commitment(), files[nth-1].Name)
+	if err != nil {
+		return nil, err
+	}
+	if file == nil {
+		return nil, errs.New(ErrNotFound, "tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
+	}
+	file.Case, file.SaveAs = current.ID, d.Number+"-"+name
+	if len(files) > 1 {
+		file.SaveAs += "-" + strconv.Itoa(nth)
+	}
+	if _, shown, _ := strings.Cut(file.Type, "/"); file.Inline {
+		file.SaveAs += "." + strings.Replace(shown, "jpeg", "jpg", 1)
+	} else {
+		file.SaveAs += extension(file.Name)
+	}
+	return file, nil
+}
+
+// documents lists the papers of a case. Whether one was erased and the sizes of its files are not
+// personal; their names and types are.
+func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocument, error) {
+	info, err := c.backupInfo(ctx)
+	private := d.Private
+	if err == nil && !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
+		k := node.CaseKey(d.File.District, d.File.ID)
+		private, err = c.store.Private(ctx, k.District, k.Case)
+	}
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	attachments := make([]view.CaseDocument, len(d.File.Documents))
+	for i, doc := range d.File.Documents {
+		p := &attachments[i]
+		p.Name, p.Title = doc.Name, d.DocumentTitle(doc.Name)
+		files, _, isKept := record.DecodeFiles(record.Find(private, doc.Commitment))
+		p.OnPaper, p.Erased, p.Files = doc.Files == "", !info.ForAudit && !isKept, []view.CaseFile{}
+		for j, f := range files {
+			shown := view.CaseFile{Ref: describe.FileRef(doc.Name, j)}
+			file, err := c.openAttachmentFile(ctx, f.Commitment(), f.Name)
+			if d.IsReadable && f.Name != "" {
+				shown.Name = &f.Name
+			}
+			if file != nil {
+				shown.Size, err = &file.Size, attachment.Wrap(file.Close())
+			}
+			if file != nil && d.IsReadable {
+				shown.Type = &file.Type
+			}
+			if err != nil {
+				return nil, err
+			}
+			p.Files = append(p.Files, shown)
+		}
+		if len(p.Files) > 0 {
+			p.Type, p.Size = p.Files[0].Type, p.Files[0].Size
+		}
+	}
+	return attachments, nil
+}
+
+// openAttachmentFile opens the file with a commitment and a name. It returns nil if the file is not here.
+func (e *Engine) openAttachmentFile(ctx context.Context, commitment casefile.Commitment, name string) (*AttachmentFile, error) {
+	if e.config.Attachments == nil {
+		return nil, nil
+	}
+	p, err := e.config.Attachments.Open(ctx, node.AttachmentName(commitment))
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, attachment.Wrap(err)
+	}
+	var h fileHead
+	_, err = io.CopyN(&h, p, int64(len(h.b)))
+	if err == nil || errors.Is(err, io.EOF) {
+		_, err = p.Seek(0, io.SeekStart)
+	}
+	if err != nil {
+		return nil, errors.Join(attachment.Wrap(err), p.Close())
+	}
+	c := &AttachmentFile{Attachment: Attachment{Size: p.Size}, ReadSeekCloser: p}
+	c.Type, c.Inline = h.contentType()
+	c.Attachment = c.Named(name)
+	c.ID = "" // it has been handed in
+	return c, nil
+}

@@ -1,0 +1,64 @@
+package engine_test
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/store"
+)
+
+func TestEnginesFindOutThatTheirAttachmentsDiffer(t *testing.T) {
+	ctx := t.Context()
+	want := func(what string, err, kind error) {
+		t.Helper()
+		if !errors.Is(err, kind) {
+			t.Fatalf("%s: %v, want %v", what, err, kind)
+		}
+	}
+	open := func(st store.Store, attachments store.Attachments) *engine.Engine {
+		eng, err := engine.Open(ctx, engine.Config{Store: st, Attachments: attachments})
+		want("open", err, nil)
+		return eng
+	}
+	upload := func(eng *engine.Engine) error {
+		_, err := eng.Operator().Upload(ctx, strings.NewReader("scan"))
+		return err
+	}
+	st, shared, own := memory.New(memory.Config{}), &memory.Attachments{}, &memory.Attachments{}
+	first, stranger := open(st, shared), open(st, own)
+	want("the first", admin.MarkAttachments(ctx, first, false), nil)
+	want("one that shares", admin.MarkAttachments(ctx, open(st, shared), false), nil)
+	want("its upload", upload(first), nil)
+	want("one that does not", admin.MarkAttachments(ctx, stranger, false), engine.ErrInvalid)
+	want("its check", admin.CheckAttachments(ctx, stranger), engine.ErrInvalid)
+	want("its upload", upload(stranger), engine.ErrUnavailable)
+
+	want("replacing", admin.MarkAttachments(ctx, stranger, true), nil)
+	want("its upload", upload(stranger), nil)
+	want("the old place", admin.MarkAttachments(ctx, open(st, shared), false), engine.ErrInvalid)
+	want("an upload there", upload(first), engine.ErrUnavailable)
+	want("a check there", admin.CheckAttachments(ctx, first), engine.ErrInvalid)
+
+	copied := memory.New(memory.Config{})
+	_, err := backup.Write(ctx, first, copied, backup.Options{})
+	want("backup", err, nil)
+	want("a backup", admin.MarkAttachments(ctx, open(copied, &memory.Attachments{}), false), nil)
+
+	for range 200 {
+		st := memory.New(memory.Config{})
+		var started sync.WaitGroup
+		var errs [2]error
+		for i := range errs {
+			eng := open(st, &memory.Attachments{})
+			started.Go(func() { errs[i] = admin.MarkAttachments(ctx, eng, false) })
+		}
+		started.Wait()
+		want("two at once", errors.Join(errs[:]...), engine.ErrInvalid)
+	}
+}

@@ -1,0 +1,322 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
+)
+
+// cityWithAttachments returns a city that stores papers, and the offset by which its wall clock,
+// which also dates the files, is ahead.
+func cityWithAttachments(t *testing.T) (*city, store.Attachments, *time.Duration) {
+	attachments, ahead := &memory.Attachments{}, new(time.Duration)
+	c := openCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments, Procedures: file, Calendars: procedures.Calendar,
+		Now: func() time.Time { return time.Now().Add(*ahead) },
+	})
+	c.load(ward)
+	c.load(police)
+	return c, attachments, ahead
+}
+
+func (c *city) receive(text string) engine.Attachment {
+	c.t.Helper()
+	p, err := c.Upload(c.t.Context(), strings.NewReader(text))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return p
+}
+
+// readAttachment returns the content of a case's paper, or the error.
+func (c *city) readAttachment(district, id, name string) string {
+	c.t.Helper()
+	p, err := c.Within(district).Attachment(c.t.Context(), id, name)
+	var known *engine.Error
+	if errors.As(err, &known) {
+		return known.Message.EN
+	}
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer p.Close()
+	b, err := io.ReadAll(p)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return string(b)
+}
+
+func TestAAttachmentLivesWithItsCase(t *testing.T) {
+	c, attachments, ahead := cityWithAttachments(t)
+	form := "%PDF-1.7 the form"
+	o := opening("one")
+	o.Documents = map[string]string{"form": c.receive(form).ID}
+	a, err := c.OpenCase(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.readAttachment("ward", a.Case, "form"); got != form {
+		t.Errorf("it says %q", got)
+	}
+
+	// A child is given the same paper.
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.RunOnce(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	child := c.row("ward", a.Case).Children[0].ID
+	if got := c.readAttachment("police", child, "question"); got != form {
+		t.Errorf("the child's says %q", got)
+	}
+
+	// A retry needs no upload, and nobody else can hand the paper in.
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
+		t.Errorf("%+v, %v", again, err)
+	}
+	o.ID = "other"
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "already been submitted") {
+		t.Error(err)
+	}
+
+	// A paper that nobody hands in is removed after a day; the others stay.
+	o.Documents = map[string]string{"form": c.receive("never used").ID}
+	*ahead = 24 * time.Hour
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "more than a day ago") {
+		t.Error(err)
+	}
+	left := func(want int) {
+		t.Helper()
+		if err := c.RunOnce(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if names, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour)); err != nil || len(names) != want {
+			t.Errorf("%d papers wait, want %d; %v", len(names), want, err)
+		}
+	}
+	left(1)
+	*ahead = 26 * time.Hour
+	left(0)
+	if got := c.readAttachment("ward", a.Case, "form"); got != form {
+		t.Errorf("it says %q", got)
+	}
+
+	v, err := audit.Store(t.Context(), c.store, attachments)
+	if err != nil || !v.OK || v.Attachments != 2 || v.MissingAttachments != 0 {
+		t.Errorf("%+v, %v", v, err)
+	}
+
+	// Once erased, it is gone from every case that had it.
+	if _, err := c.Do(t.Context(), a.Case, erasure("form")); err != nil {
+		t.Fatal(err)
+	}
+	for district, id := range map[string]string{"ward": a.Case, "police": child} {
+		if got := c.readAttachment(district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
+			t.Errorf("%s: %s", district, got)
+		}
+	}
+	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
+		t.Errorf("%+v, %v", v, err)
+	}
+}
+
+// A crash between an entry and attaching its papers loses no paper.
+func TestAAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
+	c, _, ahead := cityWithAttachments(t)
+	o := opening("one")
+	o.Documents = map[string]string{"form": c.receive("form").ID}
+	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which attaches nothing
+	if err != nil {
+		t.Fatal(err)
+	}
+	*ahead = 48 * time.Hour
+	if err := c.RunOnce(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := c.readAttachment("ward", a.Case, "form"); got != "form" {
+		t.Error(got)
+	}
+	c.checkAudit()
+}
+
+func TestAnAuditReadsAttachments(t *testing.T) {
+	c, attachments, _ := cityWithAttachments(t)
+	o := opening("one")
+	o.Documents = map[string]string{"form": c.receive("form").ID}
+	names, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
+	if err != nil || len(names) != 1 {
+		t.Fatal(names, err)
+	}
+	a, err := c.OpenCase(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := attachments.Put(t.Context(), func(w io.Writer) (string, error) {
+		_, err := io.WriteString(w, "forged")
+		return names[0], err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	v, err := audit.Store(t.Context(), c.store, attachments)
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not the one that was submitted") {
+		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
+	}
+	if err := attachments.Remove(t.Context(), names[0]); err != nil {
+		t.Fatal(err)
+	}
+	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.MissingAttachments != 1 {
+		t.Errorf("%+v, %v", v, err)
+	}
+}
+
+func TestWhatAAttachmentIs(t *testing.T) {
+	c := virtualCity(t)
+	for text, want := range map[string]string{
+		"%PDF-1.7":                    "application/pdf",
+		"\xff\xd8\xff\xe0":            "image/jpeg",
+		"\x89PNG\r\n\x1a\n...":        "image/png",
+		"RIFF1234WEBPVP8 ":            "image/webp",
+		"RIFF1234AVI LIST":            "",
+		"%PDF":                        "",
+		"<html><script>alert(1)":      "",
+		"<svg xmlns='…' onload='…'/>": "",
+		"GIF8":                        "",
+		" %PDF-1.7":                   "",
+	} {
+		p := c.receive(text)
+		if p.Inline != (want != "") || p.Inline && p.Type != want || !p.Inline && p.Type != "application/octet-stream" || p.Size != int64(len(text)) {
+			t.Errorf("%q is %+v", text, p)
+		}
+	}
+	cut := errors.New("the line was cut")
+	if _, err := c.Upload(context.Background(), io.MultiReader(strings.NewReader("half"), iotest.ErrReader(cut))); err != cut {
+		t.Error(err)
+	}
+	if _, err := c.Upload(t.Context(), strings.NewReader("")); !errors.Is(err, engine.ErrInvalid) {
+		t.Error(err)
+	}
+}
+
+// Two commands that hand in one upload at the same instant both find it new. Erased in one
+// case, it stays with the other.
+func TestAAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
+	c, attachments, _ := cityWithAttachments(t)
+	const form = "%PDF-1.7 the form"
+	upload := c.receive(form).ID
+	racing := reopen(t, c.store, nil) // it does not look whether a paper was handed in
+	var ids []string
+	for _, id := range []string{"one", "two"} {
+		o := opening(id)
+		o.Documents = map[string]string{"form": upload}
+		a, err := racing.OpenCase(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ids = append(ids, a.Case)
+	}
+	for _, id := range ids {
+		if got := c.readAttachment("ward", id, "form"); got != form {
+			t.Errorf("it says %q", got)
+		}
+		if _, err := c.Do(t.Context(), id, erasure("form")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if left, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour)); err != nil || len(left) > 0 {
+		t.Error(left, err)
+	}
+}
+
+// The front and back of a card are one paper. Their names are as private as their content.
+func TestAAttachmentOfSeveralFiles(t *testing.T) {
+	c, attachments, ahead := cityWithAttachments(t)
+	o := opening("one")
+	o.Documents = map[string]string{"form": c.receive("%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + c.receive("back").Named("Hoa 2.DOCX").ID}
+	stored, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
+	if err != nil || len(stored) != 2 {
+		t.Fatal(stored, err)
+	}
+	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the sweep must find each file's case
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
+		t.Fatal(err)
+	}
+	*ahead = 48 * time.Hour
+	if err := c.RunOnce(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	child := c.row("ward", a.Case).Children[0].ID
+	got := c.readAttachment("ward", a.Case, "form") + "|" + c.readAttachment("police", child, "question.2") + "|" + c.readAttachment("ward", a.Case, "form.3")
+	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
+		t.Error(got)
+	}
+	back, err := c.Within("ward").Attachment(t.Context(), a.Case, "form.2")
+	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || !strings.HasSuffix(back.Type, ".document") || back.Close() != nil {
+		t.Errorf("%+v, %v", back, err)
+	}
+	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.Attachments != 2 {
+		t.Errorf("%+v, %v", v, err)
+	}
+	for _, name := range stored { // the audit reads each of them
+		original, err := attachments.Open(t.Context(), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, content := range []io.Reader{strings.NewReader("forged"), original} {
+			err := errors.Join(attachments.Remove(t.Context(), name), attachments.Put(t.Context(), func(w io.Writer) (string, error) {
+				_, err := io.Copy(w, content)
+				return name, err
+			}))
+			if v, auditErr := audit.Store(t.Context(), c.store, attachments); err != nil || auditErr != nil || v.OK != (i == 1) {
+				t.Errorf("%+v, %v, %v", v, err, auditErr)
+			}
+		}
+	}
+
+	if _, err := c.Do(t.Context(), a.Case, erasure("form")); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range stored {
+		if _, err := attachments.Open(t.Context(), name); !errors.Is(err, store.ErrNotFound) {
+			t.Errorf("a file outlives its erasure: %v", err)
+		}
+	}
+	c.checkAudit()
+}
+
+func TestAPaperReceivedOnPaper(t *testing.T) {
+	c, attachments, _ := cityWithAttachments(t)
+	o := opening("one")
+	o.Documents = map[string]string{"form": engine.OnPaper}
+	a, err := c.OpenCase(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
+		t.Errorf("%+v, %v", again, err)
+	}
+	if got := c.readAttachment("ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
+		t.Error(got)
+	}
+	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
+		t.Errorf("%+v, %v", v, err)
+	}
+	o.ID, o.Actor = "two", engine.Applicant
+	if _, err := c.OpenCase(t.Context(), o); err == nil || !strings.Contains(err.Error(), "only an officer") {
+		t.Error(err)
+	}
+}

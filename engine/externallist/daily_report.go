@@ -1,0 +1,452 @@
+package externallist
+
+import (
+	"cmp"
+	"errors"
+	"iter"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// DailyReport is everything that the lists show as of an instant. Its JSON is the output of
+// `motcua today --json`; the other fields are only for display. Slices that appear in
+// the JSON are sorted by code and never nil. "Today" is the date of AsOf, "today's list"
+// is the latest list, and "the previous list" is that of the latest day before it.
+type DailyReport struct {
+	// Doubts are the reasons not to believe today's list, the gravest first. The JSON omits
+	// them if there are none.
+	Doubts []Doubt   `json:"doubts,omitempty"`
+	AsOf   time.Time `json:"as_of"`
+	// Overdue dossiers are in progress and past due. Each applicant is owed a letter of
+	// apology, but lists do not show which were sent.
+	Overdue []Owed `json:"overdue"`
+	// DueToday dossiers are in progress and due today, but not yet overdue.
+	DueToday []Owed `json:"due_today"`
+	// DueTomorrow dossiers are in progress and due after today, by the next working day.
+	DueTomorrow []Owed   `json:"due_tomorrow"`
+	New         []string `json:"new"` // on today's list and on no earlier one
+	// Closed dossiers ended since the previous list, or were open on it and are missing
+	// from a list that is believed, in which case Latest returns nil.
+	Closed   []string  `json:"closed"`
+	Moved    []Move    `json:"moved"`
+	Returned []Return  `json:"returned"` // moved back to a unit that had them before
+	Stalled  []Stalled `json:"still"`
+	Waiting  []string  `json:"waiting"` // for the applicant
+	// SecondSupplement dossiers wait for papers for at least the second time.
+	SecondSupplement []string `json:"second_supplement"`
+
+	// FinishToday and FinishNext hold the dossiers that are not overdue by the last working day
+	// on which they can be finished in time: today, or the next one. That is the day before the
+	// due date if a dossier is due before the office opens, or on a day when it is closed.
+	FinishToday, FinishNext []Owed `json:"-"`
+	// NextIsSecond dossiers are open and have had one request for papers. Another would make
+	// the index count them as late.
+	NextIsSecond []string `json:"-"`
+	// Signs are the findings about open dossiers.
+	Signs []Sign `json:"-"`
+	Index Index  `json:"-"`
+	// Place is the office named in the title of the latest list that has one, or "".
+	Place string `json:"-"`
+	// Days are the days that have lists, ascending.
+	Days []calendar.Date `json:"-"`
+	// Notes are warnings about the input, such as a file that is not a list or an unreadable
+	// date. Read leaves them empty for the caller to fill in.
+	Notes []i18n.Text `json:"-"`
+	// Calendar is the calendar that counted the working days.
+	Calendar *calendar.Calendar `json:"-"`
+
+	cases  [][]Snapshot          // sorted by code, then day; none is empty
+	system finding.ForeignSystem // the system that made the lists
+}
+
+// Owed is a dossier whose due is past or near. Days is the number of working days
+// between that date and today.
+type Owed struct {
+	Code    string `json:"code"`
+	Unit    string `json:"unit"`
+	Officer string `json:"officer"`
+	Due     Moment `json:"due"`
+	Days    int    `json:"days"`
+	// Doubted is set if a doubt concerns the dossier. Unit and Officer are then empty.
+	Doubted bool `json:"doubted,omitempty"`
+}
+
+// Holder is who has a dossier. A list may name no officer, or nobody at all.
+type Holder struct {
+	Unit    string `json:"unit"`
+	Officer string `json:"officer"`
+}
+
+// Move is an open dossier that had another holder on the previous list.
+type Move struct {
+	Code string `json:"code"`
+	From Holder `json:"from"`
+	To   Holder `json:"to"`
+}
+
+// Return is a dossier that moved back to a unit.
+type Return struct {
+	Code string `json:"code"`
+	Unit string `json:"unit"`
+}
+
+// Stalled is a dossier in progress whose unit, officer and status are the same on every
+// list since a day. Days is the number of working days since then, at least 3.
+type Stalled struct {
+	Code    string        `json:"code"`
+	Unit    string        `json:"unit"`
+	Officer string        `json:"officer"`
+	Since   calendar.Date `json:"since"`
+	Days    int           `json:"days"`
+}
+
+// Snapshot is a dossier as one day's list shows it.
+type Snapshot struct {
+	Day calendar.Date
+	*Case
+}
+
+// Sign is something to check about a dossier, found by the same detectors that read our
+// own journals. It is inferred from lists and accuses nobody.
+type Sign struct {
+	Code string
+	ID   string // unique within the dossier
+	// Finding cites snapshots of the dossier by their position, from 1.
+	finding.Finding
+	Title, Message i18n.Text
+	Severity       finding.Severity
+	Days           []calendar.Date // of the cited lists
+}
+
+// findSigns runs the detectors over the history that the lists give a dossier.
+func (m *DailyReport) findSigns(d []Snapshot) (all []Sign) {
+	h := history.New(m.system, nil)
+	for _, s := range d {
+		err := h.Observe(history.Observation{
+			At: ListTime(m.Calendar, s.Day), State: s.Status,
+			Holder: casefile.Holder{Unit: s.Unit, Officer: s.Officer}, WaitsForApplicant: s.Condition.IsWaiting(),
+		})
+		if err != nil {
+			return nil // cannot happen: the days ascend
+		}
+	}
+	h.Until = m.AsOf
+	found := finding.Find(m.system, h, false)
+	for i, f := range found {
+		x := m.system.Indicators.Indicator(f.Indicator)
+		message := i18n.Text{VI: f.Explain(x, m.system, i18n.VI), EN: f.Explain(x, m.system, i18n.EN)}
+		s := Sign{Code: d[0].Code, ID: finding.ID(found, i), Finding: f, Title: x.Title, Message: message, Severity: x.Severity}
+		for _, seq := range f.Cites {
+			s.Days = append(s.Days, d[seq-1].Day)
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// ErrNoList means that no list exists up to the requested instant.
+var ErrNoList = errors.New("no list on or before that time")
+
+// ListTime returns when a day's list is assumed to have been made: at 08:00.
+func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
+	return cal.Midnight(day).Add(8 * time.Hour)
+}
+
+// Read analyses lists as of an instant, or as of 08:00 on the day of the latest list if
+// AsOf is zero. The lists may come in any order, and those of later days are ignored; if
+// none is left, the error is ErrNoList. cal counts the working days. framework holds the
+// indicators to look for, as a rule indicators.Framework("lists"). The result points into the
+// given dossiers.
+func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*DailyReport, error) {
+	lists = slices.Clone(lists)
+	slices.SortStableFunc(lists, func(a, b List) int {
+		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(path.Base(a.File), path.Base(b.File)), cmp.Compare(a.File, b.File))
+	})
+	if !asOf.IsZero() {
+		today := cal.DateOf(asOf)
+		lists = slices.DeleteFunc(lists, func(l List) bool { return l.Day > today })
+	}
+	if len(lists) == 0 {
+		return nil, ErrNoList
+	}
+	m := &DailyReport{AsOf: asOf, Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: framework}}
+	for _, l := range lists {
+		m.Days = append(m.Days, l.Day)
+		m.Place = cmp.Or(l.Place, m.Place)
+	}
+	m.Days = slices.Compact(m.Days)
+	if asOf.IsZero() {
+		m.AsOf = ListTime(cal, m.latestDay())
+	}
+	m.AsOf = cal.Local(m.AsOf)
+	m.cases = groupByCode(lists)
+	m.findDoubts(lists)
+	m.classify()
+	return m, nil
+}
+
+// groupByCode groups the rows of sorted lists by dossier. Among several files of one
+// day, the last counts.
+func groupByCode(lists []List) [][]Snapshot {
+	var all []Snapshot
+	for _, l := range lists {
+		for i := range l.Cases {
+			all = append(all, Snapshot{l.Day, &l.Cases[i]})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Snapshot) int { return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Day, b.Day)) })
+	var out [][]Snapshot
+	for i, s := range all {
+		if i+1 < len(all) && all[i+1].Code == s.Code && all[i+1].Day == s.Day {
+			continue
+		}
+		if len(out) == 0 || out[len(out)-1][0].Code != s.Code {
+			out = append(out, nil)
+		}
+		out[len(out)-1] = append(out[len(out)-1], s)
+	}
+	return out
+}
+
+// Snapshots returns a dossier as each list shows it, the earliest first, or nil if no
+// list names it. The caller must not change the result.
+func (m *DailyReport) Snapshots(code string) []Snapshot {
+	i, ok := slices.BinarySearchFunc(m.cases, code, func(d []Snapshot, code string) int { return cmp.Compare(d[0].Code, code) })
+	if !ok {
+		return nil
+	}
+	return m.cases[i]
+}
+
+// All yields the snapshots of each dossier, sorted by code.
+func (m *DailyReport) All() iter.Seq[[]Snapshot] { return slices.Values(m.cases) }
+
+// Latest returns a dossier as today's list shows it, or nil if it is not on that list.
+func (m *DailyReport) Latest(code string) *Case {
+	snapshots := m.Snapshots(code)
+	if len(snapshots) == 0 || snapshots[len(snapshots)-1].Day != m.latestDay() {
+		return nil
+	}
+	return snapshots[len(snapshots)-1].Case
+}
+
+func (m *DailyReport) latestDay() calendar.Date { return m.Days[len(m.Days)-1] }
+
+// Today returns the date of AsOf.
+func (m *DailyReport) Today() calendar.Date { return m.Calendar.DateOf(m.AsOf) }
+
+// stalledDays is the number of working days after which an unchanged dossier is stalled.
+const stalledDays = 3
+
+// classify sorts every dossier into the morning's categories.
+func (m *DailyReport) classify() {
+	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
+	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
+	m.Moved, m.Returned, m.Stalled = []Move{}, []Return{}, []Stalled{}
+	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, LateGone: []string{}, Second: []string{}}
+	for _, d := range m.cases {
+		late, last := false, d[len(d)-1]
+		doubts := m.DoubtsAbout(last.Code)
+		if last.Day == m.latestDay() {
+			late = m.classifyDue(last.Case, doubts)
+			m.classifyChange(d, len(doubts) > 0)
+			if last.Condition.IsOpen() && len(doubts) == 0 {
+				m.Signs = append(m.Signs, m.findSigns(d)...)
+			}
+		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() && len(doubts) == 0 {
+			m.Closed = append(m.Closed, last.Code)
+		}
+		m.Index.add(d, m.latestDay(), late)
+	}
+}
+
+// classifyDue files a dossier of today's list by its due and reports whether it is late.
+func (m *DailyReport) classifyDue(d *Case, doubts []Doubt) bool {
+	if d.Condition.IsWaiting() {
+		m.Waiting = append(m.Waiting, d.Code)
+	}
+	if d.Condition != InProgress || d.Due.IsZero() || slices.ContainsFunc(doubts, isAboutDue) {
+		return false
+	}
+	today, due := m.Today(), d.Due.Date
+	owed := Owed{Code: d.Code, Due: d.Due, Days: m.workingDays(min(due, today), max(due, today)), Doubted: len(doubts) > 0}
+	if !owed.Doubted {
+		owed.Unit, owed.Officer = d.Unit, d.Officer
+	}
+	next := m.NextWorkingDay()
+	switch {
+	case m.isPast(d.Due):
+		m.Overdue = append(m.Overdue, owed)
+		return true
+	case due == today:
+		m.DueToday = append(m.DueToday, owed)
+	case due <= next:
+		m.DueTomorrow = append(m.DueTomorrow, owed)
+	}
+	switch last := m.lastDayFor(d.Due); {
+	case last <= today:
+		m.FinishToday = append(m.FinishToday, owed)
+	case last == next:
+		m.FinishNext = append(m.FinishNext, owed)
+	}
+	return false
+}
+
+// isPast reports whether a due has passed.
+func (m *DailyReport) isPast(due Moment) bool {
+	return due.Date < m.Today() || m.AsOf.After(due.Deadline(m.Calendar))
+}
+
+// lastDayFor returns the last day with working time before a due, but no day before today.
+func (m *DailyReport) lastDayFor(due Moment) calendar.Date {
+	day := due.Date
+	if opens, _ := m.opening(day); due.Clock > 0 && due.Clock <= opens {
+		day--
+	}
+	for day > m.Today() && !m.isWorkingDay(day) {
+		day--
+	}
+	return day
+}
+
+// NextWorkingDay returns the first working day after today.
+func (m *DailyReport) NextWorkingDay() calendar.Date {
+	day := m.Today() + 1
+	for !m.isWorkingDay(day) {
+		day++
+	}
+	return day
+}
+
+// Inherited says that an overdue dossier did not become late with the holder who has it now.
+type Inherited struct {
+	// From is the holder on the last list before the due or, if no list is that old, on the first.
+	From Snapshot
+	// WasLate is set if a list shows the dossier overdue with From. If not, it changed hands around
+	// its due, and the lists cannot tell on which side.
+	WasLate bool
+	// After is the day of the last list before the present holder got it.
+	After calendar.Date
+}
+
+// Inherited returns where an overdue dossier was when its due passed. The result is false if it was
+// in progress with its present holder, or if the lists show no other.
+func (m *DailyReport) Inherited(o Owed) (Inherited, bool) {
+	d := m.Snapshots(o.Code)
+	if o.Doubted || len(d) == 0 {
+		return Inherited{}, false
+	}
+	deadline, now := o.Due.Deadline(m.Calendar), d[len(d)-1]
+	isLate := func(s Snapshot) bool { return ListTime(m.Calendar, s.Day).After(deadline) }
+	isPresent := func(s Snapshot) bool {
+		return s.Condition == InProgress && s.Unit == now.Unit && (s.Officer == now.Officer || now.Officer == "")
+	}
+	x := Inherited{From: d[0]}
+	for _, s := range d {
+		if !isLate(s) {
+			x.From = s
+		} else if s.Unit == x.From.Unit && s.Officer == x.From.Officer && !isPresent(s) {
+			x.WasLate = true
+		}
+		if !isPresent(s) {
+			x.After = s.Day
+		}
+	}
+	return x, !isPresent(x.From)
+}
+
+// classifyChange compares a dossier on today's list with the earlier lists. Of one that
+// is doubted it says only whether it is new or has ended.
+func (m *DailyReport) classifyChange(d []Snapshot, isDoubted bool) {
+	if len(m.Days) == 1 {
+		return
+	}
+	now, before := d[len(d)-1], d[:len(d)-1]
+	if len(before) == 0 {
+		m.New = append(m.New, now.Code)
+	}
+	if !now.Condition.IsOpen() {
+		if len(before) == 0 || before[len(before)-1].Condition.IsOpen() {
+			m.Closed = append(m.Closed, now.Code)
+		}
+		return
+	}
+	if isDoubted {
+		return
+	}
+	if len(before) > 0 && before[len(before)-1].Day == m.Days[len(m.Days)-2] {
+		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
+	}
+	if now.Condition == InProgress {
+		m.classifyStalled(now, before)
+	}
+	switch asked := supplementRequests(d); {
+	case now.Condition == AwaitingDocuments && asked > 1:
+		m.SecondSupplement = append(m.SecondSupplement, now.Code)
+	case now.Condition != AwaitingDocuments && asked == 1:
+		m.NextIsSecond = append(m.NextIsSecond, now.Code)
+	}
+}
+
+// classifyMove records a dossier that is open on both lists and has changed holder, and
+// whether its unit had it on an earlier list.
+func (m *DailyReport) classifyMove(now, last Snapshot, earlier []Snapshot) {
+	elsewhere := now.Unit != last.Unit
+	if !last.Condition.IsOpen() || !elsewhere && (now.Officer == "" || last.Officer == "" || now.Officer == last.Officer) {
+		return
+	}
+	m.Moved = append(m.Moved, Move{now.Code, Holder{last.Unit, last.Officer}, Holder{now.Unit, now.Officer}})
+	if elsewhere && slices.ContainsFunc(earlier, func(s Snapshot) bool { return s.Unit == now.Unit }) {
+		m.Returned = append(m.Returned, Return{now.Code, now.Unit})
+	}
+}
+
+// classifyStalled records a dossier that has been the same on every list for too long.
+func (m *DailyReport) classifyStalled(now Snapshot, before []Snapshot) {
+	since := now.Day
+	for i, day := 1, len(m.Days)-2; i <= len(before) && day >= 0; i, day = i+1, day-1 {
+		s := before[len(before)-i]
+		if s.Day != m.Days[day] || s.Unit != now.Unit || s.Officer != now.Officer || s.Status != now.Status {
+			break
+		}
+		since = s.Day
+	}
+	if days := m.workingDays(since, m.Today()); days >= stalledDays {
+		m.Stalled = append(m.Stalled, Stalled{now.Code, now.Unit, now.Officer, since, days})
+	}
+}
+
+// workingDays counts the working days in (from, to].
+func (m *DailyReport) workingDays(from, to calendar.Date) int {
+	n := 0
+	for d := from + 1; d <= to; d++ {
+		if m.isWorkingDay(d) {
+			n++
+		}
+	}
+	return n
+}
+
+func (m *DailyReport) isWorkingDay(d calendar.Date) bool {
+	_, opens := m.opening(d)
+	return opens
+}
+
+// opening returns when the office opens on a day, in minutes after 00:00, and whether it
+// does. Outside the calendar's validity it opens at 08:00 from Monday to Friday.
+func (m *DailyReport) opening(d calendar.Date) (int, bool) {
+	if !m.Calendar.Covers(d) {
+		return 8 * 60, d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
+	}
+	if hours := m.Calendar.Hours(d); len(hours) > 0 {
+		return hours[0].From, true
+	}
+	return 0, false
+}

@@ -1,0 +1,267 @@
+package externallist
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Doubt is a reason not to believe a list, or some of its rows.
+type Doubt struct {
+	// Kind says what is doubted, and so what is left unsaid.
+	Kind DoubtKind `json:"kind"`
+	// Codes are the dossiers concerned, sorted. It is empty if the doubt is about the whole list.
+	Codes []string `json:"codes,omitempty"`
+	// Message says what was seen and what to do, without the codes.
+	Message i18n.Text `json:"message"`
+}
+
+// DoubtKind says what a doubt is about.
+type DoubtKind string
+
+// The kinds of doubt. None of them lets a unit or an officer be named as late.
+const (
+	// DoubtList is about the whole list: it is incomplete, or of another day. A dossier that it
+	// lacks is not closed.
+	DoubtList DoubtKind = "list"
+	// DoubtDue is about the due of some dossiers, or whether it runs. They are neither late nor due.
+	DoubtDue DoubtKind = "due"
+	// DoubtHolder is about who has some dossiers.
+	DoubtHolder DoubtKind = "holder"
+)
+
+// Thresholds beyond which an honest list is unlikely.
+const (
+	minRepeated = 10  // open dossiers of which none changes in a working day
+	minLost     = 5   // open dossiers that leave the list at once, being more than half
+	maxLostDays = 2   // working days between two lists that count as "at once"
+	maxSilence  = 90  // days before a list's date in which no dossier came or ended
+	maxDueJump  = 180 // days by which a due moves between two lists
+)
+
+// DoubtsList reports whether today's list is doubted as a whole.
+func (m *DailyReport) DoubtsList() bool {
+	return slices.ContainsFunc(m.Doubts, func(d Doubt) bool { return d.Kind == DoubtList })
+}
+
+// DoubtsAbout returns the doubts that concern a dossier, including those about the whole list.
+func (m *DailyReport) DoubtsAbout(code string) (all []Doubt) {
+	for _, d := range m.Doubts {
+		if _, named := slices.BinarySearch(d.Codes, code); named || d.Kind == DoubtList {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// findDoubts checks today's lists against themselves and against the earlier ones. Doubts about a
+// whole list come first.
+func (m *DailyReport) findDoubts(lists []List) {
+	var today []List
+	for _, l := range lists {
+		if l.Day == m.latestDay() {
+			today = append(today, l)
+		}
+	}
+	for _, l := range today {
+		for _, d := range slices.Concat(l.Doubts, l.checkDay(), l.checkDues()) {
+			d.Codes = slices.Compact(slices.Sorted(slices.Values(d.Codes)))
+			if len(today) > 1 {
+				d.Message = i18n.Textf("%s: %s", "%s: %s", path.Base(l.File), d.Message)
+			}
+			m.Doubts = append(m.Doubts, d)
+		}
+	}
+	if len(m.Days) > 1 {
+		m.checkRepeated()
+		m.checkLost()
+	}
+	m.checkChanges()
+	rank := map[DoubtKind]int{DoubtList: -2, DoubtDue: -1}
+	slices.SortStableFunc(m.Doubts, func(a, b Doubt) int { return cmp.Compare(rank[a.Kind], rank[b.Kind]) })
+}
+
+// written returns a date as lists write it: 17/12/2026.
+func written(d calendar.Date) string {
+	year, month, day := d.Civil()
+	return fmt.Sprintf("%02d/%02d/%d", day, month, year)
+}
+
+// filedOn returns the day of filing that an official code contains, or 0.
+func filedOn(code string) calendar.Date {
+	digits, _, _ := strings.Cut(Number(code), "-")
+	t, err := time.Parse("20060102", "20"+digits)
+	if err != nil {
+		return 0
+	}
+	return calendar.DateOf(t.Date())
+}
+
+// earliestDue returns the day before which a dossier cannot be due.
+func (d *Case) earliestDue() calendar.Date { return max(filedOn(d.Code), d.Received.Date) }
+
+// Swapped returns the date with day and month exchanged, and whether that is another valid date.
+func (m Moment) Swapped() (calendar.Date, bool) {
+	year, month, day := m.Date.Civil()
+	return calendar.DateOf(year, time.Month(day), int(month)), !m.IsZero() && day <= 12 && day != int(month)
+}
+
+// checkDay doubts a list whose dossiers do not fit its date.
+func (l *List) checkDay() []Doubt {
+	var filed, active calendar.Date
+	for i := range l.Cases {
+		d := &l.Cases[i]
+		filed, active = max(filed, filedOn(d.Code)), max(active, d.earliestDue(), d.Ended.Date)
+	}
+	switch {
+	case filed > l.Day:
+		return []Doubt{{Kind: DoubtList, Message: i18n.Textf(
+			"Danh sách mang ngày %s nhưng có hồ sơ nộp ngày %s. Hãy sửa ngày trong tên tệp.",
+			"The list is dated %s but has a dossier filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
+	case active != 0 && l.Day-active > maxSilence && len(l.Cases) > 2:
+		return []Doubt{{Kind: DoubtList, Message: i18n.Textf(
+			"Danh sách mang ngày %s nhưng không có gì mới sau ngày %s. Hãy kiểm tra ngày trong tên tệp.",
+			"The list is dated %s but shows nothing after %s. Check the date in the file's name.", written(l.Day), written(active))}}
+	}
+	return nil
+}
+
+// checkDues doubts dues that lie before the receipt. If exchanging day and month would mend several
+// of them, it also doubts every other due that can be read both ways.
+func (l *List) checkDues() []Doubt {
+	var early, ambiguous []string
+	mended, known := 0, map[string]bool{}
+	for _, d := range l.Doubts {
+		for _, code := range d.Codes {
+			known[code] = known[code] || isAboutDue(d)
+		}
+	}
+	for i := range l.Cases {
+		d := &l.Cases[i]
+		if d.Condition != InProgress || d.Due.IsZero() || known[d.Code] {
+			continue
+		}
+		other, ok := d.Due.Swapped()
+		fits := ok && other >= d.earliestDue()
+		if d.Due.Date < d.earliestDue() || d.Received.After(d.Due) {
+			early = append(early, d.Code)
+			if fits {
+				mended++
+			}
+		} else if fits {
+			ambiguous = append(ambiguous, d.Code)
+		}
+	}
+	switch {
+	case mended > 1:
+		return []Doubt{SwappedDates(append(early, ambiguous...))}
+	case len(early) > 0:
+		return []Doubt{{DoubtDue, early, i18n.Text{
+			VI: "Ngày hẹn trả trước cả ngày tiếp nhận. Hãy xem hạn trên hệ thống chính thức.",
+			EN: "The due date lies before the receipt. Look the due up in the official system."}}}
+	}
+	return nil
+}
+
+// SwappedDates returns the doubt about dues in which a spreadsheet has exchanged day and month.
+func SwappedDates(codes []string) Doubt {
+	return Doubt{DoubtDue, codes, i18n.Text{
+		VI: "Ngày hẹn trả có vẻ bị đảo ngày và tháng, như khi lưu tệp bằng Excel đặt kiểu Mỹ. Hãy xuất lại danh sách và không lưu đè.",
+		EN: "Day and month seem swapped in the due dates, as when a spreadsheet with US settings saves the file. Export the list again and do not save over it."}}
+}
+
+// checkRepeated doubts a list that is an earlier one under a new date.
+func (m *DailyReport) checkRepeated() {
+	rows, same, open := map[calendar.Date]int{}, map[calendar.Date]int{}, 0
+	today := m.latestDay()
+	for _, d := range m.cases {
+		last := d[len(d)-1]
+		if last.Day == today && last.Condition.IsOpen() {
+			open++
+		}
+		for _, s := range d {
+			rows[s.Day]++
+			if last.Day == today && *s.Case == *last.Case {
+				same[s.Day]++
+			}
+		}
+	}
+	for _, day := range slices.Sorted(maps.Keys(same)) {
+		if open >= minRepeated && same[day] == rows[day] && same[day] == rows[today] && m.workingDays(day-1, today-1) > 0 {
+			m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.Textf(
+				"Danh sách giống hệt danh sách ngày %s, từng dòng một. Hãy xuất danh sách mới.",
+				"The list is the same as that of %s, row for row. Export a new one.", written(day))})
+			return
+		}
+	}
+}
+
+// checkLost doubts a list that lacks most of the dossiers that were open on the previous one.
+func (m *DailyReport) checkLost() {
+	previous := m.Days[len(m.Days)-2]
+	open, lost := 0, 0
+	for _, d := range m.cases {
+		for _, s := range d[max(0, len(d)-2):] {
+			if s.Day == previous && s.Condition.IsOpen() {
+				open++
+				if d[len(d)-1].Day == previous {
+					lost++
+				}
+			}
+		}
+	}
+	if lost >= minLost && 2*lost > open && m.workingDays(previous, m.latestDay()) <= maxLostDays {
+		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.Textf(
+			"Danh sách thiếu %d trong %d hồ sơ còn đang giải quyết ngày %s. Hãy xuất lại đủ các trang, không lọc.",
+			"The list lacks %d of the %d dossiers that were open on %s. Export it again with all pages and no filter.", lost, open, written(previous))})
+	}
+}
+
+// checkChanges doubts the dossiers in progress that have an end date, or that contradict their
+// row on the list before.
+func (m *DailyReport) checkChanges() {
+	var jumped, reopened []string
+	for _, d := range m.cases {
+		now := d[len(d)-1]
+		if now.Day != m.latestDay() || now.Condition != InProgress || now.Due.IsZero() ||
+			slices.ContainsFunc(m.DoubtsAbout(now.Code), isAboutDue) {
+			continue
+		}
+		if hasEnded := !now.Ended.IsZero() || len(d) > 1 && d[len(d)-2].Condition == Settled; hasEnded && m.isPast(now.Due) {
+			reopened = append(reopened, now.Code)
+		} else if len(d) > 1 && m.hasDueJumped(d) {
+			jumped = append(jumped, now.Code)
+		}
+	}
+	if len(reopened) > 0 {
+		m.Doubts = append(m.Doubts, Doubt{DoubtDue, reopened, i18n.Text{
+			VI: "Hồ sơ có ngày kết thúc hoặc đã kết thúc ở danh sách trước, nhưng lại ghi đang giải quyết và quá hạn. Hãy xem trên hệ thống chính thức.",
+			EN: "Has an end date or ended on an earlier list, but is shown as open and past due. Look it up in the official system."}})
+	}
+	if len(jumped) > 0 {
+		m.Doubts = append(m.Doubts, Doubt{DoubtDue, jumped, i18n.Text{
+			VI: "Ngày hẹn trả khác hẳn danh sách trước. Hãy xem hạn trên hệ thống chính thức.",
+			EN: "The due date has jumped since the list before. Look the due up in the official system."}})
+	}
+}
+
+func isAboutDue(d Doubt) bool { return d.Kind == DoubtDue }
+
+// hasDueJumped reports whether a due has changed as no extension would change it: into the past, by
+// half a year, or by an exchange of day and month. A due that an earlier list confirms has not.
+func (m *DailyReport) hasDueJumped(d []Snapshot) bool {
+	now, before := d[len(d)-1], d[len(d)-2]
+	if before.Due.IsZero() || before.Due.Date < before.earliestDue() ||
+		slices.ContainsFunc(d[:len(d)-1], func(s Snapshot) bool { return s.Due.Date == now.Due.Date }) {
+		return false
+	}
+	other, ok := before.Due.Swapped()
+	return ok && other == now.Due.Date || now.Due.Date-before.Due.Date > maxDueJump || m.isPast(now.Due) && !m.isPast(before.Due)
+}

@@ -1,0 +1,62 @@
+package externallist_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/externallist"
+)
+
+// Each way in which lists contradict each other, and its honest twin.
+func TestDoubts(t *testing.T) {
+	many := func(n int) (rows string) {
+		for i := range n {
+			rows += fmt.Sprintf("x%d kt/L x 30;", i)
+		}
+		return rows
+	}
+	// Days beyond December's are counted on from it: 36 is 5 January.
+	for name, c := range map[string]struct{ lists, doubts, want string }{
+		"most are lost":         {"16: a kt/L x 15;" + many(5) + "\n17: a kt/L x 15", "list", "overdue a(2)"},
+		"a few are finished":    {"16: a kt/L x 15;" + many(2) + "\n17: a kt/L x 15", "", "overdue a(2); closed x0,x1"},
+		"repeated":              {"16: " + many(10) + "\n17: " + many(10), "list", ""},
+		"repeated from earlier": {"15: " + many(10) + "\n16: " + many(9) + "\n17: " + many(10), "list", ""},
+		"a quiet weekend":       {"19: " + many(10) + "\n21: " + many(10), "", ""},
+		"filed after its day":   {"16: A-261217-0001 kt/L x 15", "list due", ""},
+		"long after its rows":   {"17: A-251217-0001 kt e; A-251217-0002 kt e; A-251217-0003 kt e", "list", ""},
+		"due before filing":     {"17: A-261210-0001 kt/L x 9; A-261210-0002 kt/L x 10", "due", "overdue A-261210-0002(5)"},
+		"a due falls back":      {"16: a kt/L x 30\n17: a kt/L x 15", "due", ""},
+		"and is restored":       {"15: a kt/L x 14\n16: a kt/L x 300\n17: a kt/L x 14", "", "overdue a(3)"},
+		"a due leaps a year":    {"16: a kt/L x 15\n17: a kt/L x 380", "due", ""},
+		"5 January is 1 May":    {"16: a kt/L x 36\n17: a kt/L x 152", "due", ""},
+		"an extension":          {"16: a kt/L x 15\n17: a kt/L x 30", "", ""},
+		"ended, then late":      {"16: a kt/L e 15\n17: a kt/L x 15", "due", ""},
+	} {
+		m, err := externallist.Read(december(t, c.lists), vietnam(t), listIndicators(t), time.Time{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var kinds []string
+		for _, d := range m.Doubts {
+			kinds = append(kinds, string(d.Kind))
+		}
+		if got := strings.Join(kinds, " "); got != c.doubts || summarise(m) != c.want {
+			t.Errorf("%s: doubts %q and says %q, want %q and %q", name, got, summarise(m), c.doubts, c.want)
+		}
+		for _, o := range m.Overdue {
+			if named := o.Officer != "" || o.Unit != ""; named == m.DoubtsList() {
+				t.Errorf("%s: %+v", name, o)
+			}
+		}
+	}
+}
+
+// A dossier is not called finished late unless a list shows that it finished, and when.
+func TestIndexClaimsNoEnd(t *testing.T) {
+	m, err := externallist.Read(december(t, "16: a kt x 14\n17: b kt e 14"), vietnam(t), listIndicators(t), time.Time{})
+	if err != nil || len(m.Index.LateEnded) > 0 || fmt.Sprint(m.Index.LateGone) != "[a]" {
+		t.Errorf("%v %+v", err, m.Index)
+	}
+}

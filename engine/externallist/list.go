@@ -1,0 +1,215 @@
+// Package externallist analyses the daily lists of dossiers that an official system exports.
+// The latest list shows what is late, what is due and who has it; earlier lists add what
+// is new, ended, moved, returned or stalled.
+//
+//	m, err := externallist.Read(lists, cal, framework, time.Time{}) // as of 08:00 on the day of the latest list
+//	fmt.Println(len(m.Overdue))
+//
+// A list holds states, not events, and the package reports only what lists can show. Its
+// results are a function of the lists, a calendar and an instant. It reads no files
+// (adapters/listfile does), draws nothing and moves no dossier. A citizen's name and
+// telephone number are kept only on request, and never in a Morning's JSON.
+package externallist
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// List is the content of one file on one day.
+type List struct {
+	// Day is the date on which the list was exported.
+	Day calendar.Date `json:"day"`
+	// File is the name of the file, with slashes. Among several of one day, the last in sort order
+	// counts.
+	File string `json:"file"`
+	// Place is the office named in the list's title, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
+	Place string `json:"place,omitempty"`
+	// Cases are the rows of the list: each code once, in any order.
+	Cases []Case `json:"dossiers"`
+	// Doubts are the contradictions that were seen in the file, such as a total that is not the
+	// number of its rows.
+	Doubts []Doubt `json:"doubts,omitempty"`
+}
+
+// Source returns the office that issued most of the codes, "H99" for
+// "H99.31-261217-0012", or "" for an empty list. Each province and ministry runs its own
+// system, so the result identifies the system of record when nobody names it.
+func (l *List) Source() string { return l.commonest(issuingOffice) }
+
+// Office returns what most of the codes begin with, "H99.31" for "H99.31-261217-0012", or "" for an
+// empty list. It tells one ward from another.
+func (l *List) Office() string {
+	return l.commonest(func(code string) string { return strings.TrimSuffix(code, "-"+Number(code)) })
+}
+
+// commonest returns the part that most codes have.
+func (l *List) commonest(part func(code string) string) string {
+	count, best := map[string]int{}, ""
+	for i := range l.Cases {
+		o := part(l.Cases[i].Code)
+		count[o]++
+		if count[o] > count[best] || count[o] == count[best] && o < best {
+			best = o
+		}
+	}
+	return best
+}
+
+// issuingOffice returns the province or ministry in a code, which is the part that
+// begins with a letter: "H47" for "000.00.19.H47-261217-0012".
+func issuingOffice(code string) string {
+	body, _, _ := strings.Cut(code, "-")
+	for part := range strings.SplitSeq(body, ".") {
+		if part != "" && (part[0] < '0' || part[0] > '9') {
+			return part
+		}
+	}
+	return body
+}
+
+// Case is one row of a list, in the list's own words. Fields that the list has no column for
+// are empty.
+type Case struct {
+	Code      string    `json:"code"`                // the dossier's code in its system, such as "H99.31-261217-0012"
+	Unit      string    `json:"unit,omitempty"`      // the name of the unit that holds it
+	Officer   string    `json:"officer,omitempty"`   // the name of the officer who holds it
+	Status    string    `json:"status,omitempty"`    // its status, from which is read whether it is open, waits or has ended
+	Condition Condition `json:"-"`                   // see ConditionOf
+	Due       Moment    `json:"due,omitzero"`        // when its result is due
+	Received  Moment    `json:"received,omitzero"`   // when the office accepted it
+	Filed     Moment    `json:"filed,omitzero"`      // when the applicant submitted it
+	Ended     Moment    `json:"ended,omitzero"`      // when it was settled
+	Procedure string    `json:"procedure,omitempty"` // the title of its procedure
+	Field     string    `json:"field,omitempty"`     // the field of work that the procedure belongs to
+
+	// Applicant is the name of the citizen. It is empty unless the user asked to keep it.
+	Applicant string `json:"applicant,omitempty"`
+	// Phone is the citizen's phone number. It is empty unless the user asked to keep it.
+	Phone string `json:"phone,omitempty"`
+}
+
+// UnmarshalJSON decodes a dossier and derives its Condition.
+func (d *Case) UnmarshalJSON(b []byte) error {
+	type plain Case
+	err := json.Unmarshal(b, (*plain)(d))
+	d.Condition = ConditionOf(d.Status, d.Ended)
+	return err
+}
+
+// Number returns the day and serial number at the end of an official code, by which
+// people refer to a dossier within their ward: "261217-0012".
+func Number(code string) string {
+	if i := strings.LastIndexByte(code, '-'); i > 0 {
+		return code[strings.LastIndexByte(code[:i], '-')+1:]
+	}
+	return code
+}
+
+// Moment is a date from a list, with the time of day if the list has one. The zero
+// Moment means no date.
+type Moment struct {
+	Date  calendar.Date
+	Clock int // minutes after 00:00; 0 means no time of day, which lists write as midnight
+}
+
+// IsZero reports whether there is no date.
+func (m Moment) IsZero() bool { return m == Moment{} }
+
+// After reports whether m is later than o. Moments of the same date are ordered only if
+// both have a time of day.
+func (m Moment) After(o Moment) bool {
+	return m.Date > o.Date || m.Date == o.Date && m.Clock > o.Clock && o.Clock > 0
+}
+
+// Time returns the instant at which m begins.
+func (m Moment) Time(cal *calendar.Calendar) time.Time {
+	return cal.Midnight(m.Date).Add(time.Duration(m.Clock) * time.Minute)
+}
+
+// Deadline returns the instant after which a dossier that is due at m is late, or the zero
+// time for the zero Moment. A date without a time of day ends at midnight.
+func (m Moment) Deadline(cal *calendar.Calendar) time.Time {
+	switch {
+	case m.IsZero():
+		return time.Time{}
+	case m.Clock == 0:
+		return cal.Midnight(m.Date + 1)
+	}
+	return m.Time(cal)
+}
+
+// MarshalText writes "2026-12-17" or, with a time of day, "2026-12-17T16:30:00+07:00":
+// official lists use Vietnamese time. The zero Moment is "".
+func (m Moment) MarshalText() ([]byte, error) {
+	switch {
+	case m.IsZero():
+		return nil, nil
+	case m.Clock == 0:
+		return m.Date.MarshalText()
+	}
+	return fmt.Appendf(nil, "%sT%02d:%02d:00%s", m.Date, m.Clock/60, m.Clock%60, calendar.Vietnam), nil
+}
+
+// UnmarshalText reads what MarshalText writes.
+func (m *Moment) UnmarshalText(b []byte) error {
+	day, clock, timed := strings.Cut(string(b), "T")
+	*m = Moment{}
+	if day == "" {
+		return nil
+	}
+	if timed {
+		t, err := time.Parse("15:04:05Z07:00", clock)
+		if err != nil {
+			return err
+		}
+		m.Clock = t.Hour()*60 + t.Minute()
+	}
+	return m.Date.UnmarshalText([]byte(day))
+}
+
+// Condition is what a status means for a dossier's time.
+type Condition uint8
+
+// The conditions. Every one but Settled is open.
+const (
+	InProgress        Condition = iota
+	AwaitingDocuments           // from the applicant
+	AwaitingPayment             // from the applicant
+	Suspended                   // nobody's time runs
+	Settled                     // done, refused or withdrawn, whether collected or not
+)
+
+// IsOpen reports whether the dossier has not ended.
+func (c Condition) IsOpen() bool { return c != Settled }
+
+// IsWaiting reports whether the dossier waits for the applicant.
+func (c Condition) IsWaiting() bool { return c == AwaitingDocuments || c == AwaitingPayment }
+
+// statusWords lists the statuses of official systems, in lower case and without a
+// leading "hồ sơ". Any other status means InProgress.
+var statusWords = [...][]string{
+	AwaitingDocuments: {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
+	AwaitingPayment:   {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},
+	Suspended:         {"tạm dừng", "đang tạm dừng", "tạm dừng xử lý"},
+	Settled: {
+		"đã xử lý xong", "đã trả kết quả", "chờ trả kết quả", "chưa trả kết quả", "hoàn thành", "dừng xử lý",
+		"công dân yêu cầu rút hồ sơ", "rút hồ sơ", "xin rút", "không được tiếp nhận", "từ chối", "bị từ chối",
+		"từ chối tiếp nhận", "từ chối giải quyết", "trả lại",
+	},
+}
+
+// ConditionOf returns the condition of a status, ignoring case. A dossier without a
+// status is settled if it has an end date and in progress otherwise.
+func ConditionOf(status string, ended Moment) Condition {
+	if status == "" && !ended.IsZero() {
+		return Settled
+	}
+	word := strings.TrimPrefix(strings.ToLower(status), "hồ sơ ")
+	return Condition(max(0, slices.IndexFunc(statusWords[:], func(words []string) bool { return slices.Contains(words, word) })))
+}

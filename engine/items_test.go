@@ -1,0 +1,71 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store/storetest"
+)
+
+// serverStore is a store on a server.
+type serverStore struct{ *storetest.Faulty }
+
+func (serverStore) WallTime(context.Context) (time.Time, error) { return time.Now(), nil }
+func (serverStore) IsElsewhere(context.Context) (bool, error)   { return true, nil }
+
+// A node spares a program's requests the reading of token and register. All the same, a revocation or a
+// dismissal holds on every node from the instant at which it is acknowledged.
+func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(monday))
+		ctx, s := t.Context(), serverStore{storetest.NewFaulty(memory.New(memory.Config{}))}
+		here, there := newCity(t, s, nil), reopen(t, s, nil)
+		time.Sleep(time.Second)
+		issuer, err := access.New(here.Engine, access.Config{})
+		must(t, err)
+		door, err := access.New(there.Engine, access.Config{})
+		must(t, err)
+		for officer, end := range map[string]func(id string){
+			"an":   func(id string) { must(t, issuer.Operator(i18n.EN).RevokeToken(ctx, "ward", id)) },
+			"binh": func(string) { here.load(strings.Replace(ward, ", binh: [desk]", "", 1)) },
+		} {
+			token, err := issuer.Operator(i18n.EN).NewToken(ctx, "ward", officer, time.Hour)
+			must(t, err)
+			_, err = door.AuthenticateToken(ctx, token.Secret)
+			must(t, err)
+			s.Inject(storetest.Fault{})
+			if _, err := door.AuthenticateToken(ctx, token.Secret); err != nil || len(s.Calls()) > 0 {
+				t.Errorf("%s's second request: %v, %v", officer, s.Calls(), err)
+			}
+			end(token.ID)
+			if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, engine.ErrUnauthenticated) {
+				t.Errorf("%s's request after the end: %v", officer, err)
+			}
+		}
+	})
+}
+
+func TestWardsAreListedWithoutTheirRegisters(t *testing.T) {
+	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := newCity(t, s, nil)
+	c.load(strings.Replace(ward, "district: ward", "district: merged\ntitle: Mới | New\ncontinues: [ward]", 1))
+	c = reopen(t, s, nil)
+	s.Inject(storetest.Fault{})
+	titles, err := c.DistrictTitles(t.Context())
+	if want := (map[string]i18n.Text{"merged": {VI: "Mới", EN: "New"}, "police": i18n.Verbatim("police")}); err != nil || !maps.Equal(titles, want) {
+		t.Errorf("%v, %v", titles, err)
+	}
+	if !slices.Equal(s.Calls(), []string{"Items"}) {
+		t.Errorf("calls: %v", s.Calls())
+	}
+}

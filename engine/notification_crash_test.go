@@ -1,0 +1,111 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/mail"
+	"github.com/motcua/motcua/adapters/mail/mailtest"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// crashSMTP names the server to which a process that is killed sends its notices.
+const crashSMTP = "MOTCUA_CRASH_SMTP"
+
+// announcedMail prints a line just before each attempt.
+type announcedMail struct{ notification.Sender }
+
+func (m announcedMail) SendNotification(ctx context.Context, n view.Notification) error {
+	fmt.Println()
+	return m.Sender.SendNotification(ctx, n)
+}
+
+// noticeNode is a process that sends notices until it is killed.
+func noticeNode(db string) error {
+	ctx := context.Background()
+	s, err := crashStores[os.Getenv(crashStore)].open(ctx, db, false)
+	if err != nil {
+		return err
+	}
+	sender, err := mail.NewSender(os.Getenv(crashSMTP), "motcua@ward.example")
+	if err != nil {
+		return err
+	}
+	e, err := engine.Open(ctx, engine.Config{
+		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
+		Now: func() time.Time { return monday.Add(time.Hour) }, Skew: -1,
+	})
+	if err != nil {
+		return err
+	}
+	return e.Run(ctx)
+}
+
+// Results become ready while no node runs. Then the mail server is down, and nodes are killed as they send.
+// Every applicant is told, and a repeat has the same Message-ID.
+func TestNoticesSurviveKill9(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short kills no processes")
+	}
+	const applicants = 20
+	for _, kind := range []string{"sqlite", "postgres"} {
+		t.Run(kind, func(t *testing.T) {
+			ctx, db, server, now := t.Context(), crashStores[kind].fresh(t), mailtest.Start(t), monday
+			s, err := crashStores[kind].open(ctx, db, true)
+			must(t, err)
+			defer s.Close()
+			sender, err := mail.NewSender(server.URL, "motcua@ward.example")
+			must(t, err)
+			config := engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: sender})}}
+			c := &toldCity{city: cityWith(t, config, files["permit"])}
+			now = now.Add(time.Minute)
+			for i := range applicants {
+				id := c.file(fmt.Sprintf("a%d@home.example", i))
+				c.act(id, "pass", "an")
+				c.act(id, "sign", "chi")
+			}
+			const kills = 3
+			server.Stop()
+			for i := range kills {
+				cmd := exec.CommandContext(ctx, os.Args[0])
+				cmd.Env, cmd.Stderr = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashSMTP+"="+server.URL), os.Stderr
+				out, err := cmd.StdoutPipe()
+				must(t, errors.Join(err, cmd.Start()))
+				_, err = io.ReadFull(out, make([]byte, 1+rand.IntN(5)))
+				time.Sleep(rand.N(3 * time.Millisecond))
+				_, _ = cmd.Process.Kill(), cmd.Wait()
+				if must(t, err); i == 0 {
+					server.Resume()
+				}
+			}
+			before := len(server.Messages())
+			now = monday.Add(2 * time.Hour)
+			must(t, c.RunOnce(ctx))
+			ids := map[string]string{}
+			for _, m := range server.Messages() {
+				if first, ok := ids[m.To]; ok && first != m.ID {
+					t.Errorf("%s got %s and %s", m.To, first, m.ID)
+				}
+				ids[m.To] = m.ID
+			}
+			if all := len(server.Messages()); len(ids) != applicants || all > applicants+kills {
+				t.Errorf("%d applicants got %d messages", len(ids), all)
+			}
+			for range 200 { // until the claim on the rounds has been taken more often than the log is long
+				now = now.Add(6 * time.Minute)
+				must(t, c.RunOnce(ctx))
+			}
+			c.checkAudit()
+			t.Logf("%d messages before the last kill, %d in all", before, len(server.Messages()))
+		})
+	}
+}

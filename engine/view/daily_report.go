@@ -1,0 +1,350 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// DailyReport is the daily digest of the dossier lists that official systems export. It puts
+// the results of package externallist into reading order: doubts first, then the headline, then each holder's
+// dossiers, the longest overdue at the top. The page, the terminal and the chat message
+// agree because all three are built from it. It names offices, officers and dossier codes,
+// never a citizen.
+type DailyReport struct{ *externallist.DailyReport }
+
+// NewDailyReport returns the digest of m.
+func NewDailyReport(m *externallist.DailyReport) DailyReport { return DailyReport{m} }
+
+// Urgency classifies a dossier by the last day on which it can be finished in time.
+type Urgency uint8
+
+// The urgencies, the most urgent first.
+const (
+	Overdue Urgency = iota
+	DueToday
+	DueTomorrow // to be finished on the next working day
+)
+
+// Worklist holds the dossiers that one officer must finish. Officer is "" if the list names
+// only a unit. Dossiers that are doubted are in a worklist that names nobody.
+type Worklist struct {
+	Officer, Unit string
+	IsDoubted     bool
+	Rows          []WorkItem // the most urgent first; never empty
+}
+
+// WorkItem is a dossier in a worklist.
+type WorkItem struct {
+	externallist.Owed
+	Urgency Urgency
+	// Origin says where an overdue dossier became late, if that was not with its holder: "received
+	// yesterday, already late at the land office". Otherwise it is zero.
+	Origin i18n.Text
+}
+
+// Worklists groups by holder the dossiers that are overdue, or must be finished today or on the
+// next working day. The holder of the longest overdue dossier comes first, but dossiers that became
+// late elsewhere come after those that did not.
+func (m DailyReport) Worklists() []Worklist {
+	var items []WorkItem
+	for urgency, externalCases := range [][]externallist.Owed{Overdue: m.Overdue, DueToday: m.FinishToday, DueTomorrow: m.FinishNext} {
+		for _, d := range externalCases {
+			item := WorkItem{Owed: d, Urgency: Urgency(urgency)}
+			if item.Urgency == Overdue {
+				item.Origin = m.Origin(d)
+			}
+			items = append(items, item)
+		}
+	}
+	ownDelay := func(r WorkItem) int {
+		if !r.Origin.IsZero() {
+			return -1
+		}
+		return r.Days
+	}
+	slices.SortStableFunc(items[:len(m.Overdue)], func(a, b WorkItem) int { return cmp.Compare(ownDelay(b), ownDelay(a)) })
+	type key struct {
+		officer, unit string
+		isDoubted     bool
+	}
+	var lists []Worklist
+	index := map[key]int{}
+	for _, r := range items {
+		holder := key{r.Officer, r.Unit, r.Doubted}
+		i, ok := index[holder]
+		if !ok {
+			i = len(lists)
+			index[holder] = i
+			lists = append(lists, Worklist{Officer: r.Officer, Unit: r.Unit, IsDoubted: r.Doubted})
+		}
+		lists[i].Rows = append(lists[i].Rows, r)
+	}
+	return lists
+}
+
+// Origin says where an overdue dossier became late, or is zero if that was with its holder.
+func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
+	x, ok := m.Inherited(o)
+	if !ok {
+		return i18n.Text{}
+	}
+	received := i18n.Textf("nhận từ %s", "received since %s", ShortDate(x.After))
+	if x.After == m.Today()-1 {
+		received = i18n.Text{VI: "nhận hôm qua", EN: "received yesterday"}
+	}
+	place := x.From.Unit
+	if place == o.Unit {
+		place = x.From.Officer
+	}
+	switch {
+	case x.From.Condition != externallist.InProgress:
+		return i18n.Textf("%s, hết hạn khi đang «%s»", "%s, the due passed while it was «%s»", received, x.From.Status)
+	case place == "" && x.WasLate:
+		return i18n.Textf("%s, khi đã trễ", "%s, already late", received)
+	case place == "":
+		return i18n.Textf("%s, khi đã đến hạn", "%s, when it was already due", received)
+	case x.WasLate:
+		return i18n.Textf("%s, đã trễ từ khi ở %s", "%s, already late at %s", received, place)
+	}
+	return i18n.Textf("%s, sát hạn còn ở %s", "%s, still at %s just before the due", received, place)
+}
+
+// DoubtTexts returns one paragraph for each doubt, naming at most limit dossiers in each. A last one
+// says what follows from them. It is empty if the list is believed.
+func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
+	texts := mapSlice(m.Doubts, func(d externallist.Doubt) string {
+		return d.Message.In(lang) + textIf(len(d.Codes) > 0, " ("+JoinCodes(d.Codes, limit, lang)+")")
+	})
+	switch {
+	case m.DoubtsList():
+		return append(texts, i18n.Text{VI: "Vì vậy các con số dưới đây chưa chắc đúng, và không nêu tên ai.",
+			EN: "The figures below are therefore uncertain, and nobody is named."}.In(lang))
+	case len(texts) > 0:
+		return append(texts, i18n.Text{VI: "Không ai bị nêu là trễ vì các hồ sơ này.", EN: "Nobody is named as late for these dossiers."}.In(lang))
+	}
+	return nil
+}
+
+// PlaceName returns the place that the lists belong to, or "" if none names it. "UBND XÃ ĐỒNG
+// GIÓ" becomes "Xã Đồng Gió".
+func (m DailyReport) PlaceName() string {
+	place := m.Place
+	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
+		runes, n := []rune(place), utf8.RuneCountInString(prefix)
+		if len(runes) > n && strings.EqualFold(string(runes[:n]), prefix) {
+			place = string(runes[n:])
+		}
+	}
+	if place != strings.ToUpper(place) {
+		return Capitalise(place)
+	}
+	return joinMapped(strings.Fields(strings.ToLower(place)), " ", Capitalise)
+}
+
+// When describes how late the dossier is or when it is due: "trễ 8 ngày", "trễ 2 giờ", "hôm
+// nay", "ngày mai", "thứ hai".
+func (r WorkItem) When(m DailyReport) i18n.Text {
+	switch {
+	case r.Urgency == DueToday:
+		return i18n.Text{VI: "hôm nay", EN: "today"}
+	case r.Urgency == DueTomorrow:
+		return m.NextWorkingDayName()
+	case r.Days > 0:
+		return lateBy(counted(r.Days, "ngày", "day"))
+	}
+	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
+		return lateBy(counted(hours, "giờ", "hour"))
+	}
+	return i18n.Text{VI: "trễ", EN: "late"}
+}
+
+// Deadline returns when a dossier that is not yet overdue is due, if When does not say it all: "trước
+// 15:00", "trước 07:30 ngày mai", "hạn thứ bảy". Otherwise it is zero.
+func (r WorkItem) Deadline(m DailyReport) i18n.Text {
+	listed := m.Today()
+	if r.Urgency == DueTomorrow {
+		listed = m.NextWorkingDay()
+	}
+	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
+	day := nearDay(m.Today(), r.Due.Date)
+	if r.Due.Date < m.NextWorkingDay() { // a day off is named, even if it is tomorrow
+		day = i18n.Weekday(r.Due.Date.Weekday())
+	}
+	switch {
+	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
+		return i18n.Text{}
+	case r.Due.Date == listed:
+		return i18n.Textf("trước %s", "by %s", hour)
+	case r.Due.Clock == 0:
+		return i18n.Textf("hạn %s", "due %s", day)
+	default:
+		return i18n.Textf("trước %s %s", "by %s %s", hour, day)
+	}
+}
+
+// NextWorkingDayName names the next working day: "ngày mai", or "thứ hai" on a Friday.
+func (m DailyReport) NextWorkingDayName() i18n.Text { return nearDay(m.Today(), m.NextWorkingDay()) }
+
+// nearDay names a day after today. After a week of holidays a weekday would be ambiguous.
+func nearDay(today, d calendar.Date) i18n.Text {
+	if d == today+1 {
+		return i18n.Text{VI: "ngày mai", EN: "tomorrow"}
+	}
+	if d-today >= 7 {
+		return i18n.Textf("%s %s", "%s %s", i18n.Weekday(d.Weekday()), ShortDate(d))
+	}
+	return i18n.Weekday(d.Weekday())
+}
+
+// DailyReportChanges holds the differences from the previous list, the most important first.
+type DailyReportChanges struct {
+	New   int
+	Ended int // still listed, with a final status
+	Gone  int // no longer listed: finished, or the list was filtered differently
+	Signs []externallist.Sign
+	// Returned holds moves back to a unit that had the dossier before. Moved holds all other
+	// moves: urgent dossiers first, then those that passed through many units.
+	Returned, Moved []externallist.Move
+	// Stalled holds dossiers that have not changed for days, the longest first.
+	Stalled []externallist.Stalled
+	// Dossiers that the digest already shows are only counted: returned ones that are in
+	// Signs, and stalled ones that are in Signs or in a worklist.
+	ReturnedAbove, StalledAbove int
+}
+
+// Changes compares today's list with the earlier ones.
+func (m DailyReport) Changes() DailyReportChanges {
+	c := DailyReportChanges{New: len(m.New), Signs: m.Signs}
+	for _, code := range m.Closed {
+		if m.Latest(code) == nil {
+			c.Gone++
+		} else {
+			c.Ended++
+		}
+	}
+	returned, urgent, flagged := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, s := range m.Signs {
+		flagged[s.Code] = true
+	}
+	for _, r := range m.Returned {
+		returned[r.Code] = true
+	}
+	for _, list := range [][]externallist.Owed{m.Overdue, m.FinishToday, m.FinishNext} {
+		for _, o := range list {
+			urgent[o.Code] = true
+		}
+	}
+	weight := map[string]int{} // the number of units; urgency outweighs any number of them
+	for _, x := range m.Moved {
+		if returned[x.Code] {
+			if flagged[x.Code] {
+				c.ReturnedAbove++
+			} else {
+				c.Returned = append(c.Returned, x)
+			}
+			continue
+		}
+		c.Moved = append(c.Moved, x)
+		weight[x.Code] = countUnits(m.Snapshots(x.Code))
+		if urgent[x.Code] {
+			weight[x.Code] += len(m.Days)
+		}
+	}
+	slices.SortStableFunc(c.Moved, func(a, b externallist.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
+	for _, s := range m.Stalled {
+		if urgent[s.Code] || flagged[s.Code] {
+			c.StalledAbove++
+		} else {
+			c.Stalled = append(c.Stalled, s)
+		}
+	}
+	slices.SortStableFunc(c.Stalled, func(a, b externallist.Stalled) int { return cmp.Compare(b.Days, a.Days) })
+	return c
+}
+
+// Evidence describes a sign in a dossier's path, with the dates of the last five lists that
+// show it.
+func Evidence(s externallist.Sign) i18n.Text {
+	const maxDates = 5
+	days := s.Days[max(0, len(s.Days)-maxDates):]
+	dates := mapSlice(days, ShortDate)
+	if len(days) < len(s.Days) {
+		dates = slices.Insert(dates, 0, i18n.Verbatim("…"))
+	}
+	return i18n.Textf("%s, %s theo danh sách %s", "%s, %s in the lists of %s",
+		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Join(dates, ", "))
+}
+
+// countUnits counts the distinct units that held a dossier.
+func countUnits(seen []externallist.Snapshot) int {
+	names := map[string]bool{}
+	for _, s := range seen {
+		names[s.Unit] = true
+	}
+	return len(names)
+}
+
+// JoinCodes joins the first limit codes with commas and counts the rest, as in "A-1, A-2 and 3 more". With
+// a limit of 0 it only counts them.
+func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
+	more := len(codes) - limit
+	switch {
+	case more <= 0:
+		return strings.Join(codes, ", ")
+	case limit == 0:
+		return counted(more, "hồ sơ", "dossier").In(lang)
+	}
+	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
+}
+
+// Headline summarises the morning in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm
+// nay", "2 hạn ngày mai". The first covers late dossiers, and the others those due next.
+func (m DailyReport) Headline() []i18n.Text {
+	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
+	if n := len(m.Overdue); n > 0 {
+		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "dossier"))
+	}
+	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
+		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}
+	}
+	if len(m.FinishToday) > 0 {
+		parts = append(parts, m.CountToday())
+	}
+	if n := len(m.FinishNext); n > 0 {
+		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.NextWorkingDayName()))
+	}
+	if len(parts) == 1 {
+		parts = append(parts, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
+	}
+	return parts
+}
+
+// CountToday says how many dossiers must be finished today. In English it reads "3 due today" if all of
+// them are due today, and "3 to finish today" if some are due later but must be finished today.
+func (m DailyReport) CountToday() i18n.Text {
+	if len(m.FinishToday) > len(m.DueToday) {
+		return i18n.Textf("%d phải xong hôm nay", "%d to finish today", len(m.FinishToday))
+	}
+	return i18n.Textf("%d phải xong hôm nay", "%d due today", len(m.FinishToday))
+}
+
+// Name returns the officer, or the unit if the list names no officer.
+func (w Worklist) Name() i18n.Text {
+	switch {
+	case w.IsDoubted:
+		return i18n.Text{VI: "Chưa xác nhận, cần kiểm tra trước", EN: "Unconfirmed, check first"}
+	case w.Officer != "":
+		return i18n.Verbatim(w.Officer)
+	case w.Unit != "":
+		return i18n.Verbatim(w.Unit)
+	}
+	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
+}

@@ -1,0 +1,110 @@
+package view
+
+import (
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// ExternalCase marks a case as a dossier of an official system, which alone can move it.
+type ExternalCase struct {
+	System string        `json:"system"` // the name of the system of record
+	Code   string        `json:"code"`   // the dossier's code in that system
+	Listed calendar.Date `json:"listed"` // the date of the latest list that includes it
+
+	// Doubts are the reasons not to believe what the latest list says of it. A dossier that is
+	// doubted is never overdue.
+	Doubts []string `json:"doubts,omitempty"`
+	// Origin says where an overdue dossier became late, if that was not with its holder.
+	Origin string `json:"origin,omitempty"`
+
+	// Applicant is the applicant's name. It is omitted unless it was stored and the caller may read
+	// it.
+	Applicant string `json:"applicant,omitempty"`
+	// Phone is the applicant's phone number. It is omitted unless it was stored and the caller may
+	// read it.
+	Phone string `json:"phone,omitempty"`
+}
+
+// The outcomes of watched dossiers. Lists show no more than that.
+const (
+	OutcomeEnded    = "ended"    // its status says that it has ended
+	OutcomeUnlisted = "unlisted" // it was open, and the latest list does not name it
+)
+
+// ListRow is a watched dossier as one day's list shows it.
+type ListRow struct {
+	Day     calendar.Date       `json:"day"`     // the date of the list
+	Unit    string              `json:"unit"`    // the holding unit, in the list's words; may be empty
+	Officer string              `json:"officer"` // the officer, in the list's words; may be empty
+	Status  string              `json:"status"`  // the status, in the list's words; may be empty
+	Due     externallist.Moment `json:"due"`     // the due that the list gives; empty if it gives none
+}
+
+// SystemCount counts the watched dossiers of a system of record.
+type SystemCount struct {
+	System  string        `json:"system"`  // the name of the system of record
+	Listed  calendar.Date `json:"listed"`  // the date of its latest list
+	Cases   int           `json:"cases"`   // the number of dossiers that its lists have named
+	Open    int           `json:"open"`    // how many of them are in the latest list and have not ended
+	Overdue int           `json:"overdue"` // how many of Open are past their due
+	Waiting int           `json:"waiting"` // how many of Open wait for the applicant
+
+	// Doubts are the reasons not to believe its latest list, and what follows from them.
+	Doubts []string `json:"doubts,omitempty"`
+}
+
+// ExternalLists counts the watched dossiers of a district.
+type ExternalLists struct {
+	District string        `json:"district"` // the id of the district
+	Title    string        `json:"title"`    // its name, in the reader's language
+	Systems  []SystemCount `json:"systems"`  // the counts of each official system, sorted by name
+
+	// Lists are the lists that were given, sorted by system, day and file.
+	Lists []CheckedList `json:"lists,omitempty"`
+	// Unmatched are the holders of open dossiers who get no desk, sorted by name.
+	Unmatched []UnmatchedName `json:"unmatched,omitempty"`
+}
+
+// ListEffect is what storing a list does.
+type ListEffect string
+
+// The effects of a list.
+const (
+	ListAdded     ListEffect = "added"     // it is of the latest day
+	ListEarlier   ListEffect = "earlier"   // a later list is stored, so it only adds to the history
+	ListReplaces  ListEffect = "replaces"  // it takes the place of the list with its day and file name
+	ListUnchanged ListEffect = "unchanged" // a list of its day has the same rows
+)
+
+// CheckedList is a list that was compared with the stored ones.
+type CheckedList struct {
+	File          string        `json:"file"`     // the name of its file
+	Day           calendar.Date `json:"day"`      // the date on which it was exported
+	System        string        `json:"system"`   // the system that exported it
+	ExternalCases int           `json:"dossiers"` // the number of its rows
+	Effect        ListEffect    `json:"effect"`   // what storing it does
+
+	// Warnings say why storing it may be a mistake, and what to do.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Message says in one sentence what the list is and does.
+func (l CheckedList) Message() i18n.Text {
+	effect := map[ListEffect]i18n.Text{
+		ListEarlier:   {VI: "; đã có danh sách mới hơn, nên chỉ thêm vào lịch sử", EN: "; there is a later list, so it only adds to the history"},
+		ListReplaces:  {VI: "; thay cho tệp cùng tên của ngày ấy", EN: "; it replaces that day's file of the same name"},
+		ListUnchanged: {VI: "; đã nạp từ trước, không có gì mới", EN: "; it was loaded before, and has nothing new"},
+	}[l.Effect]
+	return i18n.Textf("%s: danh sách ngày %s, %s%s.", "%s: the list of %s, %s%s.",
+		l.File, FormatDate(l.Day), counted(l.ExternalCases, "hồ sơ", "dossier"), effect)
+}
+
+// UnmatchedName is a name in the latest list that fits no officer, or several.
+type UnmatchedName struct {
+	Name     string   `json:"name"`               // in the list's words
+	Unit     string   `json:"unit"`               // a unit that the list gives with it; may be empty
+	Open     int      `json:"open"`               // the number of open dossiers that it holds
+	ListedAs string   `json:"listed_as"`          // the value of an officer's listed_as that gives them these dossiers
+	Officers []string `json:"officers,omitempty"` // the ids of those whom it fits, if there are several
+}

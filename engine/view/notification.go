@@ -1,0 +1,91 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Notification is a message to one person. Its subject and text have no personal values of any applicant.
+type Notification struct {
+	// ID is the same at every attempt to send this message, and has no dot.
+	ID       string    `json:"id"`
+	District string    `json:"district"` // the id of the ward that sends it
+	Sender   string    `json:"sender"`   // the name of that ward
+	To       Recipient `json:"to"`       // whom it is for
+	Topics   []Topic   `json:"topics"`   // what it is about
+	Language i18n.Lang `json:"language"` // of Subject and Text
+	Subject  string    `json:"subject"`  // one line, which will do for an SMS
+	Text     string    `json:"text"`     // the whole message, as plain text
+}
+
+// Recipient is whom a [Notification] is for. Its addresses are personal.
+type Recipient struct {
+	Officer string `json:"officer,omitempty"` // the id of the officer; omitted for an applicant
+	Email   string `json:"email,omitempty"`   // omitted if unknown
+	Phone   string `json:"phone,omitempty"`   // digits, perhaps after a plus sign; omitted if unknown
+}
+
+// Topic is a reason for a [Notification].
+type Topic string
+
+// The topics of officers, and then those of applicants.
+const (
+	TopicReminder Topic = "reminder" // a leader's reminder or question
+	TopicReturned Topic = "returned" // work that came back
+	TopicDue      Topic = "due"      // a limit that is about to pass
+	TopicDigest   Topic = "digest"   // all their work, each morning
+	TopicLate     Topic = "late"     // what stays late under a head, each morning
+	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them or use their powers; it cannot be turned off
+
+	TopicSupplement Topic = "supplement" // a request for papers
+	TopicNewDate    Topic = "new_date"   // another date for the result
+	TopicResult     Topic = "result"     // the result is ready, or the case has ended
+)
+
+// OfficerTopics are the topics among which an officer chooses, the most urgent first.
+var OfficerTopics = []Topic{TopicReminder, TopicReturned, TopicDue, TopicDigest, TopicLate}
+
+// Title describes one of [OfficerTopics] to somebody who chooses.
+func (t Topic) Title() i18n.Text {
+	return map[Topic]i18n.Text{
+		TopicReminder: {VI: "Báo ngay khi lãnh đạo đôn đốc hoặc yêu cầu giải trình", EN: "At once, when a leader reminds me or asks me to explain"},
+		TopicReturned: {VI: "Báo ngay khi hồ sơ bị trả lại", EN: "At once, when a case is sent back to me"},
+		TopicDue:      {VI: "Báo ngay khi hồ sơ sắp hết hạn", EN: "At once, when a time limit is about to pass"},
+		TopicDigest:   {VI: "Mỗi sáng, các hồ sơ tôi phải xử lý", EN: "Each morning, the cases that I have to work on"},
+		TopicLate:     {VI: "Mỗi sáng, các hồ sơ còn trễ ở đơn vị tôi phụ trách", EN: "Each morning, the cases that stay late in the units that I lead"},
+	}[t]
+}
+
+// ApplicantNotification says whether an applicant was told the latest news of their case.
+type ApplicantNotification struct {
+	Topic Topic      `json:"topic"` // the news: supplement, new_date or result
+	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notice; null if none has
+}
+
+// Text says that in a sentence, without a final stop.
+func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
+	news := map[Topic]i18n.Text{
+		TopicSupplement: {VI: "yêu cầu bổ sung", EN: "the request for papers"},
+		TopicNewDate:    {VI: "ngày hẹn mới", EN: "the new date"},
+		TopicResult:     {VI: "kết quả", EN: "the result"},
+	}[n.Topic]
+	if n.Sent == nil {
+		return i18n.Textf("Chưa gửi cho người nộp thông báo về %v", "The applicant has not been sent a notice of %v", news)
+	}
+	return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notice of %v at %s", news, FormatTime(*n.Sent, zone))
+}
+
+// NotificationSettings are what an officer has chosen to be told, and where.
+type NotificationSettings struct {
+	Officer  string    `json:"officer"`  // the id of the officer
+	Topics   []Topic   `json:"topics"`   // what they are told: reminder, returned, due, digest, late
+	Language i18n.Lang `json:"language"` // of their notices
+	Email    string    `json:"email"`    // their address in the district's file; empty if it has none
+	Phone    string    `json:"phone"`    // their number for chat or SMS; empty if they gave none
+
+	// HasMail and HasGateway report by which means this engine sends notices.
+	HasMail    bool `json:"-"`
+	HasGateway bool `json:"-"`
+}

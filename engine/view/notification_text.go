@@ -1,0 +1,199 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// noticeRows is how many cases a notice lists under one heading.
+const noticeRows = 10
+
+// WorkNotification is what an officer is told at one time.
+type WorkNotification struct {
+	Name     string // of the officer
+	Site     string // the address of the pages, without a final slash; "" leaves links out
+	Now      time.Time
+	Calendar *calendar.Calendar
+	// Items are in the order in which they are listed under their topics. There is at least one.
+	Items []NotificationItem
+}
+
+// NotificationItem is a reason to tell an officer of a case.
+type NotificationItem struct {
+	Topic  Topic
+	Case   *Case
+	Remark string // who has reminded them or sent it back, or ""
+}
+
+// Notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic.
+func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
+	p, doc := &Printer{Lang: lang}, Notification{Language: lang}
+	p.Line(p.Say("Chào %s,", "Hello %s,"), n.Name)
+	var summary []string
+	listed := map[string]bool{}
+	for _, topic := range OfficerTopics {
+		items := slices.DeleteFunc(slices.Clone(n.Items), func(item NotificationItem) bool { return item.Topic != topic })
+		if len(items) == 0 {
+			continue
+		}
+		doc.Topics, summary = append(doc.Topics, topic), append(summary, n.summary(p, items))
+		before := len(listed)
+		items = slices.DeleteFunc(items, func(item NotificationItem) bool {
+			isListed := listed[item.Case.ID]
+			listed[item.Case.ID] = true
+			return isListed
+		})
+		if len(items) > 0 {
+			p.Line("\n%s", workHeading(p, topic, before > 0))
+		}
+		for _, item := range firstN(items, noticeRows) {
+			n.writeItem(p, item)
+		}
+		if more := len(items) - noticeRows; more > 0 {
+			p.Line(p.Say("- và %s khác", "- and %s more"), p.Cases(more))
+		}
+	}
+	if n.Site != "" {
+		p.Line(p.Say("\nViệc của tôi: %s/", "\nMy work: %s/"), n.Site)
+		p.Line(p.Say("Chọn thông báo muốn nhận: %s/notices", "Choose what you are told: %s/notices"), n.Site)
+	}
+	if doc.Subject = Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
+		doc.Subject += " (" + n.Items[0].Case.Number + ")"
+	}
+	doc.Subject, doc.Text = oneLine(doc.Subject), p.String()
+	return doc
+}
+
+// oneLine makes a text safe for the subject of a message.
+func oneLine(s string) string { return strings.Join(strings.Fields(Sanitise(s)), " ") }
+
+func workHeading(p *Printer, topic Topic, isRest bool) string {
+	switch {
+	case topic == TopicReminder:
+		return p.Say("Lãnh đạo đang chờ:", "A leader is waiting for you:")
+	case topic == TopicReturned:
+		return p.Say("Bị trả lại:", "Sent back to you:")
+	case topic == TopicDue:
+		return p.Say("Sắp hết hạn:", "Due soon:")
+	case topic == TopicLate:
+		return p.Say("Còn trễ ở đơn vị mình phụ trách:", "Still late in the units that you lead:")
+	case isRest:
+		return p.Say("Các hồ sơ khác phải xử lý:", "Your other cases:")
+	}
+	return p.Say("Hồ sơ phải xử lý, gấp nhất ở trên:", "Your cases, the most urgent first:")
+}
+
+// summary sums up the items of one topic, for the subject.
+func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string {
+	cases, late, today := map[string]bool{}, 0, 0
+	for _, item := range items {
+		cases[item.Case.ID] = true
+		if due := item.Case.DueAt(n.Now); item.Case.IsLateAt(n.Now) {
+			late++
+		} else if !due.IsZero() && n.Calendar.DueDate(due) == n.Calendar.DateOf(n.Now) {
+			today++
+		}
+	}
+	format := ""
+	switch items[0].Topic {
+	case TopicReminder:
+		format = p.Say("lãnh đạo nhắc %s", "a leader asks about %s")
+	case TopicReturned:
+		format = p.Say("%s bị trả lại", "%s sent back")
+	case TopicDue:
+		format = p.Say("%s sắp hết hạn", "%s due soon")
+	case TopicLate:
+		format = p.Say("%s còn trễ ở đơn vị", "%s still late in your units")
+	default:
+		format = p.Say("%s phải xử lý", "%s to work on") + textIf(late > 0, fmt.Sprintf(p.Say(", %d đã trễ", ", %d late"), late)) +
+			textIf(today > 0, fmt.Sprintf(p.Say(", %d đến hạn hôm nay", ", %d due today"), today))
+	}
+	return fmt.Sprintf(format, p.Cases(len(cases)))
+}
+
+func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
+	c, lang := item.Case, p.Lang
+	p.Line("- %s, %s", oneLine(c.Heading()), c.Number)
+	sentences := []string{item.Remark}
+	switch {
+	case c.Outcome != nil:
+	case item.Topic == TopicLate && c.Holder != nil:
+		sentences = append(sentences, p.Say("đang ở ", "now with ")+c.Holder.Label())
+	case c.Duty != nil || c.StateTitle != "":
+		sentences = append(sentences, p.Say("việc: ", "to do: ")+Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
+	}
+	switch due := c.DueAt(n.Now); {
+	case due.IsZero() || c.Outcome != nil:
+	case c.IsLateAt(n.Now): // in the morning, working time would make a night's delay look like none
+		sentences = append(sentences, p.Say("đã quá hạn; hạn là ", "overdue; it was due by ")+c.LongDue(n.Calendar, due).In(lang))
+	default:
+		sentences = append(sentences, fmt.Sprintf(p.Say("hạn %s, %s", "due by %s, %s"), c.LongDue(n.Calendar, due).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
+	}
+	if c.External != nil {
+		sentences = append(sentences, c.External.Origin, p.Say("theo danh sách ngày ", "according to the list of ")+ShortDate(c.External.Listed).In(lang))
+	}
+	for _, s := range append(sentences, deref(c.Inherited).Message) {
+		if s != "" {
+			p.Line("  %s.", Capitalise(oneLine(s)))
+		}
+	}
+	if n.Site != "" {
+		p.Line("  %s/cases/%s", n.Site, url.PathEscape(c.Number))
+	}
+}
+
+// Notification returns the subject and the text that tell the applicant of a topic of theirs. The progress must
+// have been described without personal values. site is as in [WorkNotification].
+func (c *Progress) Notification(topic Topic, site string, lang i18n.Lang) Notification {
+	p, news := &Printer{Lang: lang}, ""
+	due := func(at *time.Time) string { return LongDue(c.Calendar, *at).In(lang) }
+	p.Line(p.Say("Kính gửi ông, bà,\n\nVề hồ sơ %s (%s):\n", "Dear applicant,\n\nAbout your dossier %s (%s):\n"), c.Number, c.Title)
+	switch {
+	case topic == TopicSupplement:
+		news = p.Say("cần bổ sung", "needs more papers")
+		p.Line("%s", p.Say("Hồ sơ cần bổ sung thì mới giải quyết tiếp được.", "We need more from you before we can go on."))
+		for _, title := range c.Lacks {
+			p.Line("- %s", title)
+		}
+		if c.AwaitedBy != nil {
+			news += p.Say(", chậm nhất ", " by ") + due(c.AwaitedBy)
+			p.Line(p.Say("Xin bổ sung chậm nhất %s.", "Please supply what is missing by %s."), due(c.AwaitedBy))
+		}
+		if len(c.Uploads) > 0 && site != "" {
+			p.Line("%s", p.Say("Ông, bà có thể gửi ảnh chụp ở trang tra cứu dưới đây, hoặc mang đến nơi tiếp nhận.",
+				"You can send photos on the page below, or bring the papers to the desk."))
+		}
+	case topic == TopicNewDate:
+		news = p.Say("có ngày hẹn trả mới: ", "has a new date: ") + due(c.Promised)
+		p.Line(p.Say("Ngày hẹn trả kết quả nay là %s.", "The result is now due by %s."), due(c.Promised))
+		if c.PromisedBefore != nil {
+			p.Line(p.Say("Ngày này thay cho ngày ghi trên giấy hẹn (%s).", "This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
+		}
+	case c.Outcome != nil:
+		news = p.Say("đã kết thúc: ", "is closed: ") + c.StateTitle
+		p.Line(p.Say("Hồ sơ đã kết thúc: %s.", "The dossier is closed: %s."), c.StateTitle)
+	default:
+		news = p.Say("đã có kết quả, mời đến nhận", "has a result for you to collect")
+		p.Line(p.Say("Đã có kết quả. Mời ông, bà mang giấy hẹn đến %s để nhận.", "The result is ready. Please bring your receipt to collect it from: %s."), c.Holder.UnitTitle)
+	}
+	if site != "" {
+		p.Line(p.Say("\nXem chi tiết, bằng tám chữ cái in trên phiếu của ông, bà:\n%s/lookup?number=%s",
+			"\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s"), site, url.QueryEscape(c.Number))
+	} else {
+		p.Line("\n%s", p.Say("Để biết chi tiết, xin liên hệ nơi tiếp nhận dưới đây.", "For the details, please ask the desk below."))
+	}
+	p.Line("\n%s, %s", c.Desk.Title, c.DistrictTitle)
+	for _, line := range []string{c.Desk.Address, textIf(c.Desk.Phone != "", p.Say("Điện thoại: ", "Telephone: ")+c.Desk.Phone)} {
+		if line != "" {
+			p.Line("%s", line)
+		}
+	}
+	return Notification{Topics: []Topic{topic}, Language: lang, Subject: oneLine(p.Say("Hồ sơ ", "Dossier ") + c.Number + " " + news), Text: p.String()}
+}

@@ -1,0 +1,62 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// WorkLog is an officer's work in one month, as their self-assessment lists it.
+type WorkLog struct {
+	Officer     string `json:"officer"`                // the id of the officer
+	OfficerName string `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	Month       string `json:"month"`                  // the month in local time, such as "2026-12"
+	WorkTotals
+	Kinds []WorkCount     `json:"kinds"`    // the counts for each move of each procedure
+	Items []CompletedWork `json:"products"` // every piece of work, in the order in which it was done
+	AsOf  AsOf            `json:"as_of"`    // the instant and the log positions that the document reflects
+}
+
+// WorkCount counts one kind of work: one move of one procedure.
+type WorkCount struct {
+	Procedure string `json:"procedure"` // the name of the procedure
+	Title     string `json:"title"`     // the title of that procedure
+	Did       string `json:"did"`       // the title of the move
+	WorkTotals
+}
+
+// WorkTotals counts work by timeliness.
+type WorkTotals struct {
+	Count      int `json:"count"`       // the number of pieces of work: the sum of InTime, Late, LateBefore and NoDue
+	InTime     int `json:"in_time"`     // how many were done by their due
+	Late       int `json:"late"`        // how many reached the officer in time and were done late
+	LateBefore int `json:"late_before"` // how many were already late when they came, which is not the officer's lateness
+	NoDue      int `json:"no_due"`      // how many had no due
+}
+
+// CompletedWork is one piece of work: a case received or a step completed. Officers list products in
+// their monthly self-assessment, by number, quality and progress (Decree 335/2025/NĐ-CP art. 14).
+type CompletedWork struct {
+	Case       string                     `json:"case"`               // the id of the case
+	Number     string                     `json:"number"`             // its public case number
+	District   string                     `json:"district"`           // the id of the district in which it was opened
+	Procedure  string                     `json:"procedure"`          // the name of its procedure
+	Title      string                     `json:"title"`              // the title of that procedure
+	Duty       *string                    `json:"duty"`               // what the step required; null for the receipt of a case
+	Did        string                     `json:"did"`                // the title of the move that the officer made
+	Entry      int64                      `json:"entry"`              // the sequence number of that move in the case's journal
+	For        *string                    `json:"for"`                // whom they acted for: an officer's id, "applicant", or null
+	ForName    string                     `json:"for_name,omitempty"` // the name of that person; omitted if unknown
+	Issued     []procedure.IssuedDocument `json:"issued"`             // the documents that the move issued
+	Received   time.Time                  `json:"received"`           // when the step came to the officer
+	Due        *time.Time                 `json:"due"`                // the due of the step; null if it had none or the office was waiting
+	Done       time.Time                  `json:"done"`               // when the move was made
+	Late       bool                       `json:"late"`               // whether Done is after Due
+	LateBefore bool                       `json:"late_before"`        // whether it was already late when it reached the officer
+	Worked     float64                    `json:"worked_seconds"`     // the working time for which they owed the step, in seconds
+	// DueIsProvisional reports that Due is in a year whose days off are not announced yet.
+	DueIsProvisional bool `json:"due_is_provisional"`
+
+	Zone calendar.Zone `json:"-"`
+}
