@@ -35,7 +35,7 @@ func TestCommandsAndDeliveriesAreTraced(t *testing.T) {
 
 	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"site": "1 High St"}}})
-	check(errors.Join(err, eng.Settle(ctx)))
+	check(errors.Join(err, eng.RunOnce(ctx)))
 
 	ended := spans.Ended()
 	if len(ended) != 2 {
