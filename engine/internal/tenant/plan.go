@@ -49,7 +49,7 @@ type Plan struct {
 	Adoption *Adoption `json:"adoption,omitempty"`
 
 	// District and id say where the plan is stored. The id begins with the date.
-	District, ID string
+	District, ID string `json:"-"`
 }
 
 // planAuthor is the officer who scheduled a file.
