@@ -66,7 +66,8 @@ func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	err := e.runSubscriptions(ctx)
 	if err == nil && e.registry.IsVirtual {
-		err = e.advanceThroughStops(ctx, to)
+		_, err = e.registry.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
+		err = errors.Join(err, e.advanceThroughStops(ctx, to))
 	}
 	return errors.Join(err, e.jump(ctx, to))
 }

@@ -211,8 +211,8 @@ func (r *Registry) PlannedDates(ctx context.Context, district string) ([]calenda
 	return dates, Wrap(err)
 }
 
-// applyDuePlans is the job that records planned files as their dates come.
-func (r *Registry) applyDuePlans(ctx context.Context) (again bool, err error) {
+// ApplyDuePlans is the job that records planned files as their dates come.
+func (r *Registry) ApplyDuePlans(ctx context.Context) (again bool, err error) {
 	now, err := r.Node.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock

@@ -81,7 +81,7 @@ func New(n *node.Node, config Config) *Registry {
 		titles: cache.New[struct{}, cachedTitles](&n.Caches),
 		lists:  listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
 	}}
-	n.AddJob(node.Job{Name: "plans", Do: r.applyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
+	n.AddJob(node.Job{Name: "plans", Do: r.ApplyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
 	return r
 }
 
