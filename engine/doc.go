@@ -1,73 +1,91 @@
-// Package engine is the API of motcua. It opens cases of administrative procedures, moves
-// them and fires their deadlines. For any case, at any moment, it reports who holds it,
-// what they owe, and by when.
+// Package engine is the core of motcua, a workflow engine for public administration. It opens the cases of
+// administrative procedures, moves them and fires their timers. For any case, at any time, it reports who
+// holds the case, what they have to do, and by when.
 //
 //	eng, err := engine.Open(ctx, engine.Config{Store: s, Files: files}) // procedures, calendars, districts
 //	go eng.Run(ctx)                                                     // timers, child cases, handlers
 //
-//	diep := eng.As(engine.Identity{District: "ward", Officer: "diep"})
-//	opened, err := diep.OpenCase(ctx, engine.Opening{…})    // durable when it returns
-//	_, err = diep.Do(ctx, opened.Number, engine.Command{…}) // a *RefusedError says why not
-//	c, err := diep.Case(ctx, opened.Number)                 // holder, duty, due, next moves
+//	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+//	opened, err := alice.OpenCase(ctx, engine.Opening{…})    // durable when it returns
+//	_, err = alice.Do(ctx, opened.Number, engine.Command{…}) // a *RefusedError says why not
+//	c, err := alice.Case(ctx, opened.Number)                 // holder, duty, due date, next moves
 //
-// An [Engine] runs things. A [Client] asks as one caller: it looks up, checks the right, reads
-// once, leaves out what the caller may not read, and returns a document of package view. The
-// command line, the HTTP API and the pages only parse, call a client and render. README.md in
-// this folder is the guide.
+// An [Engine] does the background work. A [Client] acts for one caller: each method checks that caller's
+// rights, and returns a response of package view without the data that they may not read. The command line,
+// the HTTP API and the web pages only parse input, call a client and render its response. README.md in this
+// folder is the guide.
 //
-// The package contains no rules of procedures (package casefile decides, package calendar
-// counts) and no SQL. It believes the [Identity] that it is given; package access signs people in.
+// The package contains no SQL and no rules of procedures: package casefile decides each command, and package
+// calendar computes due dates. It trusts the [Identity] that it is given; package access signs people in.
 //
 // # Terms
 //
-// A procedure is a versioned definition, and a case is one run of it. A state has an owner
-// and a duty, and a move changes the state. A clock is a time limit of the whole case. An
-// entry is one line of a case's journal.
+// A procedure is a versioned workflow definition, and a case is one instance of it. Each state has an owner,
+// the role that is responsible, and a duty, the task to be done. The holder is the unit or officer to whom the
+// case is assigned. A move is a transition. A clock is a time limit of the whole case. A case's journal is its
+// event history, and an entry is one event in it.
 //
-// A district is a tenant. Its register records its organisation and calendar, and its log
-// holds the entries of all its cases in commit order. A ward is a district together with
-// the districts that it continues. Queries about a district's cases cover its ward unless
-// they say otherwise.
+// A document is something that a procedure requires, such as a birth certificate. An attachment is a file that
+// was uploaded for a document.
+//
+// A district is a tenant. Its register is the history of its organisation and calendar, and its log holds the
+// entries of all its cases in commit order. After a merger, one district continues others. A lineage is a
+// district together with the districts that it continues. A query about a district's cases covers its lineage,
+// unless the method says otherwise.
+//
+// An external case is kept in another system, and is known here only from the lists which that system exports.
+// It can be found, listed and shown, but not moved.
 //
 // # Finding a method
 //
-//   - Choose who asks, where and when: [Engine.As] or [Engine.Operator]; then [Client.In],
-//     [Client.Within], [Client.At], [Client.AtEntry]. [Client.Can] and [Rights] say who may do what.
-//   - Change a case: [Client.OpenCase], [Client.Do]. [Client.Receive] uploads a paper first,
-//     [Client.Options] says what can be done, and [Client.Answer] what was done.
-//   - Change many: [Client.Reassign], [Client.Migrate].
-//   - Read one case: [Client.Case], [Client.Dues], [Client.Slip], [Client.ReceiptCode], [Client.Paper], [Client.Journal].
-//   - Read many: [Client.Cases], [Client.Feed], [Client.Overview], [Client.Report], [Client.Products].
-//   - Districts: [Client.District], [Client.Districts], [Client.DistrictHistory], [Client.Calendar],
-//     [Client.ForgetOfficer]. To change one, edit its [Client.DistrictFile] and call
-//     [Client.LoadDistrict], or [Client.SetStaff]; [Client.CancelPlan] drops what waits for a date.
-//   - Lists of official systems: [Client.Watch], [Client.CheckLists], [Client.Morning], [Client.List].
-//   - Procedures: [Client.Lint], [Client.Trial], [Client.LookBack], [Client.Publish], [Client.Procedure],
-//     [Client.Procedures], [Client.Adopt], [Client.Coverage].
-//   - Join a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry], Config.Observe;
-//     [Client.Add], [Client.Webhooks], [Client.Remove], [Client.Retry].
-//   - Tell people: Config.Notices, [Client.Settings], [Client.SetSettings]. An applicant looks a
-//     case up with [Engine.Receipt], and sends what it lacks with [Engine.Supply].
-//   - Turn what people type into ids: [Client.Resolve]. Read the times that they type in [Engine.Zone].
-//   - Operate: [Engine.Run] or [Engine.RunOnce], [Engine.Health], [Engine.Backup], [Engine.Restore].
-//   - Audit: [Client.Audit], [Store], [Engine.Seal], [Sealed], [Client.Prove], [VerifyProof].
+// This package has what a program needs in order to move and read cases:
+//
+//   - Choose the caller: [Engine.As] or [Engine.Operator]. Then choose the language, district or time:
+//     [Client.In], [Client.Within], [Client.At], [Client.AtEntry]. [Client.Can] and [Rights] say who may do what.
+//   - Change a case: [Client.OpenCase], [Client.Do]. Before that, [Client.Options] lists what can be done,
+//     [Client.Upload] stores an attachment, [Client.Duplicates] finds similar cases and [Client.SaveDraft] keeps
+//     an unfinished form. Afterwards, [Client.Describe] says what was done.
+//   - Change many cases: [Client.Reassign], [Client.Migrate].
+//   - Read one case: [Client.Case], [Client.Deadlines], [Client.Journal], [Client.Attachment], [Client.Slip],
+//     [Client.ReceiptCode].
+//   - Read many cases: [Client.Cases], [Client.Feed].
+//   - Read districts and procedures: [Client.District], [Client.Districts], [Client.Calendar],
+//     [Client.Procedure], [Client.Procedures].
+//   - Connect a program: [Engine.On] for events, [Engine.Work] for steps, [Engine.Retry] for failed
+//     deliveries, and Config.Observe for metrics.
+//   - Serve an applicant who has a receipt: [Engine.Receipt], [Engine.Supply].
+//   - Interpret what people type: [Client.Resolve] for names, [Engine.Zone] for local times.
+//   - Operate: [Engine.Run] or [Engine.RunOnce], [Engine.Health]. In tests, [Engine.Advance] moves a virtual clock.
+//
+// Everything else is a feature, in a package that builds on this one. A feature's function For takes a client
+// and returns the feature's methods for that caller, as in admin.For(client).Publish(ctx, file).
+//
+//   - [github.com/motcua/motcua/engine/admin] loads districts and staff, and publishes, tries and adopts procedures.
+//   - [github.com/motcua/motcua/engine/report] computes overviews, reports, inspections and work logs.
+//   - [github.com/motcua/motcua/engine/audit] replays, seals and proves journals.
+//   - [github.com/motcua/motcua/engine/backup] copies, verifies and restores a store.
+//   - [github.com/motcua/motcua/engine/external] loads the lists of external cases, and writes their daily report.
+//   - [github.com/motcua/motcua/engine/notification] notifies officers and applicants.
+//   - [github.com/motcua/motcua/engine/webhook] posts events to the webhooks of a district.
+//
+// The last two also work in the background, so each has a [Plugin] for Config.Plugins.
 //
 // To see how a command reaches the disk, read execute in do.go.
 //
 // # The laws
 //
 //  1. Decide is pure. It reads the machine, calendar, organisation, case, command and
-//     instant, and nothing else. Under one rules edition the same arguments give the same
+//     time, and nothing else. Under one rules edition the same arguments give the same
 //     result everywhere, in every year. The organisation is read as of each entry's own
-//     instant. Every entry names the last register record strictly before it, and the
+//     time. Every entry names the last register record strictly before it, and the
 //     commit checks that.
 //  2. Apply is the only way a case changes. A case is the fold of its entries. The case
 //     row in the store is a cache, which an audit recomputes.
 //  3. Someone always holds it. Every open case has one holder, one duty, and either one
-//     due instant or one stated wait.
+//     due time or one stated wait.
 //  4. Owner is not actor. Assignment and handover are entries of their own.
-//  5. A statement is a function of the journal. Findings, dues, counts and lists depend
-//     only on the journal, the register and an instant, so every caller gets the same
+//  5. A statement is a function of the journal. Findings, due dates, counts and lists depend
+//     only on the journal, the register and a time, so every caller gets the same
 //     answer at any time. A finding that was refuted is no longer reported. When or
 //     whether a sweep ran makes no difference, and a query writes nothing.
 //  6. Identical everywhere. A case is pinned to the identity of its procedure version.
@@ -85,11 +103,11 @@
 //     property tests over the patterns of the language and every shipped procedure.
 //   - An acknowledged command is durable and takes effect once: kill -9, connections cut
 //     during COMMIT, and each call of the store failed or hung in turn (./test.sh crash).
-//   - Due instants are right and proven: a naive count by minute and by day that shares
-//     no code, and a jurist's questions as scenarios of package enginetest.
+//   - Due dates are right and proven: a naive count by minute and by day that shares
+//     no code, and a lawyer's questions as scenarios of package enginetest.
 //   - An audit names altered history: rows, columns and bytes are altered one by one.
 //     Generated rewrites of sealed history are caught, and honest ones pass (./test.sh seals).
-//   - Deliberate misconduct is found and its honest twin is not: simulated cities
+//   - Deliberate misconduct is found, and similar honest work is not: simulated cities
 //     (motcua-lab simulate --score).
 //
 // # Limits
@@ -98,5 +116,5 @@
 // journal shows is listed as not measurable. Someone who rewrites a history with new hashes
 // is detected only by seals that a witness took before. The time limits and provisions
 // in the catalogue come from public sources; each file lists under unverified what no
-// jurist has confirmed.
+// lawyer has confirmed.
 package engine
