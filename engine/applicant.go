@@ -151,7 +151,7 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 	return found, nil
 }
 
-// rememberVoided adds the note of a voided case, and removes those that are too old to matter.
+// rememberVoided stores an item for a voided case, and removes the items that are too old to matter.
 func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
 	items, err := kv.Voided.Items(ctx, c.store, k.District)
 	if err != nil {
@@ -166,7 +166,7 @@ func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) er
 	return tenant.Wrap(kv.Write(ctx, c.store, k.District, changes...))
 }
 
-// recentlyVoided returns the cases that rememberVoided has noted.
+// recentlyVoided returns the cases that rememberVoided has stored.
 func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
 	items, err := kv.Voided.Items(ctx, c.store, district)
 	for _, item := range items {

@@ -31,16 +31,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// OnPaper, as a value of Command.Documents, is an officer's word that the document was received
-// on paper. It satisfies a move's needs as a file does.
+// OnPaper, as a value of Command.Documents, is an officer's statement that the document was received on paper. It
+// satisfies a move's needs as a file does.
 const OnPaper = "on_paper"
 
 // Attachment is an uploaded file.
 type Attachment struct {
-	// ID is the value for Command.Documents. Only the uploader can hand it in, unless that is the
-	// operator. Anyone who has it can prove the paper's content, so it must not appear in URLs or logs.
+	// ID is the value for Command.Documents. Only the uploader can hand it in, unless the uploader is the operator.
+	// Anyone who has the ID can prove the attachment's content, so the ID must not appear in URLs or logs.
 	ID string
-	// Name is the name that it was given with [Paper.Named], or "". It is personal.
+	// Name is the file name given to [Attachment.Named], or "". It is personal data.
 	Name string
 	// Type is the media type that its first bytes show, if it is a picture or PDF, which browsers
 	// display without running anything, or that of an office document if its name says so.
@@ -51,17 +51,17 @@ type Attachment struct {
 	Inline bool
 }
 
-// Named returns the paper with the name of its file, which the new ID carries into the command.
-// Folders and control characters are dropped, and only the last 200 characters are kept.
-func (p Attachment) Named(name string) Attachment {
-	p.ID, _, _ = strings.Cut(p.ID, ".")
-	if p.Name = cleanFileName(name); p.Name != "" {
-		p.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(p.Name))
+// Named returns the attachment with the name of its file, which the new ID carries into the command. Folders and
+// control characters are dropped, and only the last 200 characters are kept.
+func (a Attachment) Named(name string) Attachment {
+	a.ID, _, _ = strings.Cut(a.ID, ".")
+	if a.Name = cleanFileName(name); a.Name != "" {
+		a.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(a.Name))
 	}
-	if !p.Inline {
-		p.Type = cmp.Or(officeTypes[extension(p.Name)], unknownType)
+	if !a.Inline {
+		a.Type = cmp.Or(officeTypes[extension(a.Name)], unknownType)
 	}
-	return p
+	return a
 }
 
 func cleanFileName(name string) string {
@@ -90,7 +90,7 @@ var officeTypes = map[string]string{
 	".xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 }
 
-// AttachmentFile is an open paper. The caller must close it.
+// AttachmentFile is an attachment that is open for reading. The caller must close it.
 type AttachmentFile struct {
 	Attachment
 	io.ReadSeekCloser
@@ -101,12 +101,11 @@ type AttachmentFile struct {
 	SaveAs string
 }
 
-// Upload uploads a paper, whose ID a command then hands in. It reads r to its end, so the
-// caller must enforce any size limit; an error of r is returned unchanged, and nothing is
-// stored. The file's name in the store reveals nothing of its content. A retried command
-// needs no new upload. A paper that no command hands in within a day is removed. A client for
-// another instant stores nothing; its id serves [Client.Options] only. An officer who exceeds
-// Config.UploadQuota gets ErrQuota.
+// Upload stores an attachment, whose ID a command can then hand in. It reads r to its end, so the caller must enforce
+// any size limit; an error of r is returned unchanged, and nothing is stored. The file's name in the store reveals
+// nothing of its content. A retried command needs no new upload. An attachment that no command hands in within a day
+// is removed. A client for another time ([Client.At]) stores nothing, and the ID that it returns is valid only for
+// [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
 func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err == nil {
@@ -125,7 +124,8 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	return receive(ctx, r, attachments, c.engine.config.Random, anyUploader)
 }
 
-// receive writes a paper to a store of papers, or nowhere if that is nil. Only the uploader may hand it in.
+// receive writes an upload to attachments, or discards its content if attachments is nil. Only the uploader may hand
+// it in.
 func receive(ctx context.Context, r io.Reader, attachments store.Attachments, random io.Reader, uploader string) (Attachment, error) {
 	salt := make([]byte, sha256.Size)
 	if _, err := io.ReadFull(random, salt); err != nil {
@@ -160,7 +160,7 @@ func receive(ctx context.Context, r io.Reader, attachments store.Attachments, ra
 	return out, attachment.Wrap(err)
 }
 
-// errorReader remembers the error of a reader, to tell it from an error of the paper store.
+// errorReader remembers the error of a reader, to tell it from an error of the attachment store.
 type errorReader struct {
 	io.Reader
 	err error
@@ -244,35 +244,35 @@ func (r *request) files() iter.Seq2[string, record.File] {
 }
 
 // document converts one of Command.Documents, and adds the list of its files to r.private.
-func (r *request) document(name string) (attachment casefile.Document, err error) {
+func (r *request) document(name string) (document casefile.Document, err error) {
 	files, ok := parseAttachment(r.cmd.Documents[name])
 	switch {
 	case !ok:
-		return attachment, errs.New(ErrInvalid,
+		return document, errs.New(ErrInvalid,
 			"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
 			WithHint("gửi tệp lên trước", "upload the file first")
 	case len(files) > record.MaxFiles:
 		most := strconv.Itoa(record.MaxFiles)
-		return attachment, errs.New(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
+		return document, errs.New(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
 			WithHint("gộp các trang vào một tệp PDF", "join its pages into one PDF")
 	case len(files) == 0 && r.cmd.Actor == Applicant:
-		return attachment, errs.New(ErrInvalid,
+		return document, errs.New(ErrInvalid,
 			"chỉ công chức mới ghi được là đã nhận bản giấy của «"+name+"»", "only an officer can mark «"+name+"» as received on paper").
 			WithHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the paper to the desk")
 	}
 	value, public := record.EncodeFiles(files)
-	attachment = casefile.Document{Name: name, Files: public}
+	document = casefile.Document{Name: name, Files: public}
 	if len(files) == 0 {
-		attachment.Commitment, err = r.conceal(name, value)
-		return attachment, err
+		document.Commitment, err = r.conceal(name, value)
+		return document, err
 	}
 	salt := files[0].Salt // it is secret already, and is erased with the list
-	attachment.Commitment = record.Commitment(salt, value)
-	r.private = append(append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value}), record.FileSearchValues(attachment)...)
+	document.Commitment = record.Commitment(salt, value)
+	r.private = append(append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value}), record.FileSearchValues(document)...)
 	if r.opening != nil { // for Client.Duplicates
 		r.private = append(r.private, record.ScanSearchValues(name, files)...)
 	}
-	return attachment, nil
+	return document, nil
 }
 
 // addItems adds Command.Items to what a command asks for, and their words to r.private. The case
@@ -297,8 +297,8 @@ func (r *request) addItems(cmd *casefile.Command, before int) error {
 	return nil
 }
 
-// checkAttachments rejects a command with a paper that the caller has not uploaded, was handed in before,
-// or is about to be removed. The retry of an accepted command passes.
+// checkAttachments rejects a command with an attachment that the caller has not uploaded, that was handed in before,
+// or that is about to be removed. The retry of an accepted command passes.
 func (c *call) checkAttachments(ctx context.Context, r *request) error {
 	if c.node.Attachments == nil {
 		return nil
@@ -397,8 +397,8 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	return file, nil
 }
 
-// documents lists the papers of a case. Whether one was erased and the sizes of its files are not
-// personal; their names and types are.
+// documents lists the documents of a case. The names and types of their files are personal data. The sizes of the
+// files are not, nor is the fact that a document was erased.
 func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocument, error) {
 	info, err := c.backupInfo(ctx)
 	private := d.Private

@@ -21,13 +21,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Case returns all about a case: who holds it, what they owe, by when, what the caller can do
-// next, its values, papers, relatives, findings and journal. It reads the case's row once and
-// its journal once. A watched dossier has the lines of its lists instead of a journal.
+// Case returns everything about a case: who holds it, what they owe, by when, what the caller can do next, its
+// values, documents, related cases, findings and journal. It reads the case's row once and its journal once. An
+// external case has the lines of its lists instead of a journal.
 //
-// For an applicant it returns the summary without officers, the Progress, their own moves, and only
-// the values, papers and entries that came from them. They also get the papers of a move that issued
-// the result or a refusal.
+// For an applicant it returns the summary without officers, the Progress, their own moves, and only the values,
+// documents and entries that came from them. They also get the documents of a move that issued the result or a
+// refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {
@@ -39,7 +39,7 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 	}
 	if found.externalCase != nil {
 		doc = found.externalCase.Detail(q.now)
-		doc.IsReadable, err = q.addListedApplicant(ctx, &doc.Case, found.externalCase)
+		doc.IsReadable, err = q.addExternalApplicant(ctx, &doc.Case, found.externalCase)
 	} else {
 		doc, err = q.caseDetail(ctx, found.Key)
 	}
@@ -134,8 +134,8 @@ func (c *call) isVacant(ctx context.Context, k store.Key) (bool, error) {
 	return err == nil && len(reg.Timeline.Latest().OfficersInRole(child.Holder.Unit, child.Holder.Role)) == 0, err
 }
 
-// addFollowers adds the cases that follow a case, and the numbers of those and of the one that
-// it follows. They may be in any log of the ward.
+// addFollowers adds the cases that follow a case, and the numbers of those cases and of the case that it follows.
+// They may be in any log of the lineage.
 func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
 	logs, err := c.registry.LineageLogs(ctx, k.District)
 	if err != nil {
@@ -164,8 +164,8 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 	return err
 }
 
-// Deadlines proves the dues of a case day by day, the earliest first. clock selects one limit by name
-// or title ("visit" for the step). If it is empty, Dues returns all active limits or, for an
+// Deadlines returns the due dates of a case, the earliest first, each with a day-by-day proof. clock selects one
+// limit by name or title ("visit" for the step). If clock is empty, Deadlines returns all active limits or, for an
 // ended case, the last run of each clock.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
 	ctx, q, err := c.beginCaseQuery(ctx)

@@ -64,7 +64,7 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	return doc, nil
 }
 
-// TitledDistricts returns all wards that answer, sorted by id.
+// TitledDistricts returns all districts that answer, sorted by id.
 func (c *call) TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {

@@ -18,9 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Identity says who asks: an officer of a district, or a [Service] and whom it acts for. The engine
-// believes it, so it must come from a sign-in, such as that of package access. The zero Identity may
-// do nothing.
+// Identity identifies the caller: an officer of a district, or a [Service] and whom it acts for. The engine trusts
+// it, so it must come from a sign-in, such as that of package access. The zero Identity may do nothing.
 type Identity struct {
 	District string
 	// Officer is the id in the district's register.
@@ -34,25 +33,25 @@ type Identity struct {
 	Applicant string `json:"-"`
 }
 
-// Client asks the engine as one caller. Each method looks up what the caller names, checks
-// the right, reads once, leaves out what the caller may not read, and returns a finished
-// document of package view. A Client is immutable, cheap to make and safe for concurrent use.
+// Client acts for one caller. Each method looks up what the caller names, checks the caller's rights, and returns a
+// complete response of package view, without the data that the caller may not read. A Client is immutable, cheap to
+// make and safe for concurrent use.
 //
 // Rights follow the caller's posts at the time of the call; see [Rights]. A caller without
 // the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
 // confidential procedure exists only for those who work on it and for auditors; totals count it.
 //
-// A parameter named ref is a case: its id, its number, its key ([Opening]) or the code of a watched
-// dossier, tried in that order. If several cases fit, the error is ErrInvalid and lists them. People may
-// also type the end of a number: on the channels SignedIn and CommandLine, and into [Client.Resolve]. So
-// may an officer's token, until a case of the ward has a key.
+// A parameter named ref is a case: its id, its number, its key ([Opening]) or the code of an external case, tried in
+// that order. If several cases fit, the error is ErrInvalid and lists them. People may also type the end of a number:
+// on the channels SignedIn and CommandLine, and into [Client.Resolve]. So may an officer's token, until a case of the
+// district has a key.
 //
-// Whatever fell due but is not written yet is projected in memory, so no answer depends on
-// whether [Engine.Run] has come by. Only a child case that is requested and not opened yet has
-// to be named by its number, which leads to its parent. Asking writes nothing.
+// Entries that are due but not written yet are projected in memory, so no response depends on whether [Engine.Run]
+// has processed the case. The one exception is a child case that is requested but not opened yet: it must be named by
+// its number, which leads to its parent. A query writes nothing.
 //
-// An answer about several wards leaves out those whose database does not answer within a second,
-// and names them in its [view.Missing].
+// A response about several districts leaves out those whose database does not answer within a second, and names them
+// in its [view.Missing].
 type Client struct {
 	engine     *Engine
 	who        Identity
@@ -88,7 +87,7 @@ func (e *Engine) Operator() *Client {
 // Language returns Config.Language, or its default.
 func (e *Engine) Language() i18n.Lang { return e.config.Language }
 
-// In returns a copy of the client whose documents are in a language.
+// In returns a copy of the client whose responses are in the language l.
 func (c *Client) In(l i18n.Lang) *Client {
 	next := *c
 	next.lang = l
@@ -107,18 +106,17 @@ func (c *Client) Within(district string) *Client {
 	return &next
 }
 
-// At returns a copy of the client that answers as of an instant: who held a case then, with
-// the dues and officers of that time. The zero time and a future instant mean now. A client
-// for another instant changes nothing; its commands are ErrInvalid.
+// At returns a copy of the client that answers as of the time t: who held a case then, with the due dates and
+// officers of that time. The zero time and a future time mean now. A client for another time is read-only; its
+// commands return ErrInvalid.
 func (c *Client) At(t time.Time) *Client {
 	next := *c
 	next.at, next.atEntry = calendar.Truncate(t), nil
 	return &next
 }
 
-// AtEntry is [Client.At] for the instant of an entry of a case, counted from 1. It hides all
-// later entries of that case, even those with the same instant. If there is no such entry,
-// the next call returns ErrNotFound.
+// AtEntry is [Client.At] for the time of an entry of a case, counted from 1. It hides all later entries of that case,
+// even those with the same time. If there is no such entry, the next call returns ErrNotFound.
 func (c *Client) AtEntry(ref string, seq int64) *Client {
 	next := *c
 	next.at, next.atEntry = time.Time{}, &entryRef{ref, seq}
@@ -129,15 +127,15 @@ func (c *Client) isRewound() bool { return !c.at.IsZero() || c.atEntry != nil }
 
 // call is one call of a client. It remembers what it has read, so it must not outlive the call.
 type call struct {
-	// Engine answers as of the client's instant. Rights are checked with client.engine,
-	// because they are those of today.
+	// Engine answers as of the client's time. Rights are checked with client.engine, because the caller's current
+	// rights apply.
 	*Engine
 	client *Client
-	// now is the instant of the answer. It is not set for a change.
+	// now is the time of the response. It is not set for a change.
 	now time.Time
 	// isResolving is set within [Client.Resolve], which takes what people type.
 	isResolving bool
-	// namesAreOptional makes documents show ids if the display names cannot be read.
+	// namesAreOptional makes responses show ids if the display names cannot be read.
 	namesAreOptional bool
 	// actor is the officer for whom the operator acts, or "". Confidential cases are hidden as from them.
 	actor string
@@ -145,7 +143,7 @@ type call struct {
 	posts     map[string]post
 	described map[string]*describe.District
 	copyInfo  *store.Copy
-	scoped    []store.District // see scope
+	scoped    []store.District // see Scope
 	missing   map[string]bool  // by district; false for one that is known to answer
 }
 
@@ -173,7 +171,7 @@ func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error
 	return ctx, q, err
 }
 
-// beginUnheld is beginChange for a call that may write while the engine holds.
+// beginUnheld is beginChange for a call that may write during a clock hold.
 func (c *Client) beginUnheld(ctx context.Context) (context.Context, *call, error) {
 	if c.isRewound() {
 		return ctx, nil, errs.New(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another instant can only read")
@@ -181,7 +179,7 @@ func (c *Client) beginUnheld(ctx context.Context) (context.Context, *call, error
 	return c.begin(ctx)
 }
 
-// beginQuery starts a call that reads cases as of the client's instant.
+// beginQuery starts a call that reads cases as of the client's time.
 func (c *Client) beginQuery(ctx context.Context) (context.Context, *call, error) {
 	return c.beginOver(ctx, c.engine.store)
 }
@@ -265,7 +263,7 @@ func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
 	return derived
 }
 
-// project brings a case up to the instant of a query. Otherwise it does nothing.
+// project brings a case up to the time of a query. Outside a query it does nothing.
 func (e *Engine) project(ctx context.Context, k store.Key) error {
 	if e.projector == nil {
 		return nil
@@ -281,8 +279,8 @@ func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 	return tenant.Wrap(e.projector.District(ctx, district))
 }
 
-// AsOf states what an answer about a district, or about all for "", rests on. It names
-// only the logs that the caller may see.
+// AsOf returns the time and the log positions that a response about a district reflects, or about all districts for
+// "". It names only the logs that the caller may see.
 func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	info, err := c.backupInfo(ctx)
 	if err != nil {
@@ -310,7 +308,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 			continue
 		}
 		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {
-			doc.Zone, _ = c.Zone(ctx, d.Name) // a ward that does not answer must not hide the others
+			doc.Zone, _ = c.Zone(ctx, d.Name) // a district that does not answer must not hide the others
 		}
 	}
 	if c.projector != nil {

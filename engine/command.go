@@ -21,7 +21,7 @@ const (
 	Forward = casefile.EventForward // sends the case to Command.Unit, with a reason
 	Note    = casefile.EventNote    // adds a remark
 	Resume  = casefile.EventResume  // ends a suspension
-	// HandBack returns a paper, named in Command.Lacks, that is not the one requested.
+	// HandBack returns a document, named in Command.Lacks, that is not the one requested.
 	HandBack = casefile.EventHandBack
 	// TakeBack undoes the last move. Its actor may do so within ten minutes, unless someone
 	// has acted since, or the move says take_back: false.
@@ -58,12 +58,12 @@ const (
 	// Void ends a case that was opened by mistake, with a Reason. If it was entered twice, the
 	// value [Twin] names the earlier case.
 	Void = casefile.EventVoid
-	// Reopen restores a case that was ended by mistake, within ten working days and with a Reason.
-	// Its number and its dues stay. If it lapsed although the applicant had come, the value
-	// [Stated] says when, and Documents are the papers that were requested.
+	// Reopen restores a case that was ended by mistake, within ten working days and with a Reason. Its number and its
+	// due dates stay. If it lapsed although the applicant had come, the value [Stated] says when, and Documents are
+	// the documents that were requested.
 	Reopen = casefile.EventReopen
-	// ReceivedEarlier counts the clocks that reception started from the value [Stated], with a
-	// Reason. It is for a dossier that was taken on paper; see also Opening.Received.
+	// ReceivedEarlier counts the clocks that reception started from the value [Stated], with a Reason. It is for an
+	// application that was received on paper; see also Opening.Received.
 	ReceivedEarlier = casefile.EventReceivedEarlier
 	// Confirm carries out the correction that waits for the actor, who is a head.
 	Confirm = casefile.EventConfirm
@@ -91,7 +91,7 @@ const Reason = "reason"
 // Keys in Command.Values that only corrections take.
 const (
 	Twin   = casefile.TwinName   // for Void: the ref of the earlier case that this one duplicates
-	Stated = casefile.StatedName // an instant in the past that the actor vouches for
+	Stated = casefile.StatedName // a time in the past that the actor vouches for
 )
 
 // Command is a request to change a case.
@@ -125,7 +125,7 @@ type Command struct {
 	// ChildUnits chooses the unit of each requested child case, by the child's name.
 	ChildUnits map[string]string
 	// Values are the fields and the Reason as text: whole numbers in digits, decimals as
-	// "1250.5", "true" or "false", dates as "2026-03-01", instants in RFC 3339 (in the
+	// "1250.5", "true" or "false", dates as "2026-03-01", times in RFC 3339 (in the
 	// district's local time if they have no offset). A blank value counts as absent. A value
 	// that is named like a clock is taken as one of Amounts.
 	Values map[string]string
@@ -133,15 +133,14 @@ type Command struct {
 	// writes them, "1.250,5" or "1,250.5", and dates may have the day first, "9/3/26". What
 	// cannot be read for certain is refused.
 	Typed bool
-	// Documents maps the name of a document to the ID of a file that [Client.Receive] returned
-	// within the last day, to up to 60 such IDs in order with commas between them, or to
-	// [OnPaper]. A file can be handed in only once.
+	// Documents maps the name of a document to the ID of a file that [Client.Upload] returned within the last day, to
+	// up to 60 such IDs in order with commas between them, or to [OnPaper]. A file can be handed in only once.
 	Documents map[string]string
 	// Lacks are the declared documents that a supplement request asks for.
 	Lacks []string
-	// Items are further papers that it asks for, each in free words: at most 20, of up to 300
-	// characters. The words are personal. The case calls them "item-1", "item-2" and so on, and
-	// they are supplied under those names in Documents.
+	// Items are further documents that a supplement request asks for, each described in free text: at most 20, of up
+	// to 300 characters. The text is personal data. The case calls them "item-1", "item-2" and so on, and they are
+	// supplied under those names in Documents.
 	Items []string
 	// Finding is optional: the Finding.ID of one that AnswerFinding must cover, even if it has an
 	// answer already.
@@ -155,7 +154,7 @@ type Command struct {
 	// "2026-04-30", stands for the amount that makes it the last day; if there is none, the
 	// refusal names the nearest date that is possible.
 	Amounts map[string]string
-	// At is the instant of the decision; zero means now. Only a store with a virtual clock
+	// At is the time of the decision; zero means now. Only a store with a virtual clock
 	// accepts another value.
 	At time.Time
 }
@@ -170,19 +169,19 @@ type Opening struct {
 	// not be one of the district's own case numbers. It can be neither changed nor erased, so it
 	// must not be personal.
 	//
-	// A ward has one case for each key. The same opening by the same actor returns the first result,
-	// until one of its values is erased. Any other is an ErrConflict. So the key replaces ID, which must be empty.
+	// A lineage has one case for each key. The same opening by the same actor returns the first result, until one of
+	// its values is erased. Any other is an ErrConflict. So the key replaces ID, which must be empty.
 	Key string
-	// Follows is the ref of an earlier case of the same ward that this one corrects, repeats or
-	// appeals against. It may be empty.
+	// Follows is the ref of an earlier case of the same lineage that this one corrects, repeats or appeals against.
+	// It may be empty.
 	Follows string
 	// Applicant identifies the applicant in any form that the caller uses, ideally with a
 	// number that only this person has. The engine recognises their earlier cases by it. It
 	// is personal, so the journal holds only a commitment to it. It may be empty.
 	Applicant string
-	// Received is when the dossier was taken on paper, written like an instant in Values, or "" for
-	// now. The opening is then followed by [ReceivedEarlier], with the Reason in Values. If that
-	// would be refused, no case is opened.
+	// Received is when the application was received on paper, written like a time in Values, or "" for now. The
+	// opening is then followed by [ReceivedEarlier], with the Reason in Values. If that would be refused, no case is
+	// opened.
 	Received string
 }
 
@@ -194,18 +193,18 @@ type Result struct {
 	Case     string
 	// Number is the case number that people use, such as "000.00.16.H29-261201-0001".
 	Number string
-	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it
-	// is unchanged) and Entry.Holder the new holder. The engine may have added entries at
-	// once; [Client.Answer] includes them. An applicant is not told the holder's Officer.
+	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it is unchanged) and
+	// Entry.Holder the new holder. The engine may have added entries at once; [Client.Describe] includes them. An
+	// applicant is not told the holder's Officer.
 	Entry casefile.Entry
 	// Replayed is set if the command had been accepted before.
 	Replayed bool
-	// BeyondCalendar names the clocks, and procedure.VisitClock for the step, whose limits end after
-	// the district's calendar does. They have no due, and make nobody late, until it has a longer one.
+	// BeyondCalendar names the clocks, and procedure.VisitClock for the step, whose limits end after the district's
+	// calendar does. They have no due date, and make nobody late, until the district has a longer calendar.
 	BeyondCalendar []string
 
 	after      *casefile.Case // the case after the decision; nil for a replay
 	machine    *procedure.Machine
 	opening    *request // set if it opened the case
-	isExternal bool     // it erased the applicant of a watched dossier, whose code is Case
+	isExternal bool     // it erased the applicant of an external case, whose code is Case
 }

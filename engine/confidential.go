@@ -41,8 +41,8 @@ func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 	return reach > ReachNothing && c.actor == "", err
 }
 
-// MayCount reports whether the caller may be told how many cases a procedure has in a ward that they
-// administer. Of a confidential one, even that needs the right to see reports.
+// MayCount reports whether the caller may be told how many cases a procedure has in a district that they administer.
+// For a confidential procedure, even the count needs the right to see reports.
 func (c *call) MayCount(ctx context.Context, district string, isConfidential bool) (bool, error) {
 	reach, err := c.Reach(ctx, OpReport, district)
 	return !isConfidential || reach > ReachNothing, err
@@ -81,7 +81,7 @@ func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) 
 	return shown, nil
 }
 
-// WithoutHiddenMoves is withoutHidden for the cases that a change of a ward touches.
+// WithoutHiddenMoves is withoutHidden for the cases that a change of a district affects.
 func (c *call) WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error) {
 	return withoutHidden(ctx, c, moved, func(a *node.Adjustment) store.Key { return node.CaseKey(a.District, a.Case) })
 }

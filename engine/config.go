@@ -44,16 +44,16 @@ type Config struct {
 	// that ends in .yaml or .yml, in any folder. Open publishes the procedures, and refuses one that was
 	// changed without a new version.
 	//
-	// It loads a district's file only if the store lacks the district, or if the file's key revision
-	// (by default 1) is higher than any that the district has had. So an older replica undoes nothing. To
-	// have an edit of the file or its calendar take effect, raise the revision; until then Open warns
-	// through Log, or through slog's default logger. A file that lists no officer leaves the staff to
-	// [Client.SetStaff]: officers, heads and leave stay as they are, and so do the units that it does not name.
+	// It loads a district's file only if the store lacks the district, or if the file's key revision (by default 1)
+	// is higher than any that the district has had. So an older replica undoes nothing. To have an edit of the file
+	// or its calendar take effect, raise the revision; until then Open warns through Log, or through slog's default
+	// logger. A file that lists no officer leaves the staff to SetStaff of package admin: officers, heads and leave
+	// stay as they are, and so do the units that it does not name.
 	Files fs.FS
 	// Definitions are procedures as Go values, which are published like those of Files.
 	Definitions []*procedure.Definition
-	// Attachments stores uploaded papers. If it is nil, only the commitments to them are kept,
-	// which suits simulations.
+	// Attachments stores the uploaded files. If it is nil, only the commitments to them are kept, which suits
+	// simulations.
 	Attachments store.Attachments
 	// UploadQuota is how many bytes of one officer's uploads may wait to be handed in; the default is
 	// DefaultUploadQuota. A file counts as at least a 512th of it. Each engine counts what it has received.
@@ -65,12 +65,11 @@ type Config struct {
 	// Calendars returns a base calendar by the name that district files use. If it is nil, a
 	// district file can be loaded only with its calendar beside it.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators returns an indicator framework by the name that district files use, or by
-	// "" if they name none. The default is [Framework]. If it returns nil, the district keeps
-	// the framework that it has; without one, its cases have no findings.
+	// Indicators returns an indicator framework by the name that district files use, or by "" if they name none. The
+	// default is [indicators.Framework]. If it returns nil, the district keeps the framework that it has; without
+	// one, its cases have no findings.
 	Indicators func(name string) (*finding.Framework, error)
-	// Language is that of a client's documents, unless [Client.In] names another. The default
-	// is Vietnamese.
+	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese.
 	Language i18n.Lang
 	// OperatorChannel is recorded with the commands of [Engine.Operator]. A command line sets
 	// it to CommandLine; a program that embeds the engine leaves it empty.
@@ -79,9 +78,9 @@ type Config struct {
 	// clock of the store replaces it. If the store is on another machine, the store's clock
 	// decides and is only compared with Now.
 	Now func() time.Time
-	// Skew is how far those two clocks may differ before the engine refuses to decide; the
-	// default is DefaultSkew. If it is negative, Now decides and is always believed: the store's
-	// clock is ignored, and the engine never holds.
+	// Skew is how far those two clocks may differ before the engine refuses to decide; the default is DefaultSkew. If
+	// it is negative, Now decides and is always trusted: the store's clock is ignored, and a jump of the clock never
+	// causes a hold.
 	Skew time.Duration
 	// Log receives the failures that no caller sees, such as those of Run, and a record of each
 	// look at personal values: who, through which channel, at which case. The engine gives it no personal

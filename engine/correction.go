@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// findTwin sets r.twin if the request to void a case names the case that it duplicates. Only the
-// later of two is voided, so that the earlier receipt and its due stay.
+// findTwin sets r.twin if the request to void a case names the case that it duplicates. Only the later of two is
+// voided, so that the earlier receipt and its due date stay.
 func (c *call) findTwin(ctx context.Context, r *request) error {
 	ref := strings.TrimSpace(r.cmd.Values[Twin])
 	if ref == "" {
@@ -29,7 +29,7 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	// The own applicant counts as first entered, so that no correction can make a twin.
+	// The case's own applicant is taken as first entered, so that a correction cannot turn the case into a duplicate.
 	later, err := c.applicantOf(ctx, own, 1)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (er
 	if f.Pending == nil || f.Pending.Twin == "" {
 		return nil
 	}
-	anybody := *c // the request names the twin to every reader already
+	anybody := *c // the request names the duplicate to every reader already
 	anybody.client, anybody.actor = c.client.engine.Operator().Within(r.key.District), ""
 	k, err := anybody.FindOwnCase(ctx, f.Pending.Twin, OpCaseShow)
 	if err != nil {

@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Districts returns the client's district or, if it has none, all wards that the caller may see.
-// Each is shared, as that of [Client.District] is.
+// Districts returns the client's district or, if it has none, all districts that the caller may see. As with
+// [Client.District], their maps and lists are shared and must not be changed.
 func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	ctx, q, err := c.beginQuery(ctx)
 	if err != nil {
@@ -33,7 +33,7 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	}
 	doc := view.Districts{Districts: make([]view.District, len(names))}
 	for i, name := range names {
-		if doc.Districts[i], err = q.districtDocument(ctx, name); err != nil {
+		if doc.Districts[i], err = q.districtResponse(ctx, name); err != nil {
 			return view.Districts{}, err
 		}
 	}
@@ -41,8 +41,8 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	return doc, err
 }
 
-// District returns the units, officers, leave and procedures of the client's district. The maps
-// and lists of the document are shared, and must not be changed.
+// District returns the units, officers, leave and procedures of the client's district. The maps and lists of the
+// response are shared, and must not be changed.
 func (c *Client) District(ctx context.Context) (view.District, error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err != nil {
@@ -52,10 +52,10 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 	if err != nil {
 		return view.District{}, err
 	}
-	return q.districtDocument(ctx, name)
+	return q.districtResponse(ctx, name)
 }
 
-func (c *call) districtDocument(ctx context.Context, name string) (doc view.District, err error) {
+func (c *call) districtResponse(ctx context.Context, name string) (doc view.District, err error) {
 	d, err := c.District(ctx, name)
 	if err != nil {
 		return doc, err
@@ -68,7 +68,7 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	if err != nil {
 		return doc, err
 	}
-	doc = c.cachedDocument(d, runs)
+	doc = c.cachedResponse(d, runs)
 	doc.Procedures = slices.Clone(doc.Procedures)
 	for _, x := range d.CaseIndicators() {
 		doc.Findings = append(doc.Findings, view.Choice{Value: x.ID, Title: x.Title.In(d.Lang)})
@@ -87,13 +87,13 @@ func (c *call) districtDocument(ctx context.Context, name string) (doc view.Dist
 	return doc, err
 }
 
-// districtKey names the document of a district in one language.
+// districtKey identifies the response for a district in one language.
 type districtKey struct {
 	district string
 	lang     i18n.Lang
 }
 
-// cachedDistrict is the document of a district, with all that it was made of.
+// cachedDistrict is the response for a district, with the data from which it was built.
 type cachedDistrict struct {
 	doc      view.District
 	register *register.State
@@ -101,9 +101,9 @@ type cachedDistrict struct {
 	runs     []*procedure.Machine
 }
 
-// cachedDocument returns the part of a district's document that is the same for all callers.
-// Every page needs it, and it grows with the procedures, so it is made only when something changed.
-func (e *Engine) cachedDocument(d *describe.District, runs []*procedure.Machine) view.District {
+// cachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
+// it, and it grows with the procedures, so it is made only when something changed.
+func (e *Engine) cachedResponse(d *describe.District, runs []*procedure.Machine) view.District {
 	key := districtKey{d.Register.District, d.Lang}
 	if c, ok := e.districts.Get(key); ok && c.register == d.Register && c.names == d.Names && slices.Equal(c.runs, runs) {
 		return c.doc
@@ -120,7 +120,7 @@ func opens(org *organisation.View, m *procedure.Machine, officer string) bool {
 	})
 }
 
-// District returns what documents need to know of a district.
+// District returns the facts about a district that responses are built from. A call reads them only once.
 func (c *call) District(ctx context.Context, name string) (d *describe.District, err error) {
 	if d = c.described[name]; d == nil {
 		if d, err = c.describeDistrict(ctx, name); err == nil {
@@ -148,9 +148,8 @@ func (c *call) describeDistrict(ctx context.Context, name string) (_ *describe.D
 	return d, err
 }
 
-// titlesElsewhere returns the titles of other districts and of their units, keyed as a district
-// file names them: "ward" and "ward:desk". It skips empty names, and local units, which have
-// no colon.
+// titlesElsewhere returns the titles of other districts and of their units, keyed as a district file names them:
+// "district" and "district:unit". It skips empty names, and local units, which have no colon.
 func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (map[string]string, error) {
 	titles := map[string]string{}
 	for _, name := range slices.Concat(districts, units) {
@@ -244,23 +243,23 @@ type Roster struct {
 	Organisation *organisation.View
 	// People are the names and logins, by officer. Those who have left keep theirs.
 	People map[string]organisation.Person
-	// Timeline has the units and posts of every instant.
+	// Timeline has the units and posts at any time.
 	Timeline *organisation.Timeline
-	// Epoch is the id of the district's latest epoch, or "". A credential from another one may have
-	// been revoked in the hours that were lost; see [Engine.BeginEpoch].
+	// Epoch is the id of the district's latest epoch, or "". A credential from another epoch may have been revoked in
+	// the hours that were lost; see BeginEpoch of package backup.
 	Epoch string
 	// Zone is the district's local time.
 	Zone calendar.Zone
 }
 
-// HasServedSince reports whether an officer has had a post without a break from an instant
-// until now. Nobody serves in the zero Roster.
+// HasServedSince reports whether an officer has had a post without a break from the time since until now. Nobody
+// serves in the zero Roster.
 func (r Roster) HasServedSince(officer string, since time.Time) bool {
 	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
 }
 
-// Officers returns the roster of a district, or of all wards that answer for "". An unknown district
-// has none. For "" it reads every register; see [Engine.Wards].
+// Officers returns the roster of a district, or of all districts that answer for "". An unknown district has none.
+// For "" it reads every register; [Engine.DistrictTitles] is cheaper.
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
@@ -289,8 +288,8 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 	return all, nil
 }
 
-// openCases, describeHistory and findOfficer answer the questions that loading a district has for the
-// core; see [Above].
+// openCases, describeHistory and findOfficer answer the questions that package tenant has for the core while it loads
+// a district; see [tenant.Above].
 
 func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error) {
 	return e.Operator().Within(district).At(at).Cases(ctx, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}})
@@ -305,9 +304,9 @@ func (e *Engine) findOfficer(ctx context.Context, district, typed string) (strin
 	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
 }
 
-// DistrictTitles returns the titles of all wards that answer, by id, for those who are about to sign in. It
-// reads no register, so it is quick however many there are. A ward that another engine has loaded
-// shows within ten seconds. The result is shared and must not be changed.
+// DistrictTitles returns the titles of all districts that answer, by id, for a sign-in page. It omits districts that
+// another continues. It reads no register, so it is fast however many districts there are. A district that another
+// engine has loaded appears within ten seconds. The result is shared and must not be changed.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.registry.Titles(ctx)
 }
@@ -323,7 +322,7 @@ func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, erro
 	return zone, nil
 }
 
-// districtsInScope returns the wards of [call.scope].
+// districtsInScope returns one district for each lineage in [call.Scope].
 func (c *call) districtsInScope(ctx context.Context) ([]string, error) {
 	all, err := c.logsInScope(ctx, c.Engine, "")
 	if err != nil {

@@ -86,8 +86,8 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	return result, err
 }
 
-// findCaseToChange is FindOwnCase for a command. An id in the client's own ward is not looked
-// up, because the command finds out whether the case exists.
+// findCaseToChange is FindOwnCase for a command. An id in the client's own lineage is not looked up, because the
+// command finds out whether the case exists.
 func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := c.client.district
 	k.Case, err = uuid.Parse(ref)
@@ -229,7 +229,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	return result, err
 }
 
-// follow makes a new case follow the one that its opening names, which must be in the same ward.
+// follow makes a new case follow the one that its opening names, which must be in the same lineage.
 func (c *call) follow(ctx context.Context, r *request) error {
 	inDistrict := *c
 	inDistrict.client = c.client.Within(r.key.District)
@@ -263,17 +263,16 @@ func (c *call) follow(ctx context.Context, r *request) error {
 	return tenant.Wrap(err)
 }
 
-// Describe returns the document of a result: its entry, and the case as it was after that entry
-// and those that the engine added at once. It is apart from [Client.Do], so that a program
-// which shows nothing pays nothing. It reads no case unless the result is a replay, is overdue, or
-// is an opening, whose notice names likely duplicates.
+// Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
+// engine added at once. It is separate from [Client.Do], so that a program which displays nothing avoids its cost. It
+// reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
 func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err != nil {
 		return doc, err
 	}
 	if r.isExternal {
-		return q.externalAnswer(ctx, &r)
+		return q.describeExternalErasure(ctx, &r)
 	}
 	q.actAs(r.Entry.Actor)
 	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number}
@@ -448,7 +447,7 @@ func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machin
 	return refused
 }
 
-// refused returns a refusal as an error, with its document.
+// refused returns a refusal as an error, with its details.
 func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedError {
 	return &RefusedError{District: district, Case: id, Refusal: refusal, Detail: describe.Refusal(refusal, c.client.lang)}
 }

@@ -86,8 +86,8 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 	return err
 }
 
-// makeRoomForDraft checks that the caller may keep a draft under a name. It returns the notes that
-// delete the district's expired drafts.
+// makeRoomForDraft checks that the caller may keep a draft under a name. It returns the items that delete the
+// district's expired drafts.
 func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
 	all, err := kv.Draft.Items(ctx, c.store, district)
 	own := 0
@@ -122,7 +122,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 	if err != nil {
 		return nil, err
 	}
-	if p, err := q.post(ctx, k.District); err != nil || p.Organisation == nil && !c.isOperator { // in another ward their id is somebody else's
+	if p, err := q.post(ctx, k.District); err != nil || p.Organisation == nil && !c.isOperator { // in another district their id is somebody else's
 		return nil, err
 	}
 	d, err := q.readDraft(ctx, k, event)

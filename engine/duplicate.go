@@ -19,11 +19,11 @@ import (
 // maxNamesakes is how many cases with one name or scan are examined for a duplicate.
 const maxNamesakes = 200
 
-// Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open cases
-// of the same procedure that have the same applicant's name or o.Applicant, whatever their case and
-// diacritics, or that were opened with a paper whose first file is the same. It leaves out those
-// whose applicant the caller may not read, and the case that o.ID or o.Key has opened already. It changes
-// nothing, and only people can tell whether it is the same matter. Errors are as for [Client.Options].
+// Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open cases of the same
+// procedure that have the same applicant's name or o.Applicant, whatever their case and diacritics, or that were
+// opened with a document whose first file is the same. It leaves out those whose applicant the caller may not read,
+// and the case that o.ID or o.Key has opened already. It changes nothing, and only people can tell whether it is the
+// same matter. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {
@@ -62,7 +62,7 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 			continue
 		}
 		other, err := c.loadCase(ctx, store.Key{District: d.File.District, Case: id})
-		if errors.Is(err, ErrNotFound) { // it was opened after the client's instant, and the error names it
+		if errors.Is(err, ErrNotFound) { // it was opened after the client's time, and the error names it
 			continue
 		}
 		if err != nil {
@@ -105,8 +105,8 @@ func (r *request) likenesses(field string) (wanted []store.PrivateValue) {
 	return wanted
 }
 
-// duplicateNotice adds the likely duplicates of a new case to the notice of its answer. The case is
-// durable by now, so a failure to look for them is not reported.
+// duplicateNotice adds the likely duplicates of a new case to the Notice of its response. The case is durable by now,
+// so a failure to look for them is not reported.
 func (c *call) duplicateNotice(ctx context.Context, d *describe.Case, opening *request, notice *string) *string {
 	numbers, err := c.duplicates(ctx, d, d.File.ID, opening)
 	if err != nil || len(numbers) == 0 {

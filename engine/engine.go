@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Engine runs the cases of every district in one store. It keeps the clock and does the
-// background work; everything else is asked through a [Client]. It is safe for concurrent
-// use, and any number of engines in any number of processes may share a store.
+// Engine runs the cases of every district in one store. It keeps the clock and does the background work; commands and
+// queries go through a [Client]. It is safe for concurrent use, and any number of engines in any number of processes
+// may share a store.
 type Engine struct {
 	config Config
 	// registry has the districts. store and node are its own, repeated here because nearly every method needs them.
@@ -36,10 +36,11 @@ type Engine struct {
 	present *Engine
 }
 
-// Open returns an engine over a store. It starts nothing: timers fire and child cases open
-// only while [Engine.Run] runs or when [Engine.RunOnce] is called. It writes nothing but what
-// Config.Files, Config.Definitions and Config.Notices add, unless the store has gone back in time; see [Engine.BeginEpoch].
-// A faulty file gives an ErrInvalid that carries its faults, as a *source.Error.
+// Open returns an engine over a store. It starts nothing: timers fire and child cases open only while [Engine.Run]
+// runs or when [Engine.RunOnce] is called. It writes only what Config.Files, Config.Definitions and Config.Plugins
+// add, unless the store has been rolled back, in which case it begins an epoch; see package backup. Open reports all
+// errors of the configuration together, each as an ErrInvalid. The error for an invalid file carries a *source.Error,
+// which lists the problems.
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	own, err := readOwnFiles(&config)
 	if err = errors.Join(config.withDefaults().validate(), err); err != nil {
@@ -87,11 +88,10 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	return e, nil
 }
 
-// Now returns the instant at which a command would be decided, in UTC and truncated to
-// microseconds. It comes from the wall clock, from the store's clock if the store is on
-// another machine, or from the store's virtual clock. It returns ErrUnavailable if the
-// clocks of this machine and the store differ by more than Config.Skew. While the engine
-// holds, it is the trusted instant; see [Engine.Hold].
+// Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
+// wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
+// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. During a clock
+// hold it returns the last trusted time; see Hold of package admin.
 func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.registry.Now(ctx) }
 
 // NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it

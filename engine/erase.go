@@ -47,9 +47,9 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 	return result, tenant.Wrap(c.node.Erase(ctx, r.key, &result.Entry))
 }
 
-// eraseExternal erases the applicant's name and telephone number from all lists of a watched dossier,
-// also from those that are loaded later. It has no journal, so the register records that. Whoever may
-// read the values may erase them.
+// eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
+// that are loaded later. An external case has no journal, so the register records the erasure. Whoever may read the
+// values may erase them.
 func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Result, error) {
 	found, err := c.findCase(ctx, ref, OpCaseDo)
 	if err != nil {
@@ -87,8 +87,8 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	return result, err
 }
 
-// externalAnswer is [Client.Answer] for the result of eraseExternal.
-func (c *call) externalAnswer(ctx context.Context, r *Result) (view.Answer, error) {
+// describeExternalErasure is [Client.Describe] for the result of eraseExternal.
+func (c *call) describeExternalErasure(ctx context.Context, r *Result) (view.Answer, error) {
 	found, err := c.findCase(ctx, r.Case, OpCaseShow)
 	if err != nil {
 		return view.Answer{}, err
@@ -124,7 +124,7 @@ func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (
 	return erasable, nil
 }
 
-// erasedValue returns what an erasure records of a private value. That of a paper names its files.
+// erasedValue returns what an erasure records of a private value. For a document, the record names its files.
 func erasedValue(m *procedure.Machine, p store.PrivateValue) casefile.Document {
 	erased := casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)}
 	if _, isItem := casefile.ItemTitle(p.Name); isItem || m.Document(p.Name) != nil {

@@ -10,7 +10,7 @@ var (
 	ErrRefused         = errs.ErrRefused         // the procedure does not allow the command; see [RefusedError]
 	ErrUnauthenticated = errs.ErrUnauthenticated // the caller is not known
 	ErrDenied          = errs.ErrDenied          // the caller lacks the right
-	ErrInvalid         = errs.ErrInvalid         // the command, file or configuration is faulty
+	ErrInvalid         = errs.ErrInvalid         // the command, file or configuration is invalid
 	ErrQuota           = errs.ErrQuota           // the caller has too many uploads or drafts
 	ErrGone            = errs.ErrGone            // a position in a log was lost in a restore; see [LostError]
 	ErrCorrupt         = errs.ErrCorrupt         // the stored data is inconsistent or unreadable

@@ -15,12 +15,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// externalCases returns the dossiers in one district's lists as of the call's instant, sorted by code.
+// externalCases returns the external cases in one district's lists as of the call's time, sorted by code.
 func (c *call) externalCases(ctx context.Context, district string) ([]describe.ExternalCase, error) {
 	return c.ExternalCasesAt(ctx, district, time.Time{})
 }
 
-// ExternalCasesAt is dossiers as of an earlier instant, unless that is zero.
+// ExternalCasesAt is externalCases as of the earlier time at, or as of the call's time if at is zero.
 func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]describe.ExternalCase, error) {
 	stored, err := c.registry.LoadLists(ctx, district)
 	if err != nil || len(stored) == 0 {
@@ -50,7 +50,7 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 	staff := describe.NewStaff(d)
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
 		m, err := tenant.ReadLists(lists[system], d, at)
-		if err != nil { // the system has no list up to that instant
+		if err != nil { // the system has no list up to that time
 			continue
 		}
 		signs := m.Signs
@@ -62,16 +62,16 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 			all = append(all, row)
 		}
 	}
-	// If two systems name a dossier, the later list wins.
+	// If two systems name the same case, the later list wins.
 	slices.SortStableFunc(all, func(a, b describe.ExternalCase) int {
 		return cmp.Or(cmp.Compare(a.Code(), b.Code()), cmp.Compare(b.Last().Day, a.Last().Day))
 	})
 	return slices.CompactFunc(all, func(a, b describe.ExternalCase) bool { return a.Code() == b.Code() }), nil
 }
 
-// addListedApplicant adds the applicant of a dossier to its document, and reports whether the
-// caller may read that.
-func (c *call) addListedApplicant(ctx context.Context, doc *view.Case, d *describe.ExternalCase) (bool, error) {
+// addExternalApplicant adds the applicant of an external case to its response, and reports whether the caller may
+// read the applicant.
+func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *describe.ExternalCase) (bool, error) {
 	may, err := c.mayReadExternalCase(ctx, d)
 	if last := d.Last(); may && last.Applicant+last.Phone != "" {
 		doc.External.Applicant, doc.External.Phone = last.Applicant, last.Phone
@@ -80,8 +80,8 @@ func (c *call) addListedApplicant(ctx context.Context, doc *view.Case, d *descri
 	return may, err
 }
 
-// listedSlip returns the apology for a watched dossier. Its official system prints all other slips.
-func (c *call) listedSlip(ctx context.Context, d *describe.ExternalCase) (s view.Slip, ok bool, err error) {
+// externalSlip returns the apology for an external case. Its official system prints all other slips.
+func (c *call) externalSlip(ctx context.Context, d *describe.ExternalCase) (s view.Slip, ok bool, err error) {
 	if d.District, err = c.District(ctx, d.Register.District); err != nil { // in the language of the forms
 		return s, false, err
 	}
@@ -89,7 +89,7 @@ func (c *call) listedSlip(ctx context.Context, d *describe.ExternalCase) (s view
 		return s, false, nil
 	}
 	doc := d.Summary()
-	_, err = c.addListedApplicant(ctx, &doc, d)
+	_, err = c.addExternalApplicant(ctx, &doc, d)
 	s.Applicant = doc.External.Applicant
 	return s, true, err
 }

@@ -22,7 +22,7 @@ import (
 // below 1 is an ErrInvalid. The entries of confidential cases that are closed to the caller are left out.
 // A position that a restore or a failover has lost is an ErrGone.
 //
-// A position belongs to one log: after a merger, follow each district that the ward continues.
+// A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
 	ctx, q, err := c.beginRegisterQuery(ctx) // what is only projected has no position yet
 	if err != nil {

@@ -34,11 +34,12 @@ type ownFiles struct {
 	calendars             map[string]File
 	frameworks            map[string]*finding.Framework
 	declared              map[string]string // the names of files, by the kind and name that they declare
-	// log gets their warnings. Whoever has set no log must still hear why an edit has no effect.
+	// log gets their warnings. It is never silent, so that a program without Config.Log learns why an edit has no effect.
 	log *slog.Logger
 }
 
-// readOwnFiles reads the files of a configuration. Faults of procedures and districts show later.
+// readOwnFiles reads the files of a configuration. Errors in procedures and districts are reported later, when they
+// are loaded.
 func readOwnFiles(config *Config) (*ownFiles, error) {
 	own := &ownFiles{
 		calendars: map[string]File{}, frameworks: map[string]*finding.Framework{}, declared: map[string]string{}, log: cmp.Or(config.Log, slog.Default()),
@@ -190,25 +191,25 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil && !isNew {
 		return tenant.Wrap(err)
 	}
-	noted, err := kv.Revision.Bytes(ctx, e.store, district, name)
+	stored, err := kv.Revision.Bytes(ctx, e.store, district, name)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	switch {
 	case isNew || revision > max(state.Revision, 1):
-	case revision < state.Revision || string(noted) == digest:
+	case revision < state.Revision || string(stored) == digest:
 		return nil
-	case string(noted) != digest+"?" || revision != state.Revision:
+	case string(stored) != digest+"?" || revision != state.Revision:
 		log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+
 			strconv.Itoa(revision+1)+"»", "file", d.Name)
 		return nil
 	}
-	note := func(value string) error {
+	putRevision := func(value string) error {
 		return tenant.Wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
 	}
 	options, err := e.ownOptions(ctx, d.parsed, isNew)
 	if options.Alongside = alongside; err == nil {
-		err = note(digest + "?")
+		err = putRevision(digest + "?")
 	}
 	if err != nil {
 		return err
@@ -225,11 +226,11 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 			log.WarnContext(ctx, warning.In(i18n.EN))
 		}
 	}
-	return note(digest)
+	return putRevision(digest)
 }
 
-// ownOptions returns how a district file of Config.Files is loaded. One that lists no officer leaves
-// the staff to [Client.SetStaff].
+// ownOptions returns how a district file of Config.Files is loaded. A file that lists no officer leaves the staff to
+// SetStaff of package admin.
 func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o tenant.LoadOptions, err error) {
 	hasStaff, current := len(d.People()) > 0, new(organisation.File)
 	if !hasStaff && !isNew {

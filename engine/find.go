@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// foundCase is one of our cases, or a watched dossier. A dossier has no id, only a district.
+// foundCase is one of our cases, or an external case. An external case has no id, only a district.
 type foundCase struct {
 	store.Key
 	externalCase *describe.ExternalCase
@@ -37,7 +37,7 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 		scopes = slices.Compact(append(scopes, ""))
 	}
 	finders := []caseFinder{firstOf(c.casesByID, c.casesByNumber, c.casesByTypedKey), c.childrenByNumber, c.externalCasesByCode}
-	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing ward
+	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing district
 	finders = append(finders, c.casesByAbbreviation)
 	if c.client.isOperator && c.isTyped() {
 		finders = append(finders, c.casesByPartialID)
@@ -67,8 +67,8 @@ func (c *call) isTyped() bool {
 	return c.isResolving || who.Service == nil && (who.Channel == SignedIn || who.Channel == CommandLine)
 }
 
-// casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's
-// token in a ward without keys. A program's key that no case has must not lead to somebody else's case.
+// casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's token in a
+// district without keys. A program's key that no case has must not lead to somebody else's case.
 func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
 	if who := &c.client.who; !c.isTyped() {
 		if who.Channel != WithToken || who.Service != nil {
@@ -81,8 +81,8 @@ func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() 
 	return c.casesByNumberEnd(ctx, ref, logs)
 }
 
-// FindOwnCase is findCase for a case that is to be changed or read with its journal. It
-// refuses a watched dossier, which only its official system can change.
+// FindOwnCase is findCase for a case that is to be changed or read with its journal. It refuses an external case,
+// which only its official system can change.
 func (c *call) FindOwnCase(ctx context.Context, ref string, op Operation) (store.Key, error) {
 	found, err := c.findCase(ctx, ref, op)
 	if err != nil || found.externalCase == nil {
@@ -111,7 +111,8 @@ func firstOf(finders ...caseFinder) caseFinder {
 	}
 }
 
-// visibleMatches returns what a finder finds in a ward, or in all for "", and the caller may see.
+// visibleMatches returns the cases that a finder finds in a district, or in all districts for "", as far as the
+// caller may see them.
 func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, district string) (visible []foundCase, err error) {
 	matches, err := find(ctx, ref, func() ([]string, error) { return c.logsInScope(ctx, c.today(), district) })
 	if err != nil {
@@ -194,8 +195,8 @@ var epochMark = regexp.MustCompile(`-r(\d{6}-\d{4})`)
 // lowerNumber writes a case number as a district without an office code has it.
 func lowerNumber(ref string) string { return epochMark.ReplaceAllString(strings.ToLower(ref), "-R$1") }
 
-// childrenByNumber finds a child case whose parent is in a ward that the caller may not see, or
-// that does not answer.
+// childrenByNumber finds a child case whose parent is in a district that the caller may not see, or that does not
+// answer.
 func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
 	n, _ := store.ParseNumber(ref)
 	if _, _, isChild := n.Parent(); !isChild || c.client.isConfined {
@@ -266,7 +267,7 @@ func (c *call) externalCasesByCode(ctx context.Context, ref string, logs func() 
 		func(code string) bool { return i18n.Fold(code) == i18n.Fold(ref) },
 	} {
 		for i := range all {
-			if d := &all[i]; fits(d.Code()) { // the same code in a second district is the same dossier
+			if d := &all[i]; fits(d.Code()) { // the same code in a second district is the same case
 				return []foundCase{{Key: store.Key{District: d.Register.District}, externalCase: d}}, nil
 			}
 		}
@@ -274,7 +275,7 @@ func (c *call) externalCasesByCode(ctx context.Context, ref string, logs func() 
 	return nil, err
 }
 
-// visibleExternalCases returns the watched dossiers of those logs whose cases the caller may see.
+// visibleExternalCases returns the external cases of those logs whose cases the caller may see.
 func (c *call) visibleExternalCases(ctx context.Context, logs func() ([]string, error)) (all []describe.ExternalCase, err error) {
 	if c.client.who.Service != nil {
 		return nil, nil
@@ -369,7 +370,7 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 	return err.WithHint("nêu mã đầy đủ", "specify one by its full number").About(NounCase)
 }
 
-// unknownCase returns the error for a ref that fits no case, with the nearest codes of dossiers.
+// unknownCase returns the error for a ref that fits no case, with the nearest codes of external cases.
 func (c *call) unknownCase(ctx context.Context, ref string) error {
 	if err := c.checkServing(ctx); err != nil {
 		return err

@@ -14,18 +14,19 @@ import (
 // Health describes the store and the background work, for monitoring.
 type Health struct {
 	// Now is [Engine.Now]. IsVirtual reports that the store has a virtual clock, which moves
-	// only through [Engine.Advance] and commands that carry an instant.
+	// only through [Engine.Advance] and commands that carry a time.
 	Now       time.Time
 	IsVirtual bool
-	// Hold is [Engine.Hold].
+	// Hold describes the clock hold, during which the engine rejects commands because the system clock has jumped. It
+	// is nil if there is no hold.
 	Hold *view.ClockHold
 	// Missing are the districts that [Engine.Run] could not read when it last tried, sorted.
 	// OldestTimer is the earliest timer that was due and not yet fired then, or zero.
 	Missing     []string
 	OldestTimer time.Time
-	// Failures counts the failures of the background work of Run.
+	// Failures counts the failures of the background work of [Engine.Run], including its jobs.
 	Failures int64
-	// FailedNotifications counts this engine's attempts to send a notice that have failed.
+	// FailedNotifications counts this engine's attempts to send a notification that have failed.
 	FailedNotifications int64
 	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is what they
 	// have taken in all.

@@ -47,7 +47,7 @@ func (c *call) casesByKey(ctx context.Context, ref string, logs func() ([]string
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
-	return found, c.unlessMissing() // a ward that does not answer may have the same key
+	return found, c.unlessMissing() // a district that does not answer may have the same key
 }
 
 // casesByTypedKey is casesByKey, and for a person also finds the cases whose number ends with that key.
@@ -61,7 +61,7 @@ func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]s
 	return append(found, slices.DeleteFunc(alike, func(f foundCase) bool { return slices.Contains(found, f) })...), err
 }
 
-// usesKeys reports whether a case of a ward has a key.
+// usesKeys reports whether any case in the lineage of a district has a key.
 func (e *Engine) usesKeys(ctx context.Context, district string) (bool, error) {
 	logs, err := e.registry.LineageLogs(ctx, district)
 	for _, log := range logs {
@@ -80,8 +80,8 @@ func (e *Engine) rememberKeys(ctx context.Context, district string) error {
 	return tenant.Wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
 }
 
-// openByKey gives the opening of a request the id that its key stands for. If a district that the
-// ward continues has a case with that key, the opening goes there and becomes a replay.
+// openByKey gives the opening of a request the id that its key stands for. If an earlier district of the lineage has
+// a case with that key, the opening goes there and becomes a replay.
 func (c *call) openByKey(ctx context.Context, r *request) error {
 	district, key := r.key.District, norm.NFC.String(r.opening.Key)
 	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
@@ -108,8 +108,8 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 	return nil
 }
 
-// checkKey returns an ErrInvalid for a malformed key, and for one that would lead to another case:
-// ids and numbers are tried first, and the ward may give out a number later.
+// checkKey returns an ErrInvalid for a malformed key, and for one that would lead to another case: ids and numbers
+// are tried first, and the district may give out a number later.
 func (c *call) checkKey(ctx context.Context, district, key, commandID string) error {
 	switch {
 	case !isKey(key):

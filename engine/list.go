@@ -23,13 +23,12 @@ import (
 
 // listPosition is the sort key of a case in a list.
 type listPosition struct {
-	at  time.Time // the instant to sort by; zero comes last
+	at  time.Time // the time to sort by; zero comes last
 	log string    // the case's district; see externalSuffix
 	id  string
 }
 
-// externalSuffix is appended to the district of a watched dossier, so that dossiers sort as
-// a log of their own.
+// externalSuffix is appended to the district of an external case, so that external cases sort as a log of their own.
 const externalSuffix = "~"
 
 func (p listPosition) compare(o listPosition) int {
@@ -66,7 +65,7 @@ func parseCursor(text string, o Order) (p listPosition, ok bool) {
 type listItem struct {
 	listPosition
 	view *view.ListedCase
-	// One of own and dossier is what view was made of.
+	// view was built from either own or externalCase.
 	own            *describe.Case
 	externalCase   *describe.ExternalCase
 	workload       *workload // if set, the case is listed only if it is part of this workload
@@ -93,8 +92,8 @@ type lister struct {
 	settledFrom           time.Time
 }
 
-// list yields the matching cases of a ward in order, until yield returns false. For "" it lists
-// all districts that the caller may list.
+// list yields the matching cases of a district in order, until yield returns false. For "" it lists all districts
+// that the caller may list.
 func (l *lister) list(ctx context.Context, district string, yield func(listItem) bool) error {
 	if err := l.parseQuery(); err != nil {
 		return err
@@ -201,7 +200,7 @@ func (l *lister) positionOf(c *view.ListedCase) listPosition {
 	return p
 }
 
-// collectExternalCases collects the watched dossiers of a district that match.
+// collectExternalCases collects the external cases of a district that match.
 func (l *lister) collectExternalCases(ctx context.Context, district string, match func(*describe.ExternalCase) bool) error {
 	all, err := l.externalCases(ctx, district)
 	for i := range all {
@@ -212,7 +211,7 @@ func (l *lister) collectExternalCases(ctx context.Context, district string, matc
 	return err
 }
 
-// collectNamed collects the cases and dossiers of a district that Query.IDs names.
+// collectNamed collects the own and external cases of a district that Query.IDs names.
 func (l *lister) collectNamed(ctx context.Context, district string) error {
 	var ids []uuid.UUID
 	for _, text := range l.q.IDs {
@@ -238,7 +237,7 @@ func (l *lister) collectProjected(ctx context.Context, district string, ids []uu
 	return l.collectByID(ctx, district, ids)
 }
 
-// collectAll collects the watched dossiers and the own cases of a district.
+// collectAll collects the external and the own cases of a district.
 func (l *lister) collectAll(ctx context.Context, district string) error {
 	if !l.q.Own {
 		err := l.collectExternalCases(ctx, district, func(*describe.ExternalCase) bool { return true })
@@ -503,8 +502,8 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 // pageSize is the most rows that a query reads at a time.
 const pageSize = 500
 
-// Each visits the cases of a ward that match a query, up to its limit, and until visit returns false.
-// Exactly one of visit's arguments is not nil.
+// Each visits the cases of a district that match a query, up to its limit, and until visit returns false. Exactly one
+// of visit's arguments is not nil.
 func (c *call) Each(ctx context.Context, district string, q Query, visit func(*describe.Case, *describe.ExternalCase) bool) error {
 	l, visited := lister{call: c, q: &q}, 0
 	return l.list(ctx, district, func(item listItem) bool {

@@ -20,12 +20,12 @@ import (
 // Migration asks to move the open cases of a procedure off a faulty version.
 type Migration struct {
 	Procedure string
-	// From and To are published versions. To must be in force in a case's ward, and may be the lower.
+	// From and To are published versions. To must be in force in a case's district, and may be lower than From.
 	From, To int
 	// Reason is required. Each case keeps it, like the reason of a move.
 	Reason string
-	// By is the administrator whom the entries name, by id or name, or "district:id" for one of another
-	// ward or if there are several. Only [Engine.Operator] may set it. Any other client names its own officer.
+	// By is the administrator whom the entries name, by id or name, or "district:id" for one of another district or
+	// if there are several. Only [Engine.Operator] may set it. Any other client names its own officer.
 	By string
 	// Apply records the migration. Without it, Migrate only tells what would happen.
 	Apply bool
@@ -33,14 +33,14 @@ type Migration struct {
 	Progress func(cases int)
 }
 
-// Migrate pins the open cases of a version to another, in the client's ward or, if it has none, in all
-// that the caller administers. Each case gets one entry in a transaction of its own, so after an error
-// or a crash a repeat migrates the rest.
+// Migrate pins the open cases of a version to another, in the client's district or, if it has none, in all that the
+// caller administers. Each case gets one entry in a transaction of its own, so after an error or a crash a repeat
+// migrates the rest.
 //
-// State, holder, values and counts stay. A running limit is counted again from its start; one that has
-// run out does not change. A case that does not fit the new version stays, with the reason; package
-// casefile has the rules. The document names the cases that the caller may see. It counts all, but those
-// of a confidential procedure only in wards whose reports the caller may see.
+// State, holder, values and counts stay. A running limit is counted again from its start; one that has run out does
+// not change. A case that does not fit the new version stays, with the reason; package casefile has the rules. The
+// response names the cases that the caller may see. It counts all cases, but those of a confidential procedure only
+// in districts whose reports the caller may see.
 //
 // An unknown version is ErrNotFound. Equal versions and a blank reason are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
@@ -60,7 +60,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	if err := x.prepare(ctx); err != nil {
 		return view.Migration{}, err
 	}
-	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each ward may have another of that name
+	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
 		return view.Migration{}, &Error{
 			Kind: ErrInvalid, Noun: NounDistrict, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
 			Hint: i18n.T("nêu địa phương, hoặc viết địa-phương:mã cho người quản trị nhiều nơi", "name the district, or write district:id for somebody who administers several"),
@@ -116,7 +116,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 	return nil
 }
 
-// author returns whom the entries of a ward name.
+// author returns the administrator whom the entries in a district name as their author.
 func (x *migrator) author(ctx context.Context, district string) (_ string, err error) {
 	client := x.client
 	switch {
@@ -144,7 +144,7 @@ func (x *migrator) author(ctx context.Context, district string) (_ string, err e
 	return named.AuthorIn(ctx, district)
 }
 
-// migrateDistrict takes the open cases in the logs of a ward one by one.
+// migrateDistrict migrates the open cases in the logs of a district's lineage one by one.
 func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
 	logs, err := x.registry.Logs(ctx, district)
 	if err != nil {

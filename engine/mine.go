@@ -63,7 +63,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 			return err
 		}
 	}
-	return l.collectListed(ctx, district)
+	return l.collectExternalWork(ctx, district)
 }
 
 // workload decides which cases are the work of an officer.
@@ -179,8 +179,8 @@ func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.U
 	return nil
 }
 
-// collectListed adds the watched dossiers whose lists name the officer, or only a unit of theirs.
-func (l *lister) collectListed(ctx context.Context, district string) error {
+// collectExternalWork adds the external cases whose lists name the officer, or only a unit of theirs.
+func (l *lister) collectExternalWork(ctx context.Context, district string) error {
 	before := len(l.loaded)
 	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return d.IsListedFor(l.q.Mine) || d.IsUnclaimedFor(l.q.Mine) })
 	for _, item := range l.loaded[before:] {

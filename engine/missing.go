@@ -14,12 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// One ward's trouble stays its own. A query about one ward asks the store about no other, except
-// for what its documents mention. A query about many leaves out the wards that do not answer, and
-// names them. A change that needs all wards fails.
+// A district that does not answer must not affect the others. A query about one district reads no other, except those
+// that its response mentions. A query about many districts omits those that do not answer, and names them. A change
+// that needs all districts fails.
 
-// Scope returns the logs that a query about all districts covers, sorted: those in which the caller
-// may have a post, as far as their wards answer.
+// Scope returns the logs that a query about all districts covers, sorted: those in which the caller may have a post,
+// as far as their lineages answer.
 func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 	if c.scoped != nil {
 		return c.scoped, nil
@@ -45,8 +45,8 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 	return all, nil
 }
 
-// logsWithPost keeps the logs of the caller's ward, and of those that delegate to them. It also forgets
-// the missing wards in which they had no post when those were last read.
+// logsWithPost keeps the logs of the caller's lineage, and of the lineages that delegate to the caller. It also
+// forgets the missing districts in which the caller had no post when they were last read.
 func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	e := c.client.engine
 	home, org, err := e.registry.LineageOf(ctx, c.client.who.District)
@@ -72,19 +72,19 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 	return slices.DeleteFunc(logs, func(d store.District) bool { return !districts[lineageOf[d.Name]] }), err
 }
 
-// answeringLogs returns the logs of all wards that answer, sorted, and notes the others as missing.
+// answeringLogs returns the logs of all lineages that answer, sorted, and records the other lineages as missing.
 func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 	all, err := c.node.Logs(ctx)
 	missing, err := node.Missing(err)
 	if err != nil || len(missing) == 0 {
 		return all, tenant.Wrap(err)
 	}
-	c.noteMissing(missing...)
+	c.addMissing(missing...)
 	outlines, err := c.client.engine.registry.Outlines(ctx, all)
 	if err != nil {
 		return nil, err
 	}
-	var incomplete []string // the logs of wards that lack another log
+	var incomplete []string // the logs of lineages that lack another log
 	for _, o := range outlines {
 		logs := append([]string{o.District}, o.Continues...)
 		if o.ContinuedBy != "" {
@@ -94,11 +94,11 @@ func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 			incomplete = append(incomplete, logs...)
 		}
 	}
-	c.noteMissing(incomplete...)
+	c.addMissing(incomplete...)
 	return slices.DeleteFunc(all, func(d store.District) bool { return c.missing[d.Name] }), nil
 }
 
-// logsInScope is [Engine.logs] of e for a query. For "" it returns those of [call.scope].
+// logsInScope returns the logs of a district's lineage, as e reads them. For "" it returns the logs of [call.Scope].
 func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]string, error) {
 	if district != "" {
 		return e.registry.Logs(ctx, district)
@@ -107,8 +107,8 @@ func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]s
 	return e.registry.ExistingDistricts(ctx, tenant.NamesOf(all)), err
 }
 
-// answers reports whether a district that a document only mentions can be read now. If not, it is
-// noted as missing.
+// answers reports whether a district that a response only mentions can be read now. If not, the district is recorded
+// as missing.
 func (c *call) answers(ctx context.Context, district string) bool {
 	if _, known := c.missing[district]; !known {
 		c.missing[district] = c.node.Reach(ctx, district) != nil
@@ -116,17 +116,17 @@ func (c *call) answers(ctx context.Context, district string) bool {
 	return !c.missing[district]
 }
 
-func (c *call) noteMissing(districts ...string) {
+func (c *call) addMissing(districts ...string) {
 	for _, name := range districts {
 		c.missing[name] = true
 	}
 }
 
-// MissingDistricts returns the wards that the answer lacks.
+// MissingDistricts returns the districts that the response omits because they did not answer.
 func (c *call) MissingDistricts() (doc view.Missing) {
 	e := c.client.engine
 	if c.projector != nil {
-		c.noteMissing(c.projector.Missing()...)
+		c.addMissing(c.projector.Missing()...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.missing)) {
 		if !c.missing[name] {
@@ -151,7 +151,7 @@ func (c *call) unlessMissing() error {
 	return tenant.MissingError(names)
 }
 
-// onlyLogsOf returns the logs of an officer's ward, or nil if they may have a post in others too.
+// onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
 func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
 	home, org, err := e.registry.LineageOf(ctx, who.District)
 	switch {

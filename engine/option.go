@@ -23,7 +23,7 @@ import (
 // If o names an event, only that option is returned; one that the procedure does not know is a
 // [*RefusedError], and so is an officer's for an applicant. For the operator without an Actor, persons
 // are not checked. Options writes nothing, and ignores o.ID and o.At;
-// use [Client.At] for another instant.
+// use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {
@@ -92,8 +92,8 @@ func (c *call) nextMoves(ctx context.Context, d *describe.Case) ([]view.Option, 
 
 var noPartInCases = i18n.T("vị trí công tác này không xử lý hồ sơ ở đây", "this post does not handle cases here")
 
-// options is the one answer to what the actor of a request can do to a case, whichever document
-// shows it. It judges as Do does: first the caller's right, then the procedure.
+// options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
+// checks in the same order as Do: first the caller's right, then the procedure.
 func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []view.Option, err error) {
 	r.key = node.CaseKey(d.File.District, d.File.ID)
 	reach, err := c.Reach(ctx, OpCaseDo, r.key.District)

@@ -21,7 +21,7 @@ type Query struct {
 	// officer, and overrides Text and IDs.
 	Text string
 	Mine string
-	// IDs, unless nil, selects cases by id and watched dossiers by code. It overrides Text.
+	// IDs, unless nil, selects cases by id and external cases by code. It overrides Text.
 	IDs []string
 
 	// Procedure, State, Unit and Officer (who has claimed the case) are ids or names, as
@@ -40,10 +40,10 @@ type Query struct {
 	Open, Ended bool
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
 	Overdue, Suspended bool
-	// Settled selects the applications that were settled under a time limit in a period, as
-	// [Client.Overview] counts them. A malformed period is an ErrInvalid. SettledBy narrows them to
-	// those that count for a unit, by its id; OnTime and Late to those that met or missed their due.
-	// These three are an ErrInvalid without Settled.
+	// Settled selects the applications that were settled under a time limit in a period, as the overview of package
+	// report counts them. A malformed period is an ErrInvalid. SettledBy narrows them to those that count for a unit,
+	// by its id; OnTime and Late to those that met or missed their due date. These three are an ErrInvalid without
+	// Settled.
 	Settled      view.Period
 	SettledBy    string
 	OnTime, Late bool
@@ -52,7 +52,7 @@ type Query struct {
 	// for each case of the page.
 	Circulating bool
 	Between     [2]string
-	// External selects the dossiers of official systems, and Own selects our own cases.
+	// External selects the external cases, which official systems keep, and Own selects our own cases.
 	External, Own bool
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed Span
@@ -90,8 +90,8 @@ const (
 // Orders lists all orders.
 var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange}
 
-// Cases returns one page of the cases that match, watched dossiers included. A [Service] that acts
-// for no officer can filter only by procedure, state, task, outcome and time.
+// Cases returns one page of the cases that match, including external cases. A [Service] that acts for no officer can
+// filter only by procedure, state, task, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	ctx, q, err := c.admitOutsiders().beginQuery(ctx)
 	if err == nil {
@@ -128,8 +128,8 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	return doc, err
 }
 
-// resolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns
-// the ward to list, or "" for all that the caller may see. An officer implies their ward.
+// resolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to
+// list, or "" for all that the caller may see. A filter by officer implies that officer's district.
 func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
 	if district = c.client.district; q.Mine != "" {
 		district, q.Mine, err = c.OfficerFor(ctx, OpWorkList, q.Mine)
@@ -166,7 +166,7 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	doc := item.view
 	if d := item.externalCase; d != nil {
 		doc.Calendar = d.Calendar()
-		_, err := l.addListedApplicant(ctx, &doc.Case, d)
+		_, err := l.addExternalApplicant(ctx, &doc.Case, d)
 		return err
 	}
 	doc.Calendar = item.own.Calendar()
@@ -200,7 +200,7 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 
 func (q *Query) isCirculating() bool { return q.Circulating || q.Between != [2]string{} }
 
-// parseSettled checks the filters of settled cases, and notes the months of their period.
+// parseSettled checks the filters of settled cases, and records the months of their period.
 func (l *lister) parseSettled() error {
 	q := l.q
 	if q.Settled == "" && (q.SettledBy != "" || q.OnTime || q.Late) {
@@ -267,7 +267,7 @@ func deref[T any](p *T) (v T) {
 	return v
 }
 
-// DateFilters selects cases by date, as a user typed the bounds. Each is an instant, a date,
+// DateFilters selects cases by date, as a user typed the bounds. Each is an exact time, a date,
 // which includes the whole day, or "" for no bound.
 type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
 

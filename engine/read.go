@@ -21,7 +21,7 @@ import (
 // A case is read in up to four steps, each of which costs more than the last: loadCase reads
 // the row, describe adds the names, AddJournal the history, and AddPrivate the personal values.
 
-// loadCase reads the row of a case, as of the engine's instant.
+// loadCase reads the row of a case, as of the engine's time.
 func (e *Engine) loadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
 	if err := e.project(ctx, k); err != nil {
 		return node.StoredCase{}, err
@@ -70,7 +70,7 @@ func (c *call) describeFully(ctx context.Context, l node.StoredCase) (*describe.
 	return d, c.addProcedure(ctx, d)
 }
 
-// AddProcedure adds the definition of a case's procedure, its labels and those of its children.
+// addProcedure adds the definition of a case's procedure, its labels and those of its children.
 func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	if d.Definition != nil {
 		return nil
@@ -133,9 +133,9 @@ func (c *call) AddJournal(ctx context.Context, d *describe.Case) (err error) {
 	return tenant.Wrap(err)
 }
 
-// inherited returns where an overdue case became late, for a document that is made without its
-// history. It reads the journal up to the case's latest entry. A corrupt journal shows nothing,
-// so that one case cannot take a whole list with it.
+// inherited returns where an overdue case became late, for a response that is built without its history. It reads the
+// journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
+// with it.
 func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited, error) {
 	entries, _, err := c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
@@ -155,8 +155,8 @@ func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited
 	return d.Inherited(h), nil
 }
 
-// AddPrivate adds the personal values and reasons of a case, if the caller may read them. It is
-// the only way by which they reach a document.
+// AddPrivate adds the personal values and reasons of a case, if the caller may read them. It is the only way by which
+// they reach a response.
 func (c *call) AddPrivate(ctx context.Context, d *describe.Case) error {
 	if err := c.addProcedure(ctx, d); err != nil {
 		return err
@@ -176,8 +176,8 @@ func (c *call) AddPrivate(ctx context.Context, d *describe.Case) error {
 	return tenant.Wrap(err)
 }
 
-// logLook logs that the caller is given the personal values of a case or a watched dossier. A leader
-// reads by rank alone, and is marked.
+// logLook logs that the caller is given the personal values of an own or external case. A leader reads by rank alone,
+// and is marked.
 func (c *call) logLook(ctx context.Context, district, id string, access casefile.Access) {
 	who := c.client.who.District + "/" + c.client.who.key()
 	if c.client.isOperator {
@@ -190,7 +190,7 @@ func (c *call) logLook(ctx context.Context, district, id string, access casefile
 	c.config.Log.InfoContext(ctx, "personal values were read", attrs...)
 }
 
-// requirePrivate is AddPrivate for a document that is nothing without them.
+// requirePrivate is AddPrivate for a response that is useless without the personal values.
 func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 	if err := c.AddPrivate(ctx, d); err != nil || d.IsReadable {
 		return err

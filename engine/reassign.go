@@ -20,9 +20,9 @@ type Reassignment struct {
 	DryRun bool
 }
 
-// Reassign sends [Assign] to each open case of r.From, the most urgent first. Each is decided and
-// committed by itself, so a refusal is listed and undoes nothing. No due moves, and the time so far
-// stays charged to r.From. Cases that are confidential to the actor are neither moved nor mentioned.
+// Reassign sends [Assign] to each open case of r.From, the most urgent first. Each is decided and committed by
+// itself, so a refusal is listed and undoes nothing. No due date changes, and the time so far stays charged to
+// r.From. Cases that are confidential to the actor are neither moved nor mentioned.
 //
 // It is safe to repeat, because a case that has moved is no longer r.From's. After an error some cases
 // may have moved, and a repeat moves the rest. An unknown officer is ErrNotFound.
@@ -50,8 +50,8 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 	return doc, nil
 }
 
-// beginReassignment checks the right and the names. It returns the actor's own client, so that the
-// operator moves only what the actor may see, and the document without its cases.
+// beginReassignment checks the right and the names. It returns the actor's own client, so that the operator moves
+// only what the actor may see, and the response without its cases.
 func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader *Client, doc view.Reassignment, err error) {
 	begin := c.beginChange
 	if r.DryRun {

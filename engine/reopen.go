@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// isFollowed reports whether a case of the ward follows the given one and was not voided.
+// isFollowed reports whether a case of the lineage follows the given one and was not voided.
 func (c *call) isFollowed(ctx context.Context, k store.Key) (bool, error) {
 	logs, err := c.registry.LineageLogs(ctx, k.District)
 	if err != nil {
@@ -143,8 +143,8 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 	return t, nil
 }
 
-// checkReceipt returns an ErrInvalid if a command says that a dossier was received before the version of
-// its case applied. A dossier keeps the rules under which it was received.
+// checkReceipt returns an ErrInvalid if a command says that an application was received before the version of its
+// case applied. An application keeps the rules under which it was received.
 func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Calendar) error {
 	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() || cal.DateOf(cmd.Stated) >= m.Legal.From {
 		return nil

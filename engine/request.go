@@ -53,7 +53,7 @@ type request struct {
 }
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
-// actor, its instant and its id. The caller sets the key.
+// actor, its time and its id. The caller sets the key.
 func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err error) {
 	if r, err = c.draftRequest(cmd); err != nil {
 		return nil, err
@@ -167,7 +167,7 @@ func (r *request) target() node.Request {
 	return t
 }
 
-// commandTime returns the instant of a command: now, or at on a virtual clock.
+// commandTime returns the time of a command: now, or at on a virtual clock.
 func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
 	if !at.IsZero() && !e.registry.IsVirtual {
 		return at, tenant.NotVirtualError()
@@ -193,8 +193,8 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 	return record.Commitment(salt[:], value), nil
 }
 
-// prepare builds the command for casefile.Decide, which needs the case's procedure and
-// calendar. It adds the personal values and papers to r.private.
+// prepare builds the command for casefile.Decide, which needs the case's procedure and calendar. It adds the personal
+// values and documents to r.private.
 func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
 	if err := r.cmd.separateAmounts(m); err != nil {
 		return nil, err
@@ -324,7 +324,7 @@ func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted 
 }
 
 // contentHash returns the SHA-256 of everything that distinguishes one command from
-// another. The instant, the expected sequence and the channel are not part of it.
+// another. The time, the expected sequence and the channel are not part of it.
 func (r *request) contentHash() [32]byte {
 	c, o, w := &r.cmd, r.opening, journal.NewWriter(nil)
 	if o == nil {

@@ -138,8 +138,8 @@ func (c *call) resolveInCase(ctx context.Context, noun Noun, ref, typed string) 
 	return findingCandidates(d).Find(noun, typed)
 }
 
-// resolve resolves a unit, officer, procedure or state in a ward, or in all that the caller may
-// see for "".
+// resolve resolves a unit, officer, procedure or state in a district or, for "", in all districts that the caller may
+// see.
 func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, typed string) (string, error) {
 	if isID, err := c.isID(ctx, noun, district, typed); err != nil || isID {
 		return typed, err
@@ -199,9 +199,9 @@ func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (boo
 	return noun == NounUnit && org.Unit(typed) != nil || noun == NounOfficer && org.IsServing(typed), nil
 }
 
-// resolveOfficer resolves an officer of the client's district, or finds the ward that has them.
-// An id identifies a person only within a ward, so a name that matches in several wards gives an
-// ErrInvalid that lists them.
+// resolveOfficer resolves an officer of the client's district, or finds the district that has the officer. An id
+// identifies a person only within a district, so a name that matches in several districts gives an ErrInvalid that
+// lists them.
 func (c *call) resolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
 	if district = cmp.Or(c.client.district, c.client.who.District); district != "" {
 		if err := c.Check(ctx, OpDistrictShow, district, ""); err != nil {
@@ -214,21 +214,21 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 	if err != nil {
 		return "", "", err
 	}
-	var matches match.Candidates // wards, each named after its matching officer
-	for _, lineage := range districts {
-		id, err := c.resolve(ctx, NounOfficer, lineage, "", typed)
+	var matches match.Candidates // districts, each named after its matching officer
+	for _, candidate := range districts {
+		id, err := c.resolve(ctx, NounOfficer, candidate, "", typed)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return "", "", err
 		}
-		names, err := c.registry.DisplayNames(ctx, lineage)
+		names, err := c.registry.DisplayNames(ctx, candidate)
 		if err != nil {
 			return "", "", err
 		}
-		district, officer = lineage, id
-		matches.Add(lineage, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
+		district, officer = candidate, id
+		matches.Add(candidate, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions

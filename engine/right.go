@@ -130,7 +130,7 @@ var Rights = []Right{
 	{OpWebhookChange, i18n.T("Thêm, xóa webhook, và gửi lại", "Add, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }
 
-// DescribeRights returns [Rights] as a document.
+// DescribeRights returns [Rights] as a response in the given language.
 func DescribeRights(lang i18n.Lang) (doc view.Rights) {
 	for _, r := range Rights {
 		doc.Rights = append(doc.Rights, view.Right{
@@ -221,7 +221,7 @@ func (c *call) districtsConcerned(ctx context.Context, r *Right, district, offic
 	case r.Officer == ReachEverywhere:
 		return []string{home}, nil
 	case district == "" || r.Administrator == ReachAllDistricts:
-		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other ward is asked
+		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other district is read
 			return []string{home}, err
 		}
 		all, err := c.client.engine.registry.Logs(ctx, "")
@@ -256,8 +256,8 @@ func (c *call) allowed(ctx context.Context, op Operation, districts []string) (a
 	return allowed, nil
 }
 
-// DistrictsFor returns the wards that a call is about, if the caller may perform op there: the
-// client's district or, if it has none, all in which they may.
+// DistrictsFor returns the districts that a call is about, if the caller may perform op there: the client's district
+// or, if it has none, all in which they may.
 func (c *call) DistrictsFor(ctx context.Context, op Operation) ([]string, error) {
 	if district := c.client.district; district != "" {
 		return []string{district}, c.Check(ctx, op, district, "")
@@ -284,7 +284,7 @@ func (c *call) DistrictFor(ctx context.Context, op Operation) (string, error) {
 	return district, c.Check(ctx, op, district, "")
 }
 
-// MayRead reports whether the caller may read the personal values, reasons and papers of a case.
+// MayRead reports whether the caller may read the personal values, reasons and attachments of a case.
 func (c *call) MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	access, err := c.access(ctx, m, f)
 	return access > casefile.NoAccess, err
@@ -303,14 +303,14 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
 		return casefile.MemberAccess, nil
 	}
-	if p, err := c.post(ctx, f.District); err != nil || p.Organisation == nil { // in another ward their id may be somebody else's
+	if p, err := c.post(ctx, f.District); err != nil || p.Organisation == nil { // in another district their id may be somebody else's
 		return casefile.NoAccess, err
 	}
 	return c.accessOf(ctx, m, f, c.client.who.Officer)
 }
 
-// accessOf returns why an officer of a case's ward may read it. A query about the past is judged by
-// the case as it is today, so that a move which was taken back opens nothing.
+// accessOf returns why an officer of a case's lineage may read it. A query about the past is judged by the case as it
+// is today, so that a move which was taken back opens nothing.
 func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.Case, officer string) (casefile.Access, error) {
 	today := c.client.engine
 	if c.present != nil {
@@ -334,9 +334,9 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 	return casefile.AccessOf(m, reg.Timeline, f, officer, calendar.Later(now, f.At)), nil
 }
 
-// mayReadExternalCase is MayRead for a watched dossier. Lists name the units that held it and the
-// officer who holds it. Its keeper may write anything in a list, so a list grants access only if it
-// contains the very values that would be shown.
+// mayReadExternalCase is MayRead for an external case. Lists name the units that held it and the officer who holds
+// it. Whoever loads a list can write anything in it, so a list grants access only if it contains the very values that
+// would be shown.
 func (c *call) mayReadExternalCase(ctx context.Context, d *describe.ExternalCase) (bool, error) {
 	district, officer, last := d.Register.District, c.client.who.Officer, d.Last()
 	if reach, err := c.Reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {

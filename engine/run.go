@@ -12,10 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/tenant"
 )
 
-// Run does the background work of all districts until ctx ends. It fires timers, opens and
-// joins child cases, records planned district files, applies register changes to open
-// cases, writes summaries, sends [Notices] and calls the handlers of [Engine.On] and [Engine.Work]. It returns nil once all its
-// work has stopped.
+// Run does the background work of all districts until ctx ends. It fires timers, opens and joins child cases, records
+// planned district files, applies register changes to open cases, writes summaries, runs the jobs of Config.Plugins
+// and calls the handlers of [Engine.On] and [Engine.Work]. It returns nil once all its work has stopped.
 //
 // Engines that share a store divide the districts by leases, and take over from a dead engine
 // once its leases have run out. An error in one district or case is logged and stops no other, and
@@ -29,9 +28,9 @@ func (e *Engine) Run(ctx context.Context) error {
 	return nil
 }
 
-// RunOnce does the work of [Engine.Run] once, until nothing is left. Whether and when it is
-// called affects only when entries are written, never the dues that they state. It
-// continues after an error and returns all errors together.
+// RunOnce does the work of [Engine.Run] once, until nothing is left. Whether and when it is called affects only when
+// entries are written, never the due dates that they state. It continues after an error and returns all errors
+// together.
 func (e *Engine) RunOnce(ctx context.Context) error {
 	if _, err := e.node.Now(ctx); err != nil {
 		return tenant.Wrap(err)
@@ -52,17 +51,16 @@ func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 	return errors.Join(errs...)
 }
 
-// Advance moves a virtual clock to an instant, records the district files that are planned
-// up to then, and settles everything that is due by then. Handlers get what was committed before
-// the clock moves.
+// Advance moves a virtual clock forward to a time, records the district files that are planned up to then, and does
+// all the work that is due by then. Handlers get what was committed before the clock moves.
 //
 // If the engine has handlers or webhooks, it stops on the way at each timer, and whenever a parked case
 // is to be tried again. So they run at the times at which they would on a real clock. After 100 retries,
 // each wait for the next is at least twice as long as the last, so that a handler that always fails does
 // not make a long jump slow.
 //
-// It leaves summaries to Settle or Run; until then, queries compute what the summaries
-// lack. It returns ErrInvalid for a store without a virtual clock.
+// It leaves summaries to [Engine.RunOnce] or [Engine.Run]; until then, queries compute what the summaries lack. It
+// returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	err := e.runSubscriptions(ctx)
 	if err == nil && e.registry.IsVirtual {
@@ -72,7 +70,7 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	return errors.Join(err, e.jump(ctx, to))
 }
 
-// exactRetryStops is how often one Advance stops at the very instant of a retry.
+// exactRetryStops is how often one Advance stops at the exact time of a retry.
 const exactRetryStops = 100
 
 // advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end.
@@ -112,7 +110,7 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 	}
 }
 
-// nextHandledTimer settles what is due, and returns when the next timer may be. It returns zero if there is
+// nextHandledTimer does the work that is due, and returns when the next timer may be. It returns zero if there is
 // none, or no handler to see it.
 func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 	for _, s := range e.node.Subscriptions() {
@@ -125,7 +123,7 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 	return time.Time{}, nil
 }
 
-// jump moves a virtual clock straight to an instant, and settles what is due by then.
+// jump moves a virtual clock straight to a time, and does the work that is due by then.
 func (e *Engine) jump(ctx context.Context, to time.Time) error {
 	_, planErr := e.registry.ApplyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {

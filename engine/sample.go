@@ -19,9 +19,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Sample draws cases by a rule that anybody can repeat: of those that match a query, the Size whose
-// SHA-256 of the seed, a newline and the case number is lowest, in that order. Watched dossiers
-// are left out. A seal covers the numbers, so a sample with a later seed cannot be steered.
+// Sample draws cases by a rule that anybody can repeat: of those that match a query, the Size whose SHA-256 of the
+// seed, a newline and the case number is lowest, in that order. External cases are left out. A seal covers the
+// numbers, so a sample with a later seed cannot be steered.
 type Sample struct {
 	Size int
 	Seed string
@@ -135,7 +135,8 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 	return page, doc, nil
 }
 
-// sampleBounds returns up to which position each log of a ward, or of all for "", is drawn from.
+// sampleBounds returns up to which position a sample draws from each log of a district's lineage, or of all districts
+// for "".
 func (c *call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
 	logs, err := c.logsInScope(ctx, c.Engine, district)
 	if err == nil {

@@ -20,13 +20,13 @@ import (
 // minNameLength is the fewest letters with which a name is searched.
 const minNameLength = 2
 
-// collectByText collects the cases of a district that Query.Text finds. Watched dossiers
-// are found by their code and by the applicant in their lists.
+// collectByText collects the cases of a district that Query.Text finds. External cases are found by their code and by
+// the applicant in their lists.
 //
 // Personal values are searched where they are stored, outside the journal. So an erased
 // value finds nothing, and a caller who may not read a value cannot learn it by trying.
 func (l *lister) collectByText(ctx context.Context, district string) error {
-	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return l.matchesCode(d.Code()) || matchesListed(&l.search, d) })
+	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return l.matchesCode(d.Code()) || matchesExternal(&l.search, d) })
 	if err != nil {
 		return err
 	}
@@ -60,9 +60,9 @@ func parseSearch(text string) (terms store.SearchTerms) {
 	return terms
 }
 
-// matchesListed reports whether a search finds a dossier by its applicant's name or telephone
-// number, as it would find one of our cases.
-func matchesListed(terms *store.SearchTerms, d *describe.ExternalCase) bool {
+// matchesExternal reports whether a search finds an external case by its applicant's name or telephone number, as it
+// would find one of our cases.
+func matchesExternal(terms *store.SearchTerms, d *describe.ExternalCase) bool {
 	last := d.Last()
 	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), terms.Matches)
 }
@@ -106,7 +106,7 @@ func (l *lister) matchesNumber(c *view.ListedCase) bool {
 	return ok && n.EndsWith(l.search.NumberEnd)
 }
 
-// matchesCode reports whether the code of a dossier ends with the text.
+// matchesCode reports whether the code of an external case ends with the text.
 func (l *lister) matchesCode(code string) bool {
 	end := i18n.Fold(strings.TrimSpace(l.q.Text))
 	return len(end) >= minIDLength && strings.HasSuffix(i18n.Fold(code), end)

@@ -19,8 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Service is a program with users of its own, such as a portal. It acts in one ward, for one of
-// these at a time, and each of its entries names both:
+// Service is a program with users of its own, such as a portal. It acts in one district, for one of these at a time,
+// and each of its entries names both:
 //
 //   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
 //   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
@@ -29,9 +29,9 @@ import (
 //     It sees only the cases that have come to one of them, and reads their personal values only while
 //     they wait there.
 //
-// No other case exists for it: none of another procedure, no confidential one and no watched
-// dossier. It never audits or administers, whoever its officer is, and gets no report and no feed.
-// It has no rights once another ward continues its district, whose officers nobody entrusted to it.
+// No other case exists for it: none of another procedure, no confidential case and no external case. It never audits
+// or administers, whoever its officer is, and gets no report and no feed. It has no rights once another district
+// continues its own, because nobody authorised it to act for that district's officers.
 type Service struct {
 	// Name is journalled with its commands, so it must not be personal. It must not be empty.
 	Name string

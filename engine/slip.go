@@ -38,11 +38,10 @@ type SlipQuery struct {
 // forms are prescribed, so their text is Vietnamese. Elsewhere it is in the client's language.
 // If the case has no such slip, the error is ErrNotFound.
 //
-// A slip that names the applicant needs the right to read personal values; the control sheet
-// names none. The register names only the applicants whom the caller may read, and leaves out
-// child cases and watched dossiers.
+// A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
+// names only the applicants whom the caller may read, and leaves out child cases and external cases.
 //
-// A watched dossier has one slip: an apology, while its due runs. The reason and the new date are blank,
+// An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
 // and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
 func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error) {
 	if sq.Kind == view.SlipRegister {
@@ -64,7 +63,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		if sq.Kind != view.SlipApology {
 			return s, noSlip
 		}
-		s, ok, err := q.listedSlip(ctx, found.externalCase)
+		s, ok, err := q.externalSlip(ctx, found.externalCase)
 		if err == nil && !ok {
 			return s, noSlip
 		}
@@ -146,9 +145,9 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	return view.ReceiptCode{Number: d.Number, Code: code}, err
 }
 
-// Receipt returns, in a language, what anybody may know of a case who has the number and the
-// code on its receipt. An unknown number and a wrong code both give ErrUnauthenticated. A door
-// that is open to the public must limit the attempts for each [ReceiptKey], as package access does.
+// Receipt returns, in a language, what anybody may know of a case who has the number and the code on its receipt. An
+// unknown number and a wrong code both give ErrUnauthenticated. A front end that is open to the public must limit the
+// attempts for each [ReceiptKey], as package access does.
 //
 // The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
 // any spaces and dashes, and without the office's code if only one office has such a number. The

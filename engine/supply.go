@@ -26,14 +26,14 @@ const (
 
 // Upload is a file that an applicant sends.
 type Upload struct {
-	// Document is the name of a paper in [view.Progress.Uploads], and Name that of the file.
+	// Document is the name of a document in [view.Progress.Uploads], and Name is the name of the file.
 	Document, Name string
 	Content        io.Reader
 }
 
-// Supply hands in the papers that a case lacks, for whoever has its number and its code; see [Engine.Receipt],
-// also for the limit on attempts. It makes the applicant's own move of the procedure, and returns the progress
-// after it. files is not read unless the code is right and the case has [view.Progress.Uploads].
+// Supply hands in the documents that a case lacks, for whoever has its number and its code; see [Engine.Receipt],
+// also for the limit on attempts. It makes the applicant's own move of the procedure, and returns the progress after
+// it. files is not read unless the code is right and the case has [view.Progress.Uploads].
 //
 // Each of those needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
 // allow, is an ErrInvalid or an ErrQuota, and changes nothing. An error of files is returned as it is.

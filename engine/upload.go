@@ -68,7 +68,7 @@ func (l *uploadLedger) forget(sender string) {
 	delete(l.bySender, sender)
 }
 
-// uploads are the papers that one officer has sent to this engine and no command has handed in.
+// uploads are the attachments that one officer has sent to this engine and no command has handed in.
 type uploads struct {
 	mu   sync.Mutex
 	all  []*upload
@@ -76,7 +76,7 @@ type uploads struct {
 }
 
 type upload struct {
-	name    string // in the store of papers; "" while it arrives
+	name    string // in the attachment store; "" while it arrives
 	began   time.Time
 	charged int64 // bytes
 }

@@ -70,22 +70,22 @@ func (a *Access) roster(ctx context.Context, district string) (engine.Roster, er
 	return all[district], err
 }
 
-// hasServedSince reports whether an officer has had a post without a break since an instant.
+// hasServedSince reports whether an officer has had a post without a break since a time.
 func (a *Access) hasServedSince(ctx context.Context, district, officer string, since time.Time) (bool, error) {
 	roster, err := a.roster(ctx, district)
 	return roster.HasServedSince(officer, since), err
 }
 
-// lineageDistricts returns the ward of a district, then the districts that it continues. Grants
-// from before a merger stay under the district that issued them. An unknown district, or "",
-// is returned alone.
+// lineageDistricts returns the lineage of a district: first its current district, then the districts that the current
+// one continues. Grants from before a merger stay under the district that issued them. An unknown district, or "", is
+// returned alone.
 func (a *Access) lineageDistricts(ctx context.Context, district string) ([]string, error) {
 	roster, err := a.roster(ctx, district)
 	if err != nil || roster.Organisation == nil {
 		return []string{district}, err
 	}
-	if lineage := roster.Organisation.ContinuedBy(); lineage != "" {
-		return a.lineageDistricts(ctx, lineage)
+	if successor := roster.Organisation.ContinuedBy(); successor != "" {
+		return a.lineageDistricts(ctx, successor)
 	}
 	return append([]string{district}, roster.Organisation.Continues()...), nil
 }

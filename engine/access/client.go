@@ -15,9 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Client manages tokens and invitations as one caller. Like [engine.Client] it checks the
-// caller's right, and returns finished documents. An empty district is the caller's own; for the
-// operator it is all districts.
+// Client manages tokens and invitations as one caller. Like [engine.Client] it checks the caller's right, and returns
+// complete responses. An empty district is the caller's own; for the operator it is all districts.
 type Client struct {
 	access *Access
 	engine *engine.Client
@@ -25,7 +24,7 @@ type Client struct {
 	lang   i18n.Lang
 }
 
-// As returns a client for an officer, with documents in a language.
+// As returns a client for an officer, whose responses are in the language lang.
 func (a *Access) As(who engine.Identity, lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.As(who), who: who, lang: lang}
 }
@@ -41,10 +40,10 @@ const MaxTokenLife = 366 * 24 * time.Hour
 // idLength is the number of hex digits of the hash that form a token's id.
 const idLength = 12
 
-// NewToken creates a token with which a program acts as an officer, the caller for "". Its secret
-// is in the document, and cannot be retrieved later. The token is valid for life, unless it is
-// revoked or the officer loses their post. If they made it themselves, it is also refused once they
-// gain a post that requires a second factor. life is at most MaxTokenLife.
+// NewToken creates a token with which a program acts as an officer, the caller for "". Its secret is in the response,
+// and cannot be retrieved later. The token is valid for life, unless it is revoked or the officer loses their post.
+// If they made it themselves, it is also refused once they gain a post that requires a second factor. life is at most
+// MaxTokenLife.
 func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
 	district, officer = cmp.Or(district, c.who.District), cmp.Or(officer, c.who.Officer)
 	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {
@@ -88,7 +87,8 @@ func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
 	}
 }
 
-// Tokens returns the valid and the suspended tokens of a district's ward that the caller may see, the oldest first.
+// Tokens returns the valid and the suspended tokens of a district's lineage that the caller may see, the oldest
+// first.
 func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, error) {
 	doc := view.Tokens{Tokens: []view.Token{}}
 	now, err := c.access.engine.Now(ctx)
@@ -116,7 +116,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 	return doc, nil
 }
 
-// tokens returns the tokens of a ward on which the caller may perform op, expired ones included.
+// tokens returns the tokens of a lineage on which the caller may perform op, expired ones included.
 func (c *Client) tokens(ctx context.Context, op engine.Operation, district string) (allowed []grant, err error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)

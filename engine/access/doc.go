@@ -1,11 +1,11 @@
 // Package access signs officers in: by password and second factor, by session, or by token.
 //
-// It turns a credential into an [engine.Identity], with which a door makes its [engine.Client].
-// What that officer may do is the engine's decision, by the table [engine.Rights]. A right lasts
-// as long as the post, because each request looks the officer up in the register.
+// It turns a credential into an [engine.Identity], with which a front end makes its [engine.Client]. What that
+// officer may do is the engine's decision, by the table [engine.Rights]. A right lasts as long as the post, because
+// each request looks the officer up in the register.
 //
 //	a, err := access.New(eng, access.Config{})
-//	token, err := a.Operator(i18n.EN).NewToken(ctx, "ward", "an", 90*24*time.Hour)
+//	token, err := a.Operator(i18n.EN).NewToken(ctx, "borough", "alice", 90*24*time.Hour)
 //	who, err := a.AuthenticateToken(ctx, token.Secret)
 //	cases, err := eng.As(who).Cases(ctx, engine.Query{Open: true})
 //
@@ -23,10 +23,10 @@
 //     [Client.ApproveToken]. It does revive the passwords and posts of the backup's time.
 //   - Access by token ends with the token: a token cannot create another token or an
 //     invitation. A page left open does not keep a session alive.
-//   - A service's token gives no right to audit or administer, no confidential case, and nothing in
-//     another ward. One that an administrator issued never acts for a head, never makes a move that
-//     needs a second person, and ends with that administrator's post. The register says who issued it
-//     and for what, each of its entries names it, and an audit counts those under officers' names.
+//   - A service's token gives no right to audit or administer, no confidential case, and nothing in another district.
+//     One that an administrator issued never acts for a head, never makes a move that needs a second person, and ends
+//     with that administrator's post. The register says who issued it and for what, each of its entries names it, and
+//     an audit counts those under officers' names.
 //   - A set-up link creates one district, and only in a store that has none: see [Access.SetUp].
 //   - An invitation does not reveal the second factor. Each browser that opens the link is
 //     offered a random secret of its own.
@@ -36,15 +36,14 @@
 //   - Nobody's failures keep an officer from signing in with a browser in which they have done so
 //     before. After three wrong codes with the right password, each further one doubles a delay,
 //     from 30 seconds up to a day. Common passwords are refused.
-//   - An administrator cannot give out a login that is in use in a ward that is not theirs.
+//   - An administrator cannot give out a login that is in use in a district that they do not administer.
 //   - No file takes the administration of a district from its own author, so one who can sign in remains.
 //   - An officer's id means nothing in another district, so nobody moves a case there. Only
 //     an administrator of both districts can make one continue the other.
-//   - A ward's administrator gains no right in another district through their own file. A
-//     district delegates by binding the role of auditor or administrator to another ward's
-//     unit. Only its administrators can change who has the role there, by members, successors
-//     or a merger; change or erase their logins; or invite them to set a password. A planned
-//     file is checked for this again on its date.
+//   - An administrator gains no right in another district through their own file. A district delegates by binding the
+//     role of auditor or administrator to a unit of another district. Only its administrators can change who has the
+//     role there, by members, successors or a merger; change or erase their logins; or invite them to set a password.
+//     A planned file is checked for this again on its date.
 //
 // Tests, in package engine and over HTTP, try each operation in each role, on the officer's own data,
 // a colleague's and another district's, and with missing, expired and revoked tokens.
@@ -59,28 +58,27 @@
 //     people, and the page for changing a password shows whose invitation set it.
 //   - Whoever has an unused invitation can redeem it. Someone who opens it in the officer's
 //     own browser, up to 15 minutes before the officer does, sees the same second factor.
-//   - An administrator can give anyone a post, themselves included. The register records
-//     who did, and everyone in the district can read it. If the engine sends notices, a head hears
-//     of a role that they take, and an officer of a substitute. Nobody hears of a role for an accomplice.
-//   - A new delegate keeps the password and tokens that they had, which their ward's
-//     administrator may have obtained by invitation. Invite them again, which ends both.
-//   - The administrator of a ward that has delegates can revoke their tokens and cancel a
-//     planned change of them. A file loaded at the same moment as such a change can undo it;
-//     the register records both. So keep delegates in a district of their own, as the samples do.
+//   - An administrator can give anyone a post, themselves included. The register records who did, and everyone in the
+//     district can read it. If the engine sends notifications, a head is told of a role that an administrator takes,
+//     and an officer is told of their substitute. A role that is given to an accomplice causes no notification.
+//   - A new delegate keeps the password and tokens that they had, which the administrator of their own district may
+//     have obtained by invitation. Invite them again, which ends both.
+//   - The administrator of a district that has delegates can revoke their tokens and cancel a planned change of them.
+//     A file loaded at the same moment as such a change can undo it; the register records both. So keep delegates in
+//     a district of their own, as the samples do.
 //   - A district that delegates to a unit without making anyone an administrator of both
 //     districts leaves that unit's delegates to the command line.
 //   - A token can load a district file, without a second factor.
-//   - Passwords do not follow a merger, because an old district's administrator could have
-//     set one for any id. Officers need an invitation to the ward that continues theirs.
-//     Their sessions and tokens stay valid until they use it.
+//   - Passwords do not follow a merger, because an old district's administrator could have set one for any id.
+//     Officers need an invitation to the district that continues theirs. Their sessions and tokens stay valid until
+//     they use it.
 //   - Each node counts failed attempts separately, and forgets them when it stops.
 //   - Someone who keeps guessing can keep an officer out of a new browser. An invitation lets them in.
 //   - A stolen session is valid until it ends, in any browser.
 //   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving
 //     officer's id, also in a merger, declares that this is the same person.
-//   - A service is believed when it says for whom it acts. Whoever has its token, and so the
-//     administrator who issued it, can read and move what those people can; the journal and the log
-//     then name the service. It can be the first of the two people that a move needs, and with
-//     ForHeads both.
+//   - A service is trusted when it says for whom it acts. Whoever has its token, and so the administrator who issued
+//     it, can read and move what those people can; the journal and the log then name the service. It can be the first
+//     of the two people that a move needs, and with ForHeads both.
 //   - Lists from official systems are trusted as their keepers load them. The register records who did.
 package access

@@ -52,7 +52,7 @@ func (g *grant) hasHolder(roster engine.Roster) bool {
 	return roster.HasServedSince(g.Officer, g.Created)
 }
 
-// listGrants returns the grants of a table in the ward of a district, including expired ones.
+// listGrants returns the grants of a table in the lineage of a district, including expired ones.
 func (a *Access) listGrants(ctx context.Context, table kv.Table, district string) ([]grant, error) {
 	districts, err := a.lineageDistricts(ctx, district)
 	if err != nil {
@@ -72,9 +72,9 @@ func (a *Access) listGrants(ctx context.Context, table kv.Table, district string
 	return all, nil
 }
 
-// issue stores g under the hash of a new secret, and returns the secret. A grant for a
-// district that was continued goes to the continuing one. issue also deletes the ward's expired
-// grants in that table. The register records a token or an invitation first.
+// issue stores g under the hash of a new secret, and returns the secret. A grant for a district that was continued
+// goes to the continuing one. issue also deletes the lineage's expired grants in that table. The register records a
+// token or an invitation first.
 func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.Duration) (secret string, _ grant, err error) {
 	var random [32]byte
 	rand.Read(random[:]) // never fails
@@ -138,7 +138,7 @@ func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, life ti
 	return g, table.Put(ctx, a.items, g.district, g.name, g)
 }
 
-// deleteGrants deletes the matching grants of a table in the ward of a district.
+// deleteGrants deletes the matching grants of a table in the lineage of a district.
 func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district string, match func(*grant) bool) error {
 	all, err := a.listGrants(ctx, table, district)
 	if err != nil {
@@ -256,8 +256,7 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine
 	}
 	now, err := a.engine.Now(ctx)
 	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
-		// Activity is a separate note, so that a write racing with a sign-out cannot
-		// revive the session.
+		// Activity is a separate item, so that a write racing with a sign-out cannot revive the session.
 		_, err = a.saveGrant(ctx, kv.Seen, seen, a.config.Idle)
 	}
 	if err != nil {

@@ -14,9 +14,8 @@ import (
 
 // newCachedItems returns the items of an engine's store, with methods that return the errors of package errs.
 //
-// frequent are kinds that are read far more often than written; every writer must name them. On a
-// database server Note then keeps a copy for 100 ms, and PutItems returns only when no engine has one
-// of the old value.
+// frequent are kinds that are read far more often than written; every writer must name them. On a database server,
+// Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
 func newCachedItems(host *core.Host, frequent ...string) store.Items {
 	n := &cachedItems{store: host.Store, linger: host.Node.Linger(), copies: map[itemKey]itemCopy{}}
 	if n.linger > 0 {
@@ -36,7 +35,7 @@ type cachedItems struct {
 
 type itemKey struct{ kind, district, name string }
 
-// itemCopy is the value of a note, and when its reading began.
+// itemCopy is the value of an item, and the time at which reading it began.
 type itemCopy struct {
 	value  []byte
 	readAt time.Time

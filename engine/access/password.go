@@ -187,7 +187,7 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 		return "", err
 	}
 	source, clock := codeSource{string(acc.Salt), in.Device}, now
-	if hold != nil { // the trusted instant stands still, so no delay would end
+	if hold != nil { // the trusted time stands still, so no delay would end
 		clock = hold.Seen
 	}
 	if !a.limiter.takeCode(clock, source) {
@@ -318,7 +318,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	return in.Identity, a.saveAccount(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
 }
 
-// hadPassword reports whether an officer has set a password in any district of their ward.
+// hadPassword reports whether an officer has set a password in any district of their lineage.
 func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, error) {
 	districts, err := a.lineageDistricts(ctx, who.District)
 	for _, d := range districts {

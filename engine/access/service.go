@@ -17,14 +17,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// NewServiceToken creates a token with which a program acts as a service in the ward of a district.
-// It is like [Client.NewToken], and is listed and revoked alike. A service that works in several
-// wards has a token from each. To replace a token, issue another under the same name.
+// NewServiceToken creates a token with which a program acts as a service in the lineage of a district. It is like
+// [Client.NewToken], and is listed and revoked alike. A service that works in several districts has a token from
+// each. To replace a token, issue another under the same name.
 //
-// An administrator must be signed in to issue one, and it ends when they no longer administer the
-// district. Only the operator may grant ForHeads; for anybody else it is ErrDenied. The operator and the
-// administrators share no name; that is ErrConflict. The error is ErrInvalid for a faulty name, a
-// procedure that is unknown or confidential, an unknown task, or a service that could do nothing.
+// An administrator must be signed in to issue one, and it ends when they no longer administer the district. Only the
+// operator may grant ForHeads; for anybody else it is ErrDenied. The operator and the administrators share no name;
+// that is ErrConflict. The error is ErrInvalid for a malformed name, a procedure that is unknown or confidential, an
+// unknown task, or a service that could do nothing.
 func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.Service, life time.Duration) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)

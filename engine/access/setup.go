@@ -72,7 +72,7 @@ type Setup struct {
 
 // SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for
 // the administrator. Of several calls at once, on any nodes, at most one succeeds; the others get
-// ErrConflict or ErrUnauthenticated. A faulty file is ErrInvalid, and leaves the link valid.
+// ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
 func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err error) {
 	if len(s.Attempt) < 16 {
 		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("thiếu mã của lần thiết lập", "the set-up names no attempt")}

@@ -7,16 +7,16 @@ import (
 
 // BackupOptions says what is copied into a backup, or out of one.
 type BackupOptions struct {
-	// District, if set, limits the copy to one ward: that district, those that it continues, and
-	// the procedures that they have run.
+	// District, if set, limits the copy to one lineage: that district, those that it continues, and the procedures
+	// that they have run.
 	District string
-	// Leave closes the ward in the original before it is copied, so that it is never written in two
-	// places. It needs District, and a restore ignores it.
+	// Leave closes the lineage in the original before it is copied, so that it is never written in two places. It
+	// needs District, and a restore ignores it.
 	Leave bool
-	// ForAudit leaves out personal values, papers and secrets. A restore ignores it.
+	// ForAudit leaves out personal values, attachments and secrets. A restore ignores it.
 	ForAudit bool
-	// Attachments are those of the backup. The receiving side gets the papers that it does not have yet,
-	// and loses those that the log says were erased. If it is nil, no papers are copied.
+	// Attachments holds the attachments of the backup. The receiving side gets the attachments that it does not have
+	// yet, and loses those that the log says were erased. If it is nil, no attachments are copied.
 	Attachments Attachments
 	// Progress, if set, is called from time to time with the number of entries copied and the total.
 	Progress func(done, all int64)
@@ -26,9 +26,9 @@ type BackupOptions struct {
 type BackupResult struct {
 	Copy
 	Districts, Cases, Entries int64
-	// Attachments is how many papers were copied, not counting those that were there already.
+	// Attachments is how many attachments were copied, not counting those that were there already.
 	Attachments int64
-	// Missing is how many papers of cases have no file in either the original or the copy.
+	// Missing is how many attachments of cases have no file in either the original or the copy.
 	Missing int64
 	// Sum is a digest of the registers and logs, by which the copy is verified.
 	Sum [sha256.Size]byte

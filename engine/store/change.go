@@ -10,13 +10,13 @@ import (
 type Change struct {
 	// Expect is the seq of the case when the decision was made; 0 opens the case.
 	Expect int64
-	// Since is the instant of the entry at Expect, or zero for an opening. It is compared too,
+	// Since is the time of the entry at Expect, or zero for an opening. It is compared too,
 	// because after a restore from backup the case may reach Expect again by another path.
 	Since time.Time
 	// Register is the last register position that the decision knew, or 0. The change conflicts if
 	// a later record is older than the change's last entry.
 	Register int64
-	// Epoch is the instant of the last register record of [EpochKind] that the decision knew, or
+	// Epoch is the time of the last register record of [EpochKind] that the decision knew, or
 	// zero. The change conflicts unless that is the district's last one.
 	Epoch time.Time
 	// Row is the case after the change. Row.Seq is Expect + len(Entries).
@@ -45,7 +45,7 @@ func (c *Change) Command() uuid.UUID {
 type Row struct {
 	District string
 	Case     uuid.UUID
-	// Seq and At are the seq and the instant of the last entry.
+	// Seq and At are the seq and the time of the last entry.
 	Seq int64
 	At  time.Time
 	// Outcome is "" while the case is open.
@@ -60,7 +60,7 @@ type Row struct {
 	// Number is the case number. An opening gives either a series, in which the store assigns the
 	// count, or the full number of a child case. Later changes cannot alter it.
 	Number Number
-	// Wake is the next instant at which something falls due, or zero.
+	// Wake is the next time at which something falls due, or zero.
 	Wake time.Time
 	// Doc is the encoded case.
 	Doc []byte

@@ -27,7 +27,7 @@ func (c *Change) Check() error {
 	if err := checkText(r.District, r.Outcome, r.Unit, r.Officer); err != nil {
 		return err
 	}
-	if err := checkInstant(r.At, r.Wake, c.Since); err != nil {
+	if err := checkTime(r.At, r.Wake, c.Since); err != nil {
 		return err
 	}
 	if c.Expect == 0 {
@@ -86,7 +86,7 @@ func CheckRegister(district string, expect int64, records []RegisterRecord) erro
 		if err := checkText(r.Kind); err != nil {
 			return err
 		}
-		if err := checkInstant(r.At); err != nil {
+		if err := checkTime(r.At); err != nil {
 			return err
 		}
 	}
@@ -187,7 +187,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 		if err := checkText(r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month, r.Found); err != nil {
 			return err
 		}
-		if err := checkInstant(r.RefreshAt, r.Due, r.Late, r.Settled, r.Opened, r.Changed); err != nil {
+		if err := checkTime(r.RefreshAt, r.Due, r.Late, r.Settled, r.Opened, r.Changed); err != nil {
 			return err
 		}
 	}
@@ -203,8 +203,8 @@ func checkText(texts ...string) error {
 	return nil
 }
 
-// checkInstant rejects instants that would not be read back unchanged.
-func checkInstant(instants ...time.Time) error {
+// checkTime rejects times that would not be read back unchanged.
+func checkTime(instants ...time.Time) error {
 	for _, t := range instants {
 		if t.IsZero() {
 			continue

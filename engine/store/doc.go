@@ -15,7 +15,7 @@
 //   - register position: the index of a record in its district's register;
 //   - fence: increases whenever a district's lease changes hands.
 //
-// Instants are UTC, truncated to microseconds; the zero time means none. Strings are valid UTF-8
+// Times are UTC, truncated to microseconds; the zero time means none. Strings are valid UTF-8
 // without NUL. A store does not retain byte slices passed to it, and the slices it returns belong
 // to the caller.
 //

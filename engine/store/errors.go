@@ -14,7 +14,7 @@ import (
 // The errors of every store. Each adapter translates its driver's errors into these; test for them
 // with errors.Is.
 var (
-	// ErrNotFound means that a case, command, note, paper or district does not exist.
+	// ErrNotFound means that a case, command, item, attachment or district does not exist.
 	ErrNotFound = errors.New("not found")
 	// ErrConflict means that a compare-and-set found another value.
 	ErrConflict = errors.New("conflict")
@@ -59,7 +59,7 @@ func IsStoreError(err error) bool {
 // PastError is the ErrPast that [Registers.Append] returns.
 type PastError struct {
 	District string
-	// NotBefore is the earliest instant that a new record may have.
+	// NotBefore is the earliest time that a new record may have.
 	NotBefore time.Time
 }
 
@@ -86,7 +86,7 @@ func (e *CorruptError) Error() string {
 // Is makes a CorruptError an ErrCorrupt.
 func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
 
-// Unreadable returns the CorruptError for a note whose value cannot be decoded.
+// Unreadable returns the CorruptError for an item whose value cannot be decoded.
 func (n *Item) Unreadable(err error) error {
 	why := i18n.Textf("ghi chú %q không đọc được: %v", "note %q cannot be read: %v", n.Kind+" "+n.Name, err)
 	return &CorruptError{District: n.District, Why: why}

@@ -84,7 +84,7 @@ type Cases interface {
 // Timers finds the cases in which something falls due.
 //
 // A store indexes a sweep bound instead of the exact wake time. The bound is at or before Row.Wake,
-// but a commit never sets it before the instant of its own last entry. It moves when an earlier
+// but a commit never sets it before the time of its own last entry. It moves when an earlier
 // wake time is committed, and when Due passes it and finds nothing due.
 type Timers interface {
 	// Due returns a page of at most limit (at least 1) rows whose Wake is at or before now, in
@@ -97,12 +97,12 @@ type Timers interface {
 	Due(ctx context.Context, district string, after PageKey, now time.Time, limit int) (due []Row, next PageKey, more bool, err error)
 	// NextSweeps returns, for each sweep, the earliest sweep bound after its key, or the zero time
 	// if no case is waiting. Nothing falls due before that bound. Perhaps nothing falls due at it
-	// either; calling Due at that instant then moves the bound.
+	// either; calling Due at that time then moves the bound.
 	NextSweeps(ctx context.Context, sweeps []Sweep) ([]time.Time, error)
 }
 
 // Registers keeps one append-only register per district: organisation, bindings and calendar
-// versions. The store knows only the order and the instants of the records.
+// versions. The store knows only the order and the times of the records.
 type Registers interface {
 	// Append atomically adds records after position expect. The first append creates the district.
 	// It returns ErrConflict if the register does not end at expect. It returns a *PastError if a
@@ -153,14 +153,14 @@ type PrivateValues interface {
 // Items keeps district data that is not hashed and can be replaced or erased: names of people,
 // files waiting for their date, lists from official systems.
 type Items interface {
-	// PutItems atomically writes notes, replacing those of the same kind and name. A note without a
-	// value erases. The district need not exist yet. As far as the store can ensure it, old values
-	// have left its files when PutItems returns.
+	// PutItems atomically writes items, replacing those of the same kind and name. An item without a value deletes
+	// the stored one. The district need not exist yet. As far as the store can ensure it, old values have left its
+	// files when PutItems returns.
 	PutItems(ctx context.Context, district string, items []Item) error
-	// Item returns the value of one note, or ErrNotFound.
+	// Item returns the value of one item, or ErrNotFound.
 	Item(ctx context.Context, kind, district, name string) ([]byte, error)
-	// Items returns the notes of a kind, sorted by district, kind and name. An empty district means
-	// all districts, and then an empty kind means all kinds.
+	// Items returns the items of a kind, sorted by district, kind and name. An empty district means all districts,
+	// and then an empty kind means all kinds.
 	Items(ctx context.Context, kind, district string) ([]Item, error)
 }
 
@@ -210,14 +210,14 @@ type Leases interface {
 // Clock is the time by which cases are decided.
 type Clock interface {
 	// Now returns the store's time. A virtual clock starts at the zero time, shows the latest
-	// instant committed or advanced to, and never moves by itself.
+	// time committed or advanced to, and never moves by itself.
 	Now(ctx context.Context) (now time.Time, virtual bool, err error)
-	// Advance moves a virtual clock forward; an earlier instant is ignored. It returns
+	// Advance moves a virtual clock forward; an earlier time is ignored. It returns
 	// ErrNotVirtual if the clock is real.
 	Advance(ctx context.Context, to time.Time) error
 }
 
-// CopyMarker is a store that can be marked as a copy of another, frozen at the instant it was made.
+// CopyMarker is a store that can be marked as a copy of another, frozen at the time it was made.
 // The next write removes the mark.
 type CopyMarker interface {
 	// MarkAsCopy marks the store as a copy. It must be the last write.
@@ -254,11 +254,11 @@ type Reconnect func(ctx context.Context, s Store, r Rewind) error
 // Rewind says that a database may have gone back in time. It is zero if nothing shows that, or if
 // another node has dealt with it.
 type Rewind struct {
-	// Occasion is the same for all nodes that notice it.
+	// Occasion is the same for all nodes that detect it.
 	Occasion string
 	// IsCopy is true for another database with the same data, and false after a failover.
 	IsCopy bool
-	// Since is the last instant of which everything is known to have survived.
+	// Since is the last time up to which everything is known to have survived.
 	Since time.Time
 }
 
@@ -328,31 +328,31 @@ type Checker interface {
 	Check(ctx context.Context) error
 }
 
-// Attachments keeps uploaded files outside the database, in a folder or an object store. A paper's name
-// is its commitment, which reveals nothing about its content. All methods are safe for concurrent
-// use, also from several machines.
+// Attachments keeps uploaded files outside the database, in a folder or an object store. An attachment's name is its
+// commitment, which reveals nothing about its content. All methods are safe for concurrent use, also from several
+// machines.
 //
-// A paper is unattached until a case refers to it. The engine removes papers that stay unattached.
+// A file is unattached until a case refers to it. The engine removes files that stay unattached.
 type Attachments interface {
-	// Put atomically stores an unattached paper. write writes the content and returns the name,
-	// which is known only then. If write fails, nothing is stored and its error is returned.
+	// Put atomically stores an unattached file. write writes the content and returns the name, which is known only
+	// then. If write fails, nothing is stored and its error is returned.
 	Put(ctx context.Context, write func(io.Writer) (name string, err error)) error
-	// Open opens a paper, or returns ErrNotFound. The caller must close it.
+	// Open opens an attachment, or returns ErrNotFound. The caller must close it.
 	Open(ctx context.Context, name string) (*Attachment, error)
-	// Attach records that a case refers to a paper, or returns ErrNotFound. It is idempotent.
+	// Attach records that a case refers to a file, or returns ErrNotFound. It is idempotent.
 	Attach(ctx context.Context, name string) error
-	// Remove deletes a paper if it exists.
+	// Remove deletes an attachment if it exists.
 	Remove(ctx context.Context, name string) error
-	// Unattached returns the names of unattached papers stored before an instant. It also deletes
-	// incomplete uploads older than that.
+	// Unattached returns the names of the unattached files that were stored before a time. It also deletes incomplete
+	// uploads older than that.
 	Unattached(ctx context.Context, before time.Time) ([]string, error)
 }
 
-// Attachment is an open paper.
+// Attachment is an uploaded file that is open for reading.
 type Attachment struct {
 	io.ReadSeekCloser
 	Size int64
-	// Stored is when Put stored the paper.
+	// Stored is when Put stored the file.
 	Stored   time.Time
 	Attached bool
 }

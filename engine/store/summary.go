@@ -29,13 +29,13 @@ type Summary struct {
 	// Month is the local month of Settled, a space, and the unit for which the result counts, such as
 	// "2026-03 land". It is "" if Settled is zero.
 	Month string
-	// Opened and Changed are the instants of the first and the last entry.
+	// Opened and Changed are the times of the first and the last entry.
 	Opened, Changed time.Time
-	// Due is the earliest running due. Late is the instant after which an office is late. Each is
+	// Due is the earliest running due date. Late is the time after which an office is late. Each is
 	// zero if there is none.
 	Due, Late time.Time
-	// Settled is when a case brought by an applicant was settled under a time limit, or zero.
-	// SettledLate reports whether that was after the due in force.
+	// Settled is when a case brought by an applicant was settled under a time limit, or zero. SettledLate reports
+	// whether that was after the due date in force.
 	Settled     time.Time
 	SettledLate bool
 	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by
@@ -55,7 +55,7 @@ type SummaryQuery struct {
 	Unit      string
 	Officer   string
 	Status    Status
-	// Late selects rows whose Late is set and before this instant.
+	// Late selects rows whose Late is set and before this time.
 	Late time.Time
 	// Due, Opened and Changed select rows whose field of that name is within the span.
 	Due, Opened, Changed Span
@@ -93,7 +93,7 @@ func (s Span) Contains(t time.Time) bool {
 	return s == (Span{}) || !t.IsZero() && !t.Before(s.From) && (s.Until.IsZero() || t.Before(s.Until))
 }
 
-// Order sorts cases by one of their instants, with the zero time last, and then by id.
+// Order sorts cases by one of their timestamps, with the zero time last, and then by id.
 type Order uint8
 
 const (
@@ -110,7 +110,7 @@ func (s *Summary) PageKey(o Order) PageKey {
 	return PageKey{[...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}[o], s.Case}
 }
 
-// Compare orders keys by instant, with the zero time last, and then by id.
+// Compare orders keys by time, with the zero time last, and then by id.
 func (k PageKey) Compare(o PageKey) int {
 	if k.At.IsZero() != o.At.IsZero() {
 		return o.At.Compare(k.At)

@@ -12,7 +12,7 @@ type District struct {
 	// Log and Register are the positions of the last entry and the last record.
 	Log      int64
 	Register int64
-	// Last is the latest instant of any entry or record.
+	// Last is the latest time of any entry or record.
 	Last time.Time
 }
 
@@ -58,7 +58,7 @@ type Sweep struct {
 	After    PageKey
 }
 
-// PageKey is a position in a list sorted by instant and case id. In a sweep the instant is the
+// PageKey is a position in a list sorted by time and case id. In a sweep the time is the
 // sweep bound.
 type PageKey struct {
 	At   time.Time
@@ -88,10 +88,9 @@ type Item struct {
 
 // Copy describes a store that is a copy of another.
 type Copy struct {
-	// At is the instant as of which the copy was made, or zero if the store is not a copy.
+	// At is the time as of which the copy was made, or zero if the store is not a copy.
 	At time.Time
-	// ForAudit means that personal values, papers and secrets were left out. Such a copy cannot be
-	// written to.
+	// ForAudit means that personal values, attachments and secrets were left out. Such a copy cannot be written to.
 	ForAudit bool
 	// Virtual means that the original has a virtual clock, which the copy keeps once it is written
 	// to.
